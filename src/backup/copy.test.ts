@@ -3,13 +3,18 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../host/ports/clock.ts';
 import { FakeHost } from '../host/testing/fakeHost.ts';
 import { type CopyReport, copyLatest } from './copy.ts';
+import { inTurn, writerOf } from './inTurn.ts';
 import { signingKeys } from './key.ts';
 import type { Platform } from './platform.ts';
 import type { Point } from './repository/points/points.ts';
+import { PointWriter } from './repository/points/pointWriter.ts';
+import { noteVerified } from './repository/points/verified.ts';
 import { prune } from './repository/prune.ts';
 import { hasQemu, images, mib, SampleRepository, signal, uuid } from './testing/sampleRepository.ts';
+import { workers } from './work.ts';
 
 describe.runIf(hasQemu)('a copy of a restore point', () => {
   let from: SampleRepository;
@@ -87,14 +92,68 @@ describe.runIf(hasQemu)('a copy of a restore point', () => {
 
   it('is made again after the next backup if the last point was damaged', async () => {
     from.disk.write(0, randomBytes(mib));
-    const { folder } = await from.backUp();
+    const { folder, manifest } = await from.backUp();
     const path = join(folder, 'vda.qcow2');
     const image = await readFile(path);
     image.fill(0, image.indexOf(from.disk.content.subarray(0, 4096)), image.length);
     await writeFile(path, image);
+    // A verification has found another disk damaged.
+    const verified = { at: 1, problems: ['The disk vdb is damaged.'], damaged: ['vdb'] };
+    await noteVerified(from.place.repository, { uuid, name: manifest.name }, verified);
     await expect(copy()).rejects.toThrow('not what was backed up');
+    expect((await from.points()).good[0]?.verified?.damaged).toEqual(['vdb', 'vda']);
     await from.backUp('all');
     await mustHold((await copy()).point);
+  });
+
+  it('deletes no earlier one if the retention was changed while it was made', async () => {
+    for (let count = 0; count < 3; count++) await to.backUp('all', { full: true });
+    from.at += 86_400_000;
+    const retention = { last: 1, days: 0, weeks: 0, months: 0, years: 0 };
+    const at = { folder: from.folder, vm: uuid, toFolder: to.folder, limit: 0 };
+    const onProgress = (): void => void (fake.now += 120_000);
+    const copyNext = async () => {
+      await from.backUp();
+      return await workers(platform).copy({ ...at, retention }, { signal, onProgress });
+    };
+    fake.documents.set('backups-1', JSON.stringify({ editedAt: fake.now + 1 }));
+    expect(await copyNext()).toMatchObject({ points: 4, deleted: 0 });
+    expect(await copyNext()).toMatchObject({ points: 3, deleted: 2 });
+  });
+
+  it('leaves a backup to the same repository alone, and is made after it', async () => {
+    from.disk.write(0, randomBytes(mib));
+    await from.backUp();
+    const { clock } = fake.host;
+    clock.sleep = (ms, stop) => systemClock.sleep(ms / 1000, stop);
+    const { repository } = to.place;
+    const turn = { clock, signal, writer: await writerOf(fake.host, 'backup') };
+    const backedUp = await inTurn(repository, uuid, turn, async () => {
+      const writer = await PointWriter.begin(to.place, { full: false, signal });
+      const disk = await to.fill(writer, 'all');
+      await expect(copy()).rejects.toMatchObject({ kind: 'busy' });
+      return await to.publish(writer, disk);
+    });
+    expect((await to.points()).good.map(({ manifest }) => manifest)).toEqual([backedUp.manifest]);
+    from.at = to.at;
+    await from.backUp();
+    await mustHold((await copy()).point);
+  });
+
+  it('is not made if another host has made it while this one waited', async () => {
+    await from.backUp();
+    const { repository } = to.place;
+    const reach: Platform['reach'] = async () => ({
+      ...repository,
+      takeTurn: async (...given) => {
+        if ((await to.points()).good.length === 0) await to.backUp();
+        return await repository.takeTurn(...given);
+      },
+    });
+    const options = { from: from.folder, to: 'ssh://backup@nas/srv', limit: 0, signal };
+    const copying = copyLatest({ ...platform, reach }, uuid, { ...options, onProgress: () => undefined });
+    expect(await copying).toMatchObject({ made: false });
+    expect((await to.points()).good).toHaveLength(1);
   });
 
   it('is complete even if the source would no longer keep the point', async () => {

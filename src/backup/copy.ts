@@ -3,7 +3,7 @@ import { MinimeError } from '../contract/errors.ts';
 import type { Clock } from '../host/ports/clock.ts';
 import { isPlausible } from '../host/util/isPlausible.ts';
 import { blockBytes, blockCount, differentBlocks, hashBytes } from './blocks.ts';
-import { inTurn } from './inTurn.ts';
+import { inTurn, writerOf } from './inTurn.ts';
 import { type SigningKeys, signingKeys } from './key.ts';
 import { openRepository } from './openRepository.ts';
 import type { Platform } from './platform.ts';
@@ -14,7 +14,7 @@ import { DamagedDisk, readChecked, type Source } from './repository/images/readC
 import type { ManifestDisk } from './repository/points/manifest.ts';
 import { contentOf, type Point, placeOfPoint, pointsOf, storedDisk } from './repository/points/points.ts';
 import { PointWriter } from './repository/points/pointWriter.ts';
-import { noteVerified } from './repository/points/verified.ts';
+import { noteVerified, readVerified } from './repository/points/verified.ts';
 import { whileKept } from './repository/prune.ts';
 import type { Repository } from './repository/repository.ts';
 import { withExplainedErrors } from './repository/trouble.ts';
@@ -68,19 +68,23 @@ export async function copyLatest(
         const place = { repository: to, uuid, keys };
         const writer = await PointWriter.begin(place, { full: false, signal: options.signal });
         try {
+          // Another host may have copied it while this one waited.
+          if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))
+            return { point: writer.last, read: 0, made: false };
           const limiter = new Limiter(options.limit, host.clock);
           const source = { images, points, point, signal: options.signal };
-          // The first copy may take longer than the source keeps its points.
-          return await whileKept(point, host.clock.now(), async () => {
-            const copying = copyInto(writer, source, limiter, options.onProgress);
-            return await notingDamage(point, host.clock, copying);
-          });
+          const copying = copyInto(writer, source, limiter, options.onProgress);
+          return await notingDamage(point, host.clock, copying);
         } finally {
           await writer.abandon();
         }
       };
-      const turn = { clock: host.clock, atOnce: options.atOnce };
-      return await withExplainedErrors(to, () => inTurn(to, uuid, turn, write));
+      // The first copy may take longer than the source keeps its points. So may the start of a later one, which puts
+      // a whole image together once too many build on each other.
+      const writeKept = (): Promise<CopyReport> => whileKept(point, host.clock.now(), write);
+      const { atOnce, signal } = options;
+      const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), atOnce, signal };
+      return await withExplainedErrors(to, () => inTurn(to, uuid, turn, writeKept));
     },
     0,
   );
@@ -104,8 +108,16 @@ async function notingDamage<T>(point: Point, clock: Clock, copying: Promise<T>):
     return await copying;
   } catch (error) {
     if (error instanceof DamagedDisk) {
-      const verified = { at: clock.now(), problems: [error.info.message], damaged: [error.target] };
-      await noteVerified(point.repository, placeOfPoint(point), verified).catch(() => undefined);
+      const { repository } = point;
+      const at = placeOfPoint(point);
+      // A verification may have found more: this copy has ended at the first damaged disk.
+      const before = await readVerified(repository, at).catch(() => undefined);
+      const verified = {
+        at: clock.now(),
+        problems: [...new Set([...(before?.problems ?? []), error.info.message])],
+        damaged: [...new Set([...(before?.damaged ?? []), error.target])],
+      };
+      await noteVerified(repository, at, verified).catch(() => undefined);
     }
     throw error;
   }

@@ -1,13 +1,11 @@
 import type { MachinePlace } from '../contract/backups/machinePlace.ts';
 import type { Host } from '../host/host.ts';
 import type { Runner } from '../host/ports/runner.ts';
+import { whenNeeded } from '../host/util/whenNeeded.ts';
 import type { Boots } from './boot/boots.ts';
-import { libvirtBoots } from './boot/libvirtBoots.ts';
-import { openDisks } from './disk/openDisk.ts';
 import { type Images, qemuImages } from './image/images.ts';
 import { libvirtDisks } from './reader/libvirtDisks.ts';
 import type { VmDisks } from './reader/vmDisks.ts';
-import { reachOverSsh } from './remote/reachOverSsh.ts';
 import type { Repository } from './repository/repository.ts';
 
 /** What backups need from a host. */
@@ -30,8 +28,13 @@ export function linuxPlatform(host: Host, runner: Runner): Platform {
   return {
     ...{ host, images },
     disks: libvirtDisks(host, runner),
-    boots: libvirtBoots(host, runner, images),
-    reach: reachOverSsh(host),
-    openDisk: openDisks(host, images),
+    boots: {
+      run: whenNeeded(async () => {
+        const boots = (await import('./boot/libvirtBoots.ts')).libvirtBoots(host, runner, images);
+        return (vm, options) => boots.run(vm, options);
+      }),
+    },
+    reach: whenNeeded(async () => (await import('./remote/reachOverSsh.ts')).reachOverSsh(host)),
+    openDisk: whenNeeded(async () => (await import('./disk/openDisk.ts')).openDisks(host, images)),
   };
 }

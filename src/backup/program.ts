@@ -1,15 +1,14 @@
 import { setPriority } from 'node:os';
 import type { Command } from 'commander';
-import { addBackupCommands } from './cli/commands.ts';
 import type { BackupContext } from './cli/context.ts';
-import { openHeld } from './disk/openHeld.ts';
+import { addRunCommands } from './cli/runCommands.ts';
 import { linuxPlatform } from './platform.ts';
-import { serveRepository } from './remote/serveRepository.ts';
 
 const niceness = 10;
 
 interface BackupProgram {
-  addCommands(backup: Command): void;
+  /** `onlyRun`: adds only those that make backups. */
+  addCommands(backup: Command, onlyRun: boolean): Promise<void>;
   /** Serves the repository on a backup disk that this host holds to another host, which has connected for it. */
   serveDisk(name: string): Promise<void>;
 }
@@ -21,12 +20,18 @@ export function backupProgram({
 }: Omit<BackupContext, 'platform'> & { host: BackupContext['platform']['host'] }): BackupProgram {
   const platform = linuxPlatform(host, context.runner);
   return {
-    addCommands: (backup) => addBackupCommands(backup, { platform, ...context }),
+    addCommands: async (backup, onlyRun) => {
+      addRunCommands(backup, { platform, ...context });
+      if (onlyRun) return;
+      (await import('./cli/commands.ts')).addOtherCommands(backup, { platform, ...context });
+    },
     serveDisk: async (name) => {
       // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower
       // one.
       setPriority(niceness);
       const { input, output } = context.terminal;
+      const { openHeld } = await import('./disk/openHeld.ts');
+      const { serveRepository } = await import('./remote/serveRepository.ts');
       await serveRepository(() => openHeld(host, platform.images, name), input, output);
     },
   };

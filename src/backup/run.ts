@@ -2,7 +2,8 @@ import { MinimeError } from '../contract/errors.ts';
 import { type Host, nodeNameOf } from '../host/host.ts';
 import type { VmContent, VmRecord } from '../host/ports/hypervisor.ts';
 import { within } from '../host/util/within.ts';
-import { inTurn } from './inTurn.ts';
+import { exclusivelyOr } from './exclusively.ts';
+import { inTurn, writerOf } from './inTurn.ts';
 import { signingKeys } from './key.ts';
 import { openRepository } from './openRepository.ts';
 import type { Platform } from './platform.ts';
@@ -58,9 +59,12 @@ export async function backUp(
   options: BackupOptions,
 ): Promise<BackupReport> {
   const { host } = platform;
-  const vm = await vmToBackUp(host, vmName);
-  const repository = await openRepository(platform, options.repository);
-  const place = { repository, uuid: vm.uuid, keys: await signingKeys(host) };
+  const [vm, repository, keys] = await Promise.all([
+    vmToBackUp(host, vmName),
+    openRepository(platform, options.repository),
+    signingKeys(host),
+  ]);
+  const place = { repository, uuid: vm.uuid, keys };
   return await oneAtATime(host, vm, async () => {
     await mustNotDelayFailover(host);
     const write = async (): Promise<BackupReport> => {
@@ -73,28 +77,20 @@ export async function backUp(
         await within(writer.abandon(), settleMs, '').catch(() => undefined);
       }
     };
-    const turn = { clock: host.clock, atOnce: options.atOnce };
+    const { atOnce, signal } = options;
+    const turn = { clock: host.clock, writer: await writerOf(host, 'backup'), atOnce, signal };
     return await withExplainedErrors(repository, () => inTurn(repository, vm.uuid, turn, write));
   });
 }
 
-async function oneAtATime<T>(host: Host, { uuid, name }: VmRecord, work: () => Promise<T>): Promise<T> {
-  let begun = false;
-  const noting = (): Promise<T> => {
-    begun = true;
-    return work();
-  };
-  try {
-    return await host.exclusively(`backup-${uuid}`, noting, 0);
-  } catch (error) {
-    if (begun || !(error instanceof MinimeError) || error.kind !== 'busy') throw error;
-    throw new MinimeError({
-      kind: 'busy',
-      message: `The VM ${name} is being backed up already.`,
-      remedy: `Wait until that has finished, or end it: vmcl backup stop ${name}`,
-    });
-  }
-}
+const oneAtATime = <T>(host: Host, { uuid, name }: VmRecord, work: () => Promise<T>): Promise<T> => {
+  const occupied = new MinimeError({
+    kind: 'busy',
+    message: `The VM ${name} is being backed up already.`,
+    remedy: `Wait until that has finished, or end it: vmcl backup stop ${name}`,
+  });
+  return exclusivelyOr(host, `backup-${uuid}`, { waitS: 0, occupied }, work);
+};
 
 interface Context extends Platform {
   vm: VmRecord;
@@ -226,13 +222,18 @@ class Backup {
     // QEMU cannot end the job while a client is reading from it.
     const letGo = (): void => sources.forEach(({ from }) => from.destroy(signal.reason));
     signal.addEventListener('abort', letGo, { once: true });
+    const prepare = async (target: string): Promise<OpenDisk & { to: DraftDisk }> => {
+      const source = await this.#open(job, target);
+      sources.push(source);
+      if (signal.aborted) letGo();
+      return { ...source, to: await writer.disk(target, source.from.size) };
+    };
     try {
-      for (const target of job.disks) sources.push(await this.#open(job, target));
-      const total = sources.reduce((sum, { from }) => sum + from.size, 0);
+      const disks = await allSucceed(job.disks.map(prepare));
+      const total = disks.reduce((sum, { from }) => sum + from.size, 0);
       const copied: Copied[] = [];
       let done = 0;
-      for (const { target, from, why } of sources) {
-        const to = await writer.disk(target, from.size);
+      for (const { target, from, why, to } of disks) {
         await copyDisk(from, to.sink, why === undefined ? changedBlocks : allBlocks, {
           limiter,
           signal,
@@ -269,6 +270,12 @@ class Backup {
     this.#read += bytes;
     this.#options.onProgress({ disk, share, read: this.#read });
   }
+}
+
+/** Like `Promise.all`, but rejects only once all have ended: what they have opened can then be closed. */
+async function allSucceed<T>(works: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(works);
+  return await Promise.all(works);
 }
 
 /** Resolves when the disk is complete in the new point, and on stable storage. */

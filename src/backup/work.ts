@@ -13,6 +13,7 @@ import { isActive } from '../contract/vm/vm.ts';
 import { parseDomain } from '../host/linux/libvirt/definitions/domainXml.ts';
 import { testBoot } from './boot/testBoot.ts';
 import { copyLatest } from './copy.ts';
+import { leaveQueue } from './inTurn.ts';
 import { signingKeys } from './key.ts';
 import { folderHere, machineOf, openRepository } from './openRepository.ts';
 import type { Platform } from './platform.ts';
@@ -23,7 +24,7 @@ import { changesIn } from './repository/images/changes.ts';
 import { readBoot, readScreen } from './repository/points/bootNotes.ts';
 import { definitionOf, type Point } from './repository/points/points.ts';
 import { foreignVms, trustAll } from './repository/points/trust.ts';
-import { deletePoint, keep, keepForRestore, prune } from './repository/prune.ts';
+import { deletePoint, endUsesOf, keep, keepForRestore, prune } from './repository/prune.ts';
 import type { Repository } from './repository/repository.ts';
 import { summaryOf, survey } from './repository/survey.ts';
 import { isLost, withExplainedErrors } from './repository/trouble.ts';
@@ -31,6 +32,7 @@ import { writeRate } from './repository/writeRate.ts';
 import { finishRestore } from './restore/finishRestore.ts';
 import { planReplacement, restoreAsNew, restoreDisks } from './restore/restore.ts';
 import { leastVerified, verify } from './restore/verify.ts';
+import { mayHaveChanged } from './retentionChanged.ts';
 import { backUp } from './run.ts';
 import { allPoints, findSource, missing } from './source.ts';
 
@@ -56,11 +58,13 @@ export function workers(platform: Platform): Workers {
   const allOf = (folder: string, vm: string) => allPoints(platform, folder, vm);
   const sourceOf = (at: InPoint) => findSource(platform, at);
   /** Deletes what the retention no longer keeps. If that fails, the new restore point is good all the same. */
-  const tidied = async (folder: string, vm: string, retention: Retention | undefined) => {
+  const tidied = async (folder: string, vm: string, retention: Retention | undefined, since: number) => {
     const { repository, ...points } = await allOf(folder, vm);
     const count = points.good.length;
     if (retention === undefined) return { points: count, deleted: 0 };
     try {
+      // The next backup deletes them.
+      if (await mayHaveChanged(host, since)) return { points: count, deleted: 0 };
       const pruning = (): Promise<Point[]> => prune(points, retention, host.clock.now());
       const { length: deleted } = await withExplainedErrors(repository, pruning);
       return { points: count - deleted, deleted };
@@ -105,25 +109,33 @@ export function workers(platform: Platform): Workers {
     }),
     survey: async ({ folder, recent }) => await survey(await openAt(folder), await signingKeys(host), recent),
     queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
+    'leave-queue': async ({ folder, vm }) => {
+      await leaveQueue(host, await openAt(folder), vm);
+      return {};
+    },
     'back-up': async ({ folder, vm, limit, atOnce, retention }, options) => {
+      const since = host.clock.now();
       const rate = { limit: limit * bytesPerMib, atOnce };
       const wanted = { repository: folder, full: false, freeze: true, reserve, ...rate };
       const making = backUp(platform, vm, { ...wanted, ...options });
       const { point, read } = await making.catch(async (error: unknown) => {
         // If the repository is full, an admin may have chosen to keep fewer points.
-        if (toErrorInfo(error).kind === 'storage') await tidied(folder, vm, retention).catch(() => undefined);
+        if (toErrorInfo(error).kind === 'storage')
+          await tidied(folder, vm, retention, since).catch(() => undefined);
         throw error;
       });
-      return { point: summaryOf(point), read, ...(await tidied(folder, vm, retention)) };
+      return { point: summaryOf(point), read, ...(await tidied(folder, vm, retention, since)) };
     },
     copy: async ({ folder, vm, toFolder: to, limit, atOnce, retention }, options) => {
+      const since = host.clock.now();
       const wanted = { from: folder, to, limit: limit * bytesPerMib, atOnce };
       const copying = copyLatest(platform, vm, { ...wanted, ...options });
       const { point, read, made } = await copying.catch(async (error: unknown) => {
-        if (toErrorInfo(error).kind === 'storage') await tidied(to, vm, retention).catch(() => undefined);
+        if (toErrorInfo(error).kind === 'storage')
+          await tidied(to, vm, retention, since).catch(() => undefined);
         throw error;
       });
-      return { point: summaryOf(point), read, made, ...(await tidied(to, vm, retention)) };
+      return { point: summaryOf(point), read, made, ...(await tidied(to, vm, retention, since)) };
     },
     points: async ({ folder, vm }) => {
       const { repository, good, bad } = await allOf(folder, vm);
@@ -192,6 +204,11 @@ export function workers(platform: Platform): Workers {
     },
     'finish-restore': ({ folder: repository, vm }, options) =>
       finishRestore(platform, { repository, vm }, options),
+    'end-uses': async ({ folder, vms, searched }) => {
+      const repository = await openAt(folder);
+      await withExplainedErrors(repository, () => endUsesOf(repository, vms, searched));
+      return {};
+    },
     keep: async (params) => {
       const { point } = await sourceOf(params);
       await withExplainedErrors(point.repository, () => keep(point, params.keep));

@@ -1,5 +1,5 @@
 import type { SharedDisk } from '../contract/console-api/calls/backupCalls.ts';
-import { MinimeError, toErrorInfo } from '../contract/errors.ts';
+import { MinimeError } from '../contract/errors.ts';
 import type { HostDisks } from '../contract/host-api/blockDevice.ts';
 import { deviceNamed } from './blockDevices.ts';
 import { BACKUP_DISK_LABEL, sharedDisks } from './sharedDisks.ts';
@@ -80,26 +80,6 @@ async function mustSee(
     message: `${device} on ${host.name} is not the disk that ${by} sees under this name.`,
     cause: `${host.name} does not find the file system that ${by} has made there. No backups are on it yet.`,
     remedy: 'Check how the storage is connected, or choose another disk.',
-  });
-}
-
-/**
- * Rejects with `conflict` if a VM runs from a restore point on this backup disk, according to `survey`. A disk that
- * is broken or has no repository yet can still be removed.
- */
-export async function mustBeUnused(
-  name: string,
-  survey: () => Promise<{ users: readonly string[] }>,
-): Promise<void> {
-  const { users } = await survey().catch((error: unknown) => {
-    if (['not-found', 'storage'].includes(toErrorInfo(error).kind)) return { users: [] };
-    throw error;
-  });
-  if (users.length === 0) return;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: `A VM still runs from a restore point on the backup disk ${name}.`,
-    remedy: 'Wait until its disks are copied: see the tasks under Backups.',
   });
 }
 

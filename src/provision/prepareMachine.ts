@@ -59,6 +59,9 @@ else : > "$file.minime" || exit 1; fi
 mv -f -- "$file.minime" "$file"
 `;
 
+/** $1 key. */
+const HAS_KEY = 'grep -qsF -- "$1" "$HOME/.ssh/authorized_keys"';
+
 /**
  * Makes a folder on this machine a repository. The key lets hosts reach this folder and nothing else on the
  * machine. Skips what is already done. Rejects with what the machine lacks.
@@ -89,12 +92,17 @@ export async function prepareMachine(
   await authorize(remote, publicKey, line);
 }
 
-/** Removes the hosts' key and the program. The repository stays. */
-export async function leaveMachine(remote: Machine, publicKey: string): Promise<void> {
+/**
+ * Removes the hosts' key and the program. The repository stays. Resolves with false if there was no such key: each name
+ * of a machine has its own.
+ */
+export async function leaveMachine(remote: Machine, publicKey: string): Promise<boolean> {
+  const { code } = await remote.exec(shell(HAS_KEY, keyIn(publicKey)));
   await authorize(remote, publicKey, '');
   const path = `${programFolder}/${nameOf(publicKey)}`;
   const removed = await remote.exec(shell('rm -f -- "$HOME/$1"', path));
   mustHaveWorked(remote, 'remove its program', removed);
+  return code === 0;
 }
 
 /**
@@ -104,9 +112,11 @@ export async function leaveMachine(remote: Machine, publicKey: string): Promise<
 const nameOf = (publicKey: string): string => `vmcl-${publicKey.replace(/\W/g, '').slice(-12)}.cjs`;
 
 async function authorize(remote: Machine, publicKey: string, line: string): Promise<void> {
-  const [, key = ''] = publicKey.split(' ');
-  mustHaveWorked(remote, 'change ~/.ssh/authorized_keys', await remote.exec(shell(AUTHORIZE, key, line)));
+  const changed = await remote.exec(shell(AUTHORIZE, keyIn(publicKey), line));
+  mustHaveWorked(remote, 'change ~/.ssh/authorized_keys', changed);
 }
+
+const keyIn = (publicKey: string): string => publicKey.split(' ')[1] ?? '';
 
 const shell = (script: string, ...args: string[]): string[] => ['/bin/sh', '-c', script, 'minime', ...args];
 

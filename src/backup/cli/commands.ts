@@ -12,13 +12,11 @@ import { addPointCommands } from './pointCommands.ts';
 import { addRemoteCommands } from './remoteCommands.ts';
 import { addRepositoryCommands } from './repositoryCommands.ts';
 import { addRestoreCommand } from './restoreCommand.ts';
-import { addRunCommands } from './runCommands.ts';
 import { addServeVmCommand } from './serveVmCommand.ts';
 import { addWorkCommand } from './workCommand.ts';
 
-/** `vmcl backup …` */
-export function addBackupCommands(backup: Command, context: BackupContext): void {
-  addRunCommands(backup, context);
+/** `vmcl backup …`, except those that make backups. */
+export function addOtherCommands(backup: Command, context: BackupContext): void {
   addPointCommands(backup, context);
   addRepositoryCommands(backup, context);
   addFilesCommand(backup, context);

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { toErrorInfo } from '../../contract/errors.ts';
 import { exitCodes } from '../../host/api/cli/exitCodes.ts';
 import { untilStopped } from '../../host/api/cli/untilStopped.ts';
 import { copyLatest } from '../copy.ts';
@@ -29,19 +30,31 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
       const onProgress = json === true ? () => undefined : report;
       const found = await findPoints(platform, { repository }, vm);
       const copied: object[] = [];
+      let exitCode: number = exitCodes.done;
+      const note = (result: object, text: string): void => {
+        copied.push(result);
+        if (json !== true) print(context, text);
+      };
       await untilStopped(async (signal) => {
+        const options = { from: repository, to, limit: limit * bytesPerMib, signal, onProgress };
         for (const { good } of found) {
-          const [first] = good;
-          if (first === undefined) continue;
-          const options = { from: repository, to, limit: limit * bytesPerMib, signal, onProgress };
-          const { point, read, made } = await copyLatest(platform, first.manifest.vm.uuid, options);
-          const { vm: of, name } = point.manifest;
-          copied.push({ vm: of, name, read, made });
-          if (json !== true)
-            print(context, `${of.name} ${name}: ${made ? `copied, ${size(read)} read` : 'is there already'}`);
+          const of = good[0]?.manifest.vm;
+          if (of === undefined) continue;
+          try {
+            const { point, read, made } = await copyLatest(platform, of.uuid, options);
+            const { vm: copy, name } = point.manifest;
+            const text = made ? `copied, ${size(read)} read` : 'is there already';
+            note({ vm: copy, name, read, made }, `${copy.name} ${name}: ${text}`);
+          } catch (error) {
+            // One damaged restore point must not prevent the copies of all other VMs, night after night.
+            if (found.length === 1 || signal.aborted) throw error;
+            const info = toErrorInfo(error);
+            note({ vm: of, error: info }, `${of.name}: ${info.message}`);
+            exitCode = exitCodes.partly;
+          }
         }
       });
       if (json === true) print(context, JSON.stringify(copied));
-      finish(exitCodes.done);
+      finish(exitCode);
     });
 }

@@ -2,7 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { authorizedLine } from '../../contract/backups/authorizedLine.ts';
+import { formatMachinePlace, type MachinePlace } from '../../contract/backups/machinePlace.ts';
+import { MinimeError } from '../../contract/errors.ts';
 import { exitCodes } from '../../host/api/cli/exitCodes.ts';
+import { leaveRepository, placeInSettings } from '../../host/api/cli/leaveRepository.ts';
+import { mustBeUnused } from '../../provision/unused.ts';
 import { signingKeys } from '../key.ts';
 import { machineOf, openRepository } from '../openRepository.ts';
 import { addMachine, removeMachine } from '../remote/machines.ts';
@@ -59,8 +63,19 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
     .option(...jsonOption)
     .action(async (text: string, { yes, json }: { yes?: boolean; json?: boolean }) => {
       const place = machineOf(text);
-      if (yes === true) await removeMachine({ host: platform.host, runner }, place);
       const done = yes === true;
+      const known = await placeInSettings(platform.host, formatMachinePlace(place));
+      const folder = known ?? formatMachinePlace(place);
+      await mustBeUnused(folder, async () => {
+        const repository = await openRepository(platform, folder);
+        return { users: await repository.uses() };
+      });
+      const remove = async (): Promise<void> => {
+        const hadKey = await removeMachine({ host: platform.host, runner }, place);
+        // If it is in the settings, an earlier attempt was cut short.
+        if (!hadKey && known === undefined) throw noKeyThere(place);
+      };
+      await leaveRepository(platform.host, folder, done ? remove : undefined);
       const said = done
         ? `The hosts of this cluster have no access to ${place.folder} on ${place.machine} any more.`
         : `The hosts of this cluster would lose their access to ${place.folder} on ${place.machine}. Do it with --yes.`;
@@ -83,3 +98,11 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       finish(exitCodes.done);
     });
 }
+
+const noKeyThere = (place: MachinePlace): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `${place.machine} has no key of this cluster for ${place.folder}, so none was revoked.`,
+    cause: 'Each name and address of a machine has its own key.',
+    remedy: 'Name the machine as it was added: see "vmcl backup settings".',
+  });

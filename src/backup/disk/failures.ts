@@ -1,14 +1,13 @@
 import type { BackupDisk } from '../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Failures } from '../remote/failures.ts';
-import { RepositoryLost } from '../repository/trouble.ts';
 
 const patience = 'Backups that are due are tried again.';
 
 /** Errors in the connection between this host and the one that holds a backup disk. */
 export const failuresWith = (disk: string, holder: string): Failures => ({
   lost: (said) =>
-    new RepositoryLost({
+    new MinimeError({
       kind: 'unreachable',
       message: `The connection to ${holder}, which holds the backup disk ${disk}, is lost.`,
       cause: said === '' ? `${holder} failed, or the disk is moving to another host.` : said,

@@ -14,10 +14,10 @@ import type { OpenPointFiles } from './pointFiles.ts';
 import { type Mountable, readMountables } from './volumeNames.ts';
 
 /**
- * The appliance takes 20 s or more where QEMU emulates the processor, and on its first start on a host it is
- * built first.
+ * The appliance takes 20 s of processor time or more where QEMU emulates the processor, and on its first start on a
+ * host it is built first. It has a low priority, so on a busy host that takes minutes. An admin can cancel it.
  */
-const launchMs = 240_000;
+const launchMs = 600_000;
 /** The appliance needs 1.3 GB; the rest stays free for the VMs. */
 const neededMemory = 2 * 2 ** 30;
 /** Our own connection, which keeps the server alive, and those of libguestfs. */

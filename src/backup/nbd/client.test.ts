@@ -76,11 +76,18 @@ it('thousands of replies that arrive at once each reach their request', async ()
 });
 
 const excess = Buffer.concat([Buffer.alloc(8), Buffer.alloc(513, 1)]);
+const largeHole = Buffer.concat([Buffer.alloc(8), nbd.encodeNumber(513)]);
 it.each<[string, (cookie: Buffer) => Buffer]>([
   ['closes the connection in the middle of a reply', (cookie) => simpleReply(cookie, Buffer.alloc(100))],
   ['speaks another protocol', () => Buffer.alloc(16, 'HTTP/1.1')],
   ['answers what nobody has asked', () => simpleReply(Buffer.alloc(8, 7), Buffer.alloc(512))],
   ['sends more than it was asked for', (cookie) => chunk(cookie, nbd.chunks.offsetData, excess)],
+  [
+    'sends less than it was asked for',
+    (cookie) => chunk(cookie, nbd.chunks.offsetData, excess.subarray(0, -2)),
+  ],
+  ['sends nothing', (cookie) => chunk(cookie, 0, Buffer.alloc(0))],
+  ['claims a larger hole than it was asked for', (cookie) => chunk(cookie, nbd.chunks.offsetHole, largeHole)],
   ['reports an error without its number', (cookie) => chunk(cookie, nbd.errorBit, Buffer.alloc(0))],
 ])('all requests reject if the server %s', async (_, answer) => {
   const client = await clientOf(async (incoming, socket) => {

@@ -1,15 +1,11 @@
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
-import { MinimeError } from '../../contract/errors.ts';
+import type { Socket } from 'node:net';
 import type { Image } from '../image/image.ts';
-import { Incoming } from './incoming.ts';
+import { type Connection, connectTo, type NbdExport, silenceMs } from './connection.ts';
+import { bounded, type Errors } from './errors.ts';
+import type { Incoming } from './incoming.ts';
 import * as nbd from './protocol.ts';
 
-/** A server that does not answer a request for this long hangs, for example on dead storage. */
-const silenceMs = 60_000;
-/** Far more than any request asks for. */
-const maximumReply = 64 * 1024 * 1024;
-const receiveBytes = 256 * 1024;
 const nothing = Buffer.alloc(0);
 
 /** What a server reports about consecutive bytes, in one metadata context. */
@@ -22,19 +18,12 @@ interface Pending {
   /** Receives the data of a read. Undefined for requests that return none. */
   data?: Buffer;
   offset: number;
+  /** How much of the data is there, from its beginning. QEMU sends the parts in order. */
+  received: number;
   extents: Extent[];
   error?: Error;
   resolve: () => void;
   reject: (error: Error) => void;
-}
-
-export interface NbdExport {
-  socket: string;
-  name: string;
-  /** What the export is, for messages: "the disk vda". */
-  what: string;
-  /** Metadata context that `status` queries: "base:allocation", "qemu:dirty-bitmap:NAME". */
-  context?: string;
 }
 
 /** One export of an NBD server on a Unix socket. Requests may overlap. */
@@ -48,10 +37,7 @@ export class NbdClient implements Image {
   #cookie = 0;
   #closed: Error | undefined;
 
-  private constructor(
-    { socket, incoming, errors }: Connection,
-    { size, hasContext }: { size: number; hasContext: boolean },
-  ) {
+  private constructor({ socket, incoming, errors, size, hasContext }: Connection) {
     this.size = size;
     this.#socket = socket;
     this.#incoming = incoming;
@@ -65,38 +51,13 @@ export class NbdClient implements Image {
     this.#receive();
   }
 
-  /**
-   * Rejects with `unreachable` if no server listens there, with `not-found` if there is no such export or
-   * context.
-   */
+  /** Rejects like `connectTo`. */
   static async open(from: NbdExport): Promise<NbdClient> {
-    const incoming = new Incoming();
-    const buffer = Buffer.allocUnsafe(receiveBytes);
-    // One buffer for everything that arrives: allocating one for each part would take a fifth of the time.
-    const callback = (length: number): boolean => {
-      incoming.push(buffer.subarray(0, length));
-      return true;
-    };
-    const socket = connect({ path: from.socket, onread: { buffer, callback } });
-    const errors = errorsOf(from.what);
-    socket.on('error', (error) => incoming.fail(errors.lost(error.message)));
-    socket.on('close', () => incoming.fail(errors.lost('it closed the connection')));
-    const onSilence = (): void => incoming.fail(errors.lost('it does not answer'));
-    socket.setTimeout(silenceMs).on('timeout', onSilence);
-    const connection = { socket, incoming, errors };
-    try {
-      const facts = await negotiate(connection, from);
-      // From here on, silence is an error only while a request is pending.
-      socket.off('timeout', onSilence);
-      return new NbdClient(connection, facts);
-    } catch (error) {
-      socket.destroy();
-      throw error;
-    }
+    return new NbdClient(await connectTo(from));
   }
 
   async read(offset: number, length: number, into?: Buffer): Promise<Buffer> {
-    const data = into?.subarray(0, length).fill(0) ?? Buffer.alloc(length);
+    const data = into?.subarray(0, length) ?? Buffer.allocUnsafe(length);
     await this.#request(nbd.commands.read, offset, length, { data });
     return data;
   }
@@ -146,6 +107,7 @@ export class NbdClient implements Image {
       const cookie = ++this.#cookie;
       const pending: Pending = {
         offset,
+        received: 0,
         extents: [],
         resolve: () => resolve(pending),
         reject,
@@ -179,8 +141,10 @@ export class NbdClient implements Image {
 
   #receiveSimple(cookie: number, code: number): void {
     const pending = this.#pendingOf(cookie);
+    const data = code === 0 ? (pending.data ?? nothing) : nothing;
     if (code !== 0) pending.error = this.#errors.refused(code);
-    this.#next(code === 0 ? (pending.data ?? nothing) : nothing, () => this.#finish(cookie, pending));
+    pending.received = data.length;
+    this.#next(data, () => this.#finish(cookie, pending));
   }
 
   #receiveChunk(cookie: number, { flags, type }: { flags: number; type: number }): void {
@@ -207,11 +171,7 @@ export class NbdClient implements Image {
   #receiveData(pending: Pending, length: number, after: () => void): void {
     const place = Buffer.allocUnsafe(8);
     this.#next(place, () => {
-      const at = Number(place.readBigUInt64BE(0)) - pending.offset;
-      const bytes = length - place.length;
-      if (pending.data === undefined || bytes < 0 || at < 0 || at + bytes > pending.data.length)
-        throw this.#errors.lost('it sends other data than it was asked for');
-      this.#next(pending.data.subarray(at, at + bytes), after);
+      this.#next(nextPart(pending, place, length - place.length, this.#errors), after);
     });
   }
 
@@ -240,9 +200,12 @@ export class NbdClient implements Image {
   }
 
   #finish(cookie: number, pending: Pending): void {
+    const { data, received, error } = pending;
+    if (error === undefined && data !== undefined && received < data.length)
+      throw this.#errors.lost('it sends less than it was asked for');
     this.#pending.delete(cookie);
-    if (pending.error === undefined) pending.resolve();
-    else pending.reject(pending.error);
+    if (error === undefined) pending.resolve();
+    else pending.reject(error);
     this.#receive();
   }
 }
@@ -255,72 +218,18 @@ function apply(pending: Pending, type: number, payload: Buffer, errors: Errors):
   } else if (type === nbd.chunks.blockStatus) {
     for (let at = 4; at + 8 <= payload.length; at += 8)
       pending.extents.push({ length: payload.readUInt32BE(at), flags: payload.readUInt32BE(at + 4) });
+  } else if (type === nbd.chunks.offsetHole) {
+    if (payload.length < 12) throw errors.lost('it does not speak the NBD protocol');
+    nextPart(pending, payload, payload.readUInt32BE(8), errors).fill(0);
   }
-  // A hole needs no action: the buffer already holds zeros.
 }
 
-async function negotiate(
-  { socket, incoming, errors }: Connection,
-  { name, context }: NbdExport,
-): Promise<{ size: number; hasContext: boolean }> {
-  const greeting = await incoming.take(18);
-  if (greeting.readBigUInt64BE(0) !== nbd.magic.greeting || greeting.readBigUInt64BE(8) !== nbd.magic.option)
-    throw errors.lost('it does not speak the NBD protocol');
-  socket.write(nbd.encodeNumber(nbd.clientFlags));
-  const ask = async (option: number, data: Buffer): Promise<Map<number, Buffer>> => {
-    socket.write(nbd.encodeOption(option, data));
-    const replies = new Map<number, Buffer>();
-    for (;;) {
-      const header = await incoming.take(20);
-      const type = header.readUInt32BE(12);
-      const payload = await incoming.take(bounded(header.readUInt32BE(16), errors));
-      if (header.readBigUInt64BE(0) !== nbd.magic.optionReply)
-        throw errors.lost('it does not speak the NBD protocol');
-      if ((type & nbd.refusedBit) !== 0) throw errors.notOffered(payload.toString());
-      if (type === nbd.optionReplies.ack) return replies;
-      // Of the information about the export, only its size matters here.
-      if (type !== nbd.optionReplies.info || payload.readUInt16BE(0) === nbd.infoExport)
-        replies.set(type, payload);
-    }
-  };
-  if (context !== undefined) {
-    await ask(nbd.options.structuredReply, Buffer.alloc(0));
-    const query = [nbd.encodeText(name), nbd.encodeNumber(1), nbd.encodeText(context)];
-    const contexts = await ask(nbd.options.setMetaContext, Buffer.concat(query));
-    if (!contexts.has(nbd.optionReplies.metaContext)) throw errors.notOffered(`it has no context ${context}`);
-  }
-  const facts = await ask(nbd.options.go, Buffer.concat([nbd.encodeText(name), Buffer.alloc(2)]));
-  const info = facts.get(nbd.optionReplies.info);
-  if (info === undefined) throw errors.lost('it does not say how large the export is');
-  return { size: Number(info.readBigUInt64BE(2)), hasContext: context !== undefined };
+/** Where the next bytes of a read belong. `place` begins with their position in the disk, as the server states it. */
+function nextPart(pending: Pending, place: Buffer, bytes: number, errors: Errors): Buffer {
+  const { data = nothing, received, offset } = pending;
+  const isNext = Number(place.readBigUInt64BE(0)) === offset + received;
+  if (!isNext || bytes < 0 || received + bytes > data.length)
+    throw errors.lost('it sends other data than it was asked for');
+  pending.received += bytes;
+  return data.subarray(received, pending.received);
 }
-
-/** Returns `length`, unless no honest server would announce that much. */
-function bounded(length: number, errors: Errors): number {
-  if (length > maximumReply) throw errors.lost('it announces more than it was asked for');
-  return length;
-}
-
-interface Connection {
-  socket: Socket;
-  incoming: Incoming;
-  errors: Errors;
-}
-
-/** NBD uses the error numbers of Linux. */
-const noSpace = 28;
-
-const errorsOf = (what: string) => ({
-  lost: (why: string): MinimeError =>
-    new MinimeError({ kind: 'unreachable', message: `The connection to QEMU for ${what} was lost: ${why}.` }),
-  notOffered: (why: string): MinimeError =>
-    new MinimeError({ kind: 'not-found', message: `QEMU does not offer ${what}: ${why}` }),
-  refused: (code: number): Error => {
-    // The same error as if this program had written the file itself.
-    if (code === noSpace)
-      return Object.assign(new Error('ENOSPC: no space left'), { code: 'ENOSPC', path: what });
-    const reason = code === 5 ? 'input/output error' : `error ${code}`;
-    return new MinimeError({ kind: 'storage', message: `QEMU could not read or write ${what}: ${reason}.` });
-  },
-});
-type Errors = ReturnType<typeof errorsOf>;

@@ -1,7 +1,8 @@
+import { setMaxListeners } from 'node:events';
 import { blockBytes, differentBlocks, hashBytes, hashesOf, isZero } from '../blocks.ts';
 import type { BlockSink } from '../repository/images/diskWriter.ts';
 import type { Limiter } from './limiter.ts';
-import { type BlockSource, blocksOfData, type Piece, piecesOf, type Selection } from './pieces.ts';
+import { type BlockSource, type Piece, piecesOf, type Selection } from './pieces.ts';
 
 export interface CopyOptions {
   limiter: Limiter;
@@ -21,18 +22,35 @@ export async function copyDisk(
   options: CopyOptions,
 ): Promise<void> {
   const pieces = piecesOf(from, selection);
+  const { parallel, together } = selection;
+  // Each piece that waits for the limiter listens.
+  setMaxListeners(0, options.signal);
   const work = async (): Promise<void> => {
-    const buffer = Buffer.allocUnsafe(blocksOfData * blockBytes);
-    for (let next = await pieces.next(); next.done !== true; next = await pieces.next()) {
+    const rooms = Array.from({ length: together }, () => new Room());
+    const copyNext = async (room: Room): Promise<boolean> => {
+      const next = await pieces.next();
       options.signal.throwIfAborted();
-      await copyPiece({ from, to, buffer }, next.value, options);
-    }
+      if (next.done !== true) await copyPiece({ from, to, room }, next.value, options);
+      return next.done !== true;
+    };
+    let isMore = true;
+    while (isMore) isMore = (await Promise.all(rooms.map(copyNext))).every(Boolean);
   };
-  await Promise.all(Array.from({ length: selection.parallel }, work));
+  await Promise.all(Array.from({ length: parallel / together }, work));
+}
+
+/** A buffer that is used for one piece after the other. Most pieces are small, and allocating takes time. */
+class Room {
+  #buffer = Buffer.alloc(0);
+
+  for(length: number): Buffer {
+    if (this.#buffer.length < length) this.#buffer = Buffer.allocUnsafeSlow(length);
+    return this.#buffer;
+  }
 }
 
 async function copyPiece(
-  { from, to, buffer }: { from: BlockSource; to: BlockSink; buffer: Buffer },
+  { from, to, room }: { from: BlockSource; to: BlockSink; room: Room },
   { first, count, zeros }: Piece,
   { limiter, signal, onRead }: CopyOptions,
 ): Promise<void> {
@@ -41,7 +59,7 @@ async function copyPiece(
   const length = Math.min(count * blockBytes, from.size - offset);
   if (!zeros) await limiter.take(length, signal);
   if (!zeros || !isZero(before)) {
-    const data = zeros ? Buffer.alloc(length) : await from.read(offset, length, buffer);
+    const data = zeros ? Buffer.alloc(length) : await from.read(offset, length, room.for(length));
     const hashes = hashesOf(data);
     for (const { start, end } of differentBlocks(before, hashes)) {
       const bytes = data.subarray(start * blockBytes, end * blockBytes);

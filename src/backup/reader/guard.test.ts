@@ -88,6 +88,21 @@ describe('a backup of a running VM', () => {
       await expect(explain()).rejects.toMatchObject({ kind: 'conflict' });
     }
   });
+
+  it('reports that reason also if the host has stood still before libvirt dropped the job', async () => {
+    let now = 0;
+    const sleep = async (): Promise<void> => {
+      if (now > 0) job = 'error: Domain backup job: no domain backup job present';
+      now += 10_000;
+    };
+    const clock = { ...guarded.host.clock, elapsed: () => now, sleep };
+    const explained = explainLoss(
+      { virsh: guarded.virsh, clock },
+      uuid,
+      new Error('the connection was closed'),
+    );
+    await expect(explained).rejects.toMatchObject({ kind: 'busy' });
+  });
 });
 
 it('what a VM overwrites during its backup goes to the disk that an admin has mounted for that', async () => {

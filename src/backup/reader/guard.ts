@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { MinimeError } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../../host/host.ts';
 import { backupJobOf } from '../../host/linux/libvirt/backupJob.ts';
 import { libvirtPaths } from '../../host/linux/libvirt/paths.ts';
@@ -15,7 +15,11 @@ const useAnother = `mount a larger local disk at ${libvirtPaths.backupScratch} o
 const looksPerQuestion = 8;
 /** A repository on dead storage must not keep the job open, and with it the old blocks of the guest. */
 const stalledMs = 120_000;
-const droppedMs = 2000;
+/**
+ * How often libvirt is asked whether it has dropped a job. Counted, because a busy host takes seconds for that, and may
+ * stand still meanwhile.
+ */
+const dropLooks = 100;
 
 export interface Guarded {
   host: Host;
@@ -89,7 +93,7 @@ export async function mustNotDelayFailover(host: Host): Promise<void> {
  * Rejects with `conflict` if the VM has stopped, with `busy` if it has migrated. If libvirt does not answer,
  * the VM and the job continue without it.
  */
-async function mustRun(virsh: Virsh, uuid: string): Promise<void> {
+export async function mustRun(virsh: Virsh, uuid: string): Promise<void> {
   let said: string;
   try {
     said = (await virsh.run(['domstate', uuid, '--reason'])).trim();
@@ -106,18 +110,23 @@ async function mustRun(virsh: Virsh, uuid: string): Promise<void> {
  * is found.
  */
 export async function explainLoss(
-  { virsh, clock }: { virsh: Virsh; clock: Clock },
+  { virsh, clock }: { virsh: Virsh; clock: Pick<Clock, 'sleep'> },
   uuid: string,
   error: unknown,
 ): Promise<never> {
   await mustRun(virsh, uuid);
   // QEMU closes the connection first, and libvirt drops the job a moment later.
-  for (const end = clock.elapsed() + droppedMs; clock.elapsed() < end; await clock.sleep(100)) {
-    const job = await backupJobOf(virsh, uuid).catch(() => 'not known');
-    if (job !== undefined) continue;
-    // libvirt may have noticed only now that QEMU has died.
-    await mustRun(virsh, uuid);
-    throw gaveWay();
+  for (let look = 1; look <= dropLooks; look++) {
+    const job = await backupJobOf(virsh, uuid).catch((failure: unknown) => {
+      if (toErrorInfo(failure).kind === 'timeout') throw error;
+      return 'not known';
+    });
+    if (job === undefined) {
+      // libvirt may have noticed only now that QEMU has died.
+      await mustRun(virsh, uuid);
+      throw gaveWay();
+    }
+    await clock.sleep(100);
   }
   throw error;
 }

@@ -9,7 +9,7 @@ import type { Virsh } from '../../host/linux/libvirt/virsh.ts';
 import { NbdClient } from '../nbd/client.ts';
 import { newCheckpoint, tidyCheckpoints } from './checkpoints.ts';
 import { gone, jobCleanup, settled } from './endAfterwards.ts';
-import { explainLoss, watchGuest } from './guard.ts';
+import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import {
   backupXml,
   bitmapOf,
@@ -40,16 +40,18 @@ export async function beginJob(deps: JobDeps, uuid: string, options: JobOptions)
   const { repositoryId, last, reserve } = options;
   // A job is left over if a run was killed together with the process that would have ended it.
   await endBackupJob(virsh, clock, uuid);
-  const disks = disksOf(await virsh.run(['dumpxml', uuid]));
+  const definition = await virsh.run(['dumpxml', uuid]);
+  const disks = disksOf(definition);
   if (disks.length === 0) {
     throw new MinimeError({ kind: 'unsupported', message: 'This VM has no disk that could be backed up.' });
   }
   const trackedBefore = withSameImage(disks, options.tracked);
   const before = last === null ? undefined : { name: last, disks: trackedBefore };
-  await tidyCheckpoints(virsh, uuid, repositoryId, before);
+  const [{ mark, socket, scratchFolder, scratch }] = await Promise.all([
+    filesFor(virsh, { uuid, definition }, options.scratchFolder),
+    tidyCheckpoints(virsh, uuid, repositoryId, before),
+  ]);
   const wanted = trackedBefore.length === 0 ? undefined : before;
-
-  const { mark, socket, scratchFolder, scratch } = await filesFor(virsh, uuid, options.scratchFolder);
   const ender = jobCleanup(uuid, mark, [socket, ...disks.map(({ target }) => scratch(target))]);
   /** True from the moment when libvirt is asked to begin the job until it has answered. */
   let isAsked = false;
@@ -119,9 +121,9 @@ type Begun = Pick<Job, 'incremental' | 'doubt' | 'checkpoint'>;
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose
- * bitmap is missing or broken.
+ * bitmap is missing or broken. Rejects like `mustRun` if the VM has stopped.
  */
-async function beginBest(
+export async function beginBest(
   virsh: Virsh,
   uuid: string,
   plan: Omit<JobPlan, 'since'>,
@@ -149,6 +151,7 @@ async function beginBest(
     } catch (error) {
       // Only a refusal by libvirt is a reason to try another way.
       if (!isRefusal(error)) throw error;
+      await mustRun(virsh, uuid);
       doubt ??= `libvirt says: ${error.info.message.replace(/^.*?error: /, '')}`;
       refusal = error;
     }
@@ -164,9 +167,16 @@ interface JobFiles {
   scratch: (target: string) => string;
 }
 
-async function filesFor(virsh: Virsh, uuid: string, scratchFolder: string | undefined): Promise<JobFiles> {
+/** `definition`: of the running VM. */
+interface RunningVm {
+  uuid: string;
+  definition: string;
+}
+
+async function filesFor(virsh: Virsh, vm: RunningVm, scratchFolder: string | undefined): Promise<JobFiles> {
+  const { uuid } = vm;
   const folders = (await readdir(libvirtPaths.state)).filter((name) => name.startsWith('domain-'));
-  const own = await folderOf(virsh, uuid, folders);
+  const own = await folderOf(virsh, vm, folders);
   const folder = scratchFolder ?? own;
   await removeScratchFiles(uuid, [folder, ...folders.map((name) => join(libvirtPaths.state, name))]);
   const run = randomBytes(4).toString('hex');
@@ -183,8 +193,12 @@ async function filesFor(virsh: Virsh, uuid: string, scratchFolder: string | unde
  * libvirt's folder for this run of the VM: `domain-ID-NAME`, with NAME shortened. It is gone when the VM stops, but
  * after a power cut those of earlier runs are still there, and libvirt begins to count again.
  */
-async function folderOf(virsh: Virsh, uuid: string, folders: readonly string[]): Promise<string> {
-  const begin = `domain-${(await virsh.run(['domid', uuid])).trim()}-`;
+export async function folderOf(
+  virsh: Virsh,
+  { uuid, definition }: RunningVm,
+  folders: readonly string[],
+): Promise<string> {
+  const begin = `domain-${/^<domain [^>]*\bid=['"](\d+)['"]/.exec(definition)?.[1]}-`;
   const found = folders.filter((each) => each.startsWith(begin));
   const vm = found.length < 2 ? '' : (await virsh.run(['domname', uuid])).trim();
   const [name = found[0]] = found

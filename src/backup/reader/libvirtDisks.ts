@@ -1,14 +1,22 @@
+import { MinimeError } from '../../contract/errors.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import type { Host } from '../../host/host.ts';
 import { libvirtPaths } from '../../host/linux/libvirt/paths.ts';
 import { Virsh } from '../../host/linux/libvirt/virsh.ts';
 import type { Runner } from '../../host/ports/runner.ts';
+import { exclusivelyOr } from '../exclusively.ts';
 import { mustHaveRoom } from './guard.ts';
 import { beginJob } from './job.ts';
 import { readStopped } from './stoppedVm.ts';
 import type { VmDisks } from './vmDisks.ts';
 
-/** Reads the disks of VMs on this Linux host, running or not. */
+/** Longer than it takes to give snapshots back to libvirt once a VM has arrived. */
+const moveWaitS = 5;
+
+/**
+ * Reads the disks of VMs on this Linux host, running or not. A job never begins while the VM is being migrated: each
+ * would prevent the other.
+ */
 export function libvirtDisks(host: Host, runner: Runner): VmDisks {
   const virsh = new Virsh(runner);
   return {
@@ -17,7 +25,9 @@ export function libvirtDisks(host: Host, runner: Runner): VmDisks {
       const scratchFolder = options.scratchFolder ?? (await scratchDisk(host));
       await mustHaveRoom(scratchFolder ?? libvirtPaths.state, options.reserve);
       const chosen = scratchFolder === undefined ? {} : { scratchFolder };
-      return await beginJob({ host, virsh }, uuid, { ...options, ...chosen });
+      const begin = () => beginJob({ host, virsh }, uuid, { ...options, ...chosen });
+      const waiting = { waitS: moveWaitS, occupied: leaving(name) };
+      return await exclusivelyOr(host, `snapshots-${uuid}`, waiting, begin);
     },
   };
 }
@@ -28,3 +38,10 @@ export async function scratchDisk({ machine }: Pick<Host, 'machine'>): Promise<s
   const isMounted = (await machine.mounts()).some(({ folder }) => folder === backupScratch);
   return isMounted ? backupScratch : undefined;
 }
+
+const leaving = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `${name} was not backed up, because it is being migrated.`,
+    remedy: 'Once it has arrived, back it up on its new host.',
+  });

@@ -19,6 +19,8 @@ export interface Selection {
    * mostly wait. QEMU reads 16 of them at a time; the others are compared and written meanwhile, or are next.
    */
   parallel: number;
+  /** How many of them are requested together: to wake QEMU for each small piece takes as long as reading it. */
+  together: number;
 }
 
 /** `qemu:dirty-bitmap:…`: bit 0 is set where something was written. */
@@ -26,16 +28,18 @@ export const changedBlocks: Selection = {
   wanted: (flags) => (flags & 1) !== 0,
   others: 'unchanged',
   parallel: 32,
+  together: 8,
 };
 /** `base:allocation`: bit 1 is set where zeros are read. */
 export const allBlocks: Selection = {
   wanted: (flags) => (flags & 2) === 0,
   others: 'zeros',
   parallel: 4,
+  together: 1,
 };
 
 const windowBytes = 2 ** 30;
-export const blocksOfData = 16; // 1 MiB: what one request reads
+const blocksOfData = 16; // 1 MiB: what one request reads
 const blocksOfZeros = 256;
 
 /** A disk as it was at one moment. */

@@ -10,7 +10,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { Runner } from '../../host/ports/runner.ts';
 import { writeAtomically } from '../../host/util/atomicFile.ts';
 import type { Machine } from '../../provision/prepareMachine.ts';
-import { alias, typeOf } from './knownKey.ts';
+import { alias, findKnownKey, knownHostsFiles, typeOf } from './knownKey.ts';
 
 /** The first command also waits while the admin types a password, for which sshd allows two minutes. */
 const timeoutMs = 150_000;
@@ -64,7 +64,7 @@ async function sshFor({ port, hostKey }: MachinePlace, folder: string): Promise<
     ServerAliveInterval: '10',
     LogLevel: 'ERROR',
     ...(hostKey === undefined
-      ? { StrictHostKeyChecking: 'ask' }
+      ? { StrictHostKeyChecking: 'ask', ...knownHostsFiles }
       : { StrictHostKeyChecking: 'yes', UserKnownHostsFile: known, HostKeyAlias: alias }),
   };
   return [
@@ -90,13 +90,11 @@ async function execute(
 
 async function hostKeyOf(runner: Runner, { machine, port, hostKey }: MachinePlace): Promise<string> {
   if (hostKey !== undefined) return hostKey;
-  const found = await runner.run(['ssh-keygen', '-F', port === 22 ? machine : `[${machine}]:${port}`]);
-  const keys = found.stdout.split('\n').filter((line) => !/^(#|@|$)/.test(line));
-  const key = (keys.find((line) => line.includes(' ssh-ed25519 ')) ?? keys[0])?.split(' ')[2];
+  const key = await findKnownKey(runner, { machine, port });
   if (key !== undefined) return key;
   throw new MinimeError({
     kind: 'host-key-unknown',
-    message: `The host key of ${machine} is not in ~/.ssh/known_hosts.`,
+    message: `The host key of ${machine} is neither in ~/.ssh/known_hosts nor in /etc/ssh/ssh_known_hosts.`,
     remedy: `Log in there once with ssh, and confirm the key. Then try again.`,
   });
 }

@@ -1,5 +1,4 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { RepositoryLost } from '../repository/trouble.ts';
 
 const setUpAgain =
   'In Minime, open Backups and choose "Set up again" beside this repository. It renews the program and the key on that machine.';
@@ -10,7 +9,7 @@ const setUpAgain =
  */
 export interface Failures {
   /** The connection broke during a call. */
-  lost: (said: string) => RepositoryLost;
+  lost: (said: string) => MinimeError;
   /** The other side never answered. */
   refusal: (said: string) => MinimeError;
   /** The program there uses another version of the protocol. */
@@ -24,8 +23,8 @@ export const failuresOf = (name: string): Failures => ({
   otherProgram: () => versionMismatch(name),
 });
 
-const lost = (name: string, said: string): RepositoryLost =>
-  new RepositoryLost({
+const lost = (name: string, said: string): MinimeError =>
+  new MinimeError({
     kind: 'unreachable',
     message: `The connection to ${name} is lost.`,
     ...(said === '' ? {} : { cause: said }),

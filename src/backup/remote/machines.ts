@@ -25,5 +25,6 @@ export const addMachine = ({ host, runner }: Deps, place: MachinePlace, program:
     return formatMachinePlace({ ...place, hostKey: await hostKey() });
   });
 
-export const removeMachine = ({ host, runner }: Deps, place: MachinePlace): Promise<void> =>
+/** Resolves like `leaveMachine`. */
+export const removeMachine = ({ host, runner }: Deps, place: MachinePlace): Promise<boolean> =>
   asAdmin(runner, place, async ({ machine }) => await leaveMachine(machine, await publicKeyFor(host, place)));

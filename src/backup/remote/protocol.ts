@@ -1,9 +1,10 @@
 import { ProgressType } from 'vscode-jsonrpc/node';
 import { z } from 'zod';
-import { pointNameSchema } from '../../contract/backups/backup.ts';
+import { clusterHostsSchema, pointNameSchema } from '../../contract/backups/pointPlace.ts';
 import { errorInfoSchema } from '../../contract/errors.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { ImageFile } from '../image/image.ts';
+import { writerSchema } from '../repository/folder/turns.ts';
 import {
   changedParts,
   diskSchema,
@@ -36,8 +37,9 @@ const path = z.string().max(4096);
 const bytes = z.custom<Buffer>((value) => Buffer.isBuffer(value) && value.length <= maximumBytes);
 const withBytes = z.object({ bytes });
 const vm = z.object({ uuid: vmUuidSchema });
+const vmAndWriter = vm.extend({ writer: writerSchema.optional() });
 const point = vm.extend({ name: pointNameSchema });
-const user = vm.extend({ name: z.string().max(1000) });
+const user = vm.extend({ name: z.string().max(1000), cluster: clusterHostsSchema.optional() });
 const handle = z.object({ disk: count });
 
 const imageSchema: z.ZodType<ImageFile> = z.lazy(() =>
@@ -76,8 +78,15 @@ export const repositoryCalls = {
   },
   noteUse: { params: point.extend({ user }), result: z.object({ isNew: z.boolean() }) },
   endUse: { params: point.extend({ user: vmUuidSchema }), result: nothing },
-  takeTurn: { params: vm, result: z.object({ ahead: count }) },
-  endTurn: { params: vm, result: nothing },
+  /** An earlier program ignores the writer, and reports no others. */
+  takeTurn: {
+    params: vmAndWriter,
+    result: z.object({
+      ahead: count,
+      others: z.array(z.object({ writer: writerSchema, sign: z.number() })).optional(),
+    }),
+  },
+  endTurn: { params: vmAndWriter, result: nothing },
   changes: {
     params: z.object({
       lists: z.array(path).max(10_000),

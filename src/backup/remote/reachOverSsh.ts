@@ -11,7 +11,7 @@ import { signingKeys } from '../key.ts';
 import type { Repository } from '../repository/repository.ts';
 import { failuresOf } from './failures.ts';
 import { keepOpen } from './keepOpen.ts';
-import { alias, typeOf } from './knownKey.ts';
+import { alias, knownHostsFiles, typeOf } from './knownKey.ts';
 import { openWithin } from './openWithin.ts';
 import { sshKeyOf } from './sshKey.ts';
 
@@ -58,9 +58,7 @@ async function commandTo(host: Host, place: MachinePlace, folder: string): Promi
     { login: `${user}@${machine}`, port },
     {
       IdentityFile: key,
-      ...(hostKey === undefined
-        ? { UserKnownHostsFile: '~/.ssh/known_hosts' }
-        : { UserKnownHostsFile: known, HostKeyAlias: alias }),
+      ...(hostKey === undefined ? knownHostsFiles : { UserKnownHostsFile: known, HostKeyAlias: alias }),
       ConnectTimeout: '10',
       ServerAliveInterval: '10',
       ServerAliveCountMax: '3',

@@ -20,8 +20,8 @@ export async function openRemote(connection: RepositoryConnection, name: string)
     uses: async () => (await ask('uses', {})).uses,
     noteUse: async (at, user) => (await ask('noteUse', { ...at, user })).isNew,
     endUse: async (at, user) => void (await ask('endUse', { ...at, user })),
-    takeTurn: (uuid) => ask('takeTurn', { uuid }),
-    endTurn: async (uuid) => void (await ask('endTurn', { uuid })),
+    takeTurn: (uuid, writer) => ask('takeTurn', { uuid, writer }),
+    endTurn: async (uuid, writer) => void (await ask('endTurn', { uuid, writer })),
     changes: async (lists, part) => (await ask('changes', { lists: [...lists], part })).changed,
     verify: async (disk, { signal, onRead }) =>
       void (await ask('verify', { disk }, { signal, onProgress: onRead })),

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Readable } from 'node:stream';
 import { type CancellationToken, ResponseError } from 'vscode-jsonrpc/node';
 import { z } from 'zod';
@@ -45,6 +46,8 @@ export async function serveRepository(
   const session = new Session(open);
   const handlers = session.handlers;
   const gone = new AbortController();
+  // Each request listens until it ends, and a host sends many at a time.
+  setMaxListeners(0, gone.signal);
   for (const name of Object.keys(repositoryCalls) as RepositoryCall[]) {
     // Each handler takes what the schema of the same name returns.
     const handle = handlers[name] as (params: unknown, context: Context) => Promise<unknown>;
@@ -131,8 +134,8 @@ class Session {
       uses: async () => ({ uses: await (await there()).uses() }),
       noteUse: async ({ user, ...at }) => ({ isNew: await (await there()).noteUse(at, user) }),
       endUse: async ({ user, ...at }) => done((await there()).endUse(at, user)),
-      takeTurn: async ({ uuid }) => await (await there()).takeTurn(uuid),
-      endTurn: async ({ uuid }) => done((await there()).endTurn(uuid)),
+      takeTurn: async ({ uuid, writer }) => await (await there()).takeTurn(uuid, writer),
+      endTurn: async ({ uuid, writer }) => done((await there()).endTurn(uuid, writer)),
       changes: async ({ lists, part }) => {
         const repository = await there();
         for (const list of lists) mustBeOfPoint(repository, list);

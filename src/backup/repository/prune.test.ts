@@ -10,7 +10,8 @@ import { leastVerified, verify } from '../restore/verify.ts';
 import { hasQemu, images, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import { workers } from '../work.ts';
 import { type Point, placeOfPoint } from './points/points.ts';
-import { deletePoint, keep, prune } from './prune.ts';
+import { PointWriter } from './points/pointWriter.ts';
+import { deletePoint, keep, keepForRestore, prune } from './prune.ts';
 
 const onlyLast = { last: 1, days: 0, weeks: 0, months: 0, years: 0 };
 const dayMs = 86_400_000;
@@ -48,6 +49,29 @@ describe.runIf(hasQemu)('restore points that build on each other', () => {
     expect(await site.verdicts()).toEqual([true, true, true]);
   });
 
+  it('stay as long as an admin or a restore wants, also if that began while they were verified', async () => {
+    const points = await site.points();
+    const [first, second] = made;
+    if (first === undefined || second === undefined) throw new Error('there are no points');
+    await keep(first, true);
+    await keepForRestore(second, now);
+    await verify(systemClock, points, () => true, { signal, onProgress: () => undefined });
+    const marks = (await site.points()).good.map(({ kept, neededUntil }) => ({ kept, neededUntil }));
+    expect(marks).toEqual([{ kept: true }, { kept: false, neededUntil: now + 7 * dayMs }, { kept: false }]);
+  });
+
+  it('are not made if an admin has deleted the last one meanwhile', async () => {
+    const writer = await PointWriter.begin(site.place, { full: false, signal });
+    const disk = await site.fill(writer, 'all');
+    await deletePoint(site.place.repository, await site.points(), {
+      uuid,
+      name: made[2]?.manifest.name ?? '',
+    });
+    await expect(site.publish(writer, disk)).rejects.toThrow('was deleted during this backup');
+    await writer.abandon();
+    expect(await site.verdicts()).toEqual([true, true]);
+  });
+
   it('are verified in turn: next the one whose last verification was longest ago', async () => {
     const [first, second, third] = made.map(({ manifest }) => manifest.name);
     const order: (string | undefined)[] = [];
@@ -71,6 +95,27 @@ describe.runIf(hasQemu)('restore points that build on each other', () => {
       made[2]?.manifest.name,
     ]);
   });
+});
+
+it.runIf(hasQemu)('a restore point stays if a restore begins while others are deleted', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'minime-pruning-'));
+  try {
+    const site = await SampleRepository.create(folder);
+    for (let count = 0; count < 4; count++) await site.backUp('all', { full: true });
+    const { good, bad } = await site.points();
+    const [, second, third] = good;
+    if (second === undefined || third === undefined) throw new Error('there are no points');
+    const remove = async (...given: Parameters<typeof third.repository.remove>): Promise<void> => {
+      await keepForRestore(second, now);
+      await third.repository.remove(...given);
+    };
+    const slow = good.map((point) => ({ ...point, repository: { ...point.repository, remove } }));
+    const names = (points: readonly Point[]): string[] => points.map(({ manifest }) => manifest.name);
+    expect(names(await prune({ good: slow, bad }, onlyLast, now))).toEqual(names([third]));
+    expect(names((await site.points()).good)).toEqual(names(good.filter((point) => point !== third)));
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 });
 
 it.runIf(hasQemu)('a restore point stays for a week after someone began to restore from it', async () => {

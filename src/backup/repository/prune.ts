@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Retention } from '../../contract/backups/backup.ts';
+import { type ClusterHosts, pointOfFile } from '../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { PointUse } from './folder/uses.ts';
 import type { PointPlace } from './points/manifest.ts';
@@ -10,6 +11,7 @@ import {
   type Points,
   parentsOf,
   placeOfPoint,
+  readKeepMark,
 } from './points/points.ts';
 import { type Repository, readNote } from './repository.ts';
 import { expired } from './retention.ts';
@@ -49,10 +51,20 @@ function belowBad(good: readonly Point[], { name, parents }: BadPoint): readonly
  * only complete points, and the next run deletes the rest.
  */
 export async function prune(points: Points, retention: Retention, now: number): Promise<Point[]> {
-  const old = await disposable(points, retention, now);
-  for (const point of old) await point.repository.remove(placeOfPoint(point));
-  return old;
+  const deleted: Point[] = [];
+  for (const point of await disposable(points, retention, now)) {
+    // Deleting many points takes minutes, in which someone may begin to restore from one. It may build on the older
+    // ones, which come next.
+    const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));
+    if (kept || now < neededUntil) break;
+    await point.repository.remove(placeOfPoint(point));
+    deleted.push(point);
+  }
+  return deleted;
 }
+
+const markOf = (point: Point): Promise<Buffer | undefined> =>
+  readNote(point.repository, placeOfPoint(point), keepMark);
 
 /**
  * Deletes a point of a VM, even a damaged one. Rejects with `conflict` if another point builds on it, or a VM
@@ -88,8 +100,25 @@ const inUse = (name: string, { user, mark }: PointUse): MinimeError =>
     kind: 'conflict',
     message: `The restore point ${name} cannot be deleted: ${user.name} still reads from it.`,
     cause: 'The VM was started from it at once, and its disks are not copied yet.',
-    remedy: `Wait until they are copied, which happens while the VM runs. If there is no such VM any more, delete ${mark}.`,
+    remedy: `Wait until they are copied, which happens while the VM runs. If the VM was deleted, the cluster notices that after a day; you can also delete ${mark}.`,
   });
+
+/** See `end-uses` in `contract/backups/backupWork.ts`. */
+export async function endUsesOf(
+  repository: Pick<Repository, 'uses' | 'endUse'>,
+  vms: readonly string[],
+  searched: ClusterHosts,
+): Promise<void> {
+  for (const { user, point } of await repository.uses()) {
+    const { uuid, cluster } = user;
+    // A host that was removed from the cluster may still run it.
+    const wasSearched =
+      cluster?.id === searched.id && cluster.hosts.every((host) => searched.hosts.includes(host));
+    const at = pointOfFile(join(point, 'any'));
+    if (vms.includes(uuid) && wasSearched && at !== undefined)
+      await repository.endUse({ uuid: at.vm, name: at.point }, uuid);
+  }
+}
 
 /** Keeps a point whatever the retention, or stops keeping it. */
 export const keep = (point: Point, wanted: boolean): Promise<void> =>
@@ -108,29 +137,31 @@ export async function keepForRestore(point: Point, now: number): Promise<void> {
  * stays for a week.
  */
 export async function whileKept<T>(point: Point, now: number, work: () => Promise<T>): Promise<T> {
-  const { neededUntil = 0, repository } = point;
-  // Someone restores from it, or copies it to another repository.
-  if (neededUntil > now) return await work();
-  const mark = await keepUntil(point, now + neededMs);
+  const end = await keepUntil(point, now + neededMs);
   try {
     return await work();
   } finally {
-    if (mark !== undefined) await endKeeping(repository, placeOfPoint(point), mark).catch(() => undefined);
+    await end().catch(() => undefined);
   }
 }
 
-/** Resolves with the mark that it has written, if any. Read-only repositories can be read from too. */
-async function keepUntil(point: Point, until: number): Promise<Buffer | undefined> {
-  if (point.kept) return undefined;
-  const mark = Buffer.from(String(until));
-  return await point.repository.note(placeOfPoint(point), keepMark, mark).then(
-    () => mark,
-    () => undefined,
-  );
-}
-
-/** Leaves a mark that someone else has made meanwhile. */
-async function endKeeping(repository: Repository, at: PointPlace, mark: Buffer): Promise<void> {
-  if ((await readNote(repository, at, keepMark))?.equals(mark) === true)
-    await repository.note(at, keepMark, null);
+/**
+ * Resolves with what puts the former mark back: others may read the point too, and for longer. The mark is read now,
+ * since an admin may have decided to keep the point after it was read. Read-only repositories can be read from too.
+ */
+async function keepUntil(point: Point, until: number): Promise<() => Promise<void>> {
+  const { repository } = point;
+  const at = placeOfPoint(point);
+  try {
+    const before = await markOf(point);
+    if (readKeepMark(before).kept) return async () => undefined;
+    const mark = Buffer.from(String(until));
+    await repository.note(at, keepMark, mark);
+    return async () => {
+      // Someone else may have made another mark meanwhile.
+      if ((await markOf(point))?.equals(mark) === true) await repository.note(at, keepMark, before ?? null);
+    };
+  } catch {
+    return async () => undefined;
+  }
 }

@@ -168,6 +168,15 @@ describe.runIf(hasQemu).each([
     await mustHold(third);
   });
 
+  it.runIf(possible)('stores a disk anew whose list of hashes is damaged', async () => {
+    site.disk.write(0, randomBytes(mib));
+    const first = await site.backUp();
+    await flipBit(join(first.folder, 'vda.hashes'), 0);
+    const second = await site.backUp();
+    expect(second.manifest.disks[0]?.stored).toBe(mib);
+    await mustHold(second);
+  });
+
   it.runIf(possible)('does not build on a disk that a verification found damaged', async () => {
     site.disk.write(0, randomBytes(mib));
     const first = await site.backUp();

@@ -22,6 +22,7 @@ export interface Repository {
    * folder of this host, whose images VMs read as files.
    */
   readonly address?: string;
+  /** Rejects with `not-found` if the repository is not mounted any more. */
   room(): Promise<Room>;
   /** Writes these bytes to stable storage and removes them again, which shows whether and how fast that works. */
   tryWriting(bytes: Buffer): Promise<void>;
@@ -45,10 +46,11 @@ export interface Repository {
   endUse(at: PointPlace, user: string): Promise<void>;
   /**
    * Takes a place for a VM in the queue of the backups that are written here, or renews it: otherwise it is lost
-   * after some minutes.
+   * after some minutes. `writer`: who writes a restore point of the VM now, or is about to. Others see it until it ends.
    */
-  takeTurn(vm: string): Promise<Turn>;
-  endTurn(vm: string): Promise<void>;
+  takeTurn(vm: string, writer?: string): Promise<Turn>;
+  /** Gives up the place. With `writer`, only this writer ends, and the VM keeps its place. */
+  endTurn(vm: string, writer?: string): Promise<void>;
   openDisk(disk: StoredDisk): Promise<DiskReader>;
   /**
    * Reads a whole disk on the machine where it is stored, and rejects unless every block is what was backed

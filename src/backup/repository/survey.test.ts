@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -26,3 +26,24 @@ it.runIf(hasQemu)('tells what the latest good points stored, if asked', async ()
     await rm(folder, { recursive: true, force: true });
   }
 });
+
+it.runIf(hasQemu)(
+  'does not count the restore points as gone if the repository is unmounted meanwhile',
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'minime-survey-'));
+    try {
+      const there = join(folder, 'repository');
+      const site = await SampleRepository.create(there);
+      await site.backUp();
+      const { repository, keys } = site.place;
+      const vms = async (): Promise<string[]> => {
+        await rename(there, join(folder, 'elsewhere'));
+        await mkdir(there);
+        return await repository.vms();
+      };
+      await expect(survey({ ...repository, vms }, keys)).rejects.toMatchObject({ kind: 'not-found' });
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  },
+);

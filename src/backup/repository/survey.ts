@@ -28,7 +28,6 @@ export async function survey(
   recent = 0,
 ): Promise<RepositorySurvey> {
   return await withExplainedErrors(repository, async () => {
-    const room = await repository.room();
     const vms: RepositorySurvey['vms'] = [];
     let perDay = 0;
     for (const uuid of await repository.vms()) {
@@ -44,13 +43,10 @@ export async function survey(
       });
       perDay += growthOf(last.slice(0, sampledPoints));
     }
-    return {
-      id: repository.id,
-      ...room,
-      perDay: Math.round(perDay),
-      vms,
-      users: [...new Set((await repository.uses()).map(({ user }) => user.uuid))],
-    };
+    const users = [...new Set((await repository.uses()).map(({ user }) => user.uuid))];
+    // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
+    const room = await repository.room();
+    return { id: repository.id, ...room, perDay: Math.round(perDay), vms, users };
   });
 }
 

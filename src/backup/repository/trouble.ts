@@ -40,6 +40,10 @@ const troubles: Readonly<Record<string, Trouble>> = {
   EUCLEAN: gone,
 };
 
+/** True for errors of storage that is gone, or whose disk is bad. */
+export const isStorageGone = (error: unknown): boolean =>
+  troubles[(error as NodeJS.ErrnoException).code ?? ''] === gone;
+
 /** Where something is written: a folder on this host, or a repository. */
 type Where = string | Pick<Repository, 'folder' | 'name'>;
 
@@ -69,7 +73,9 @@ export async function withExplainedErrors<T>(where: Where, work: () => Promise<T
   }
 }
 
-/** The connection to a repository was lost, which says nothing about the repository's content. */
-export class RepositoryLost extends MinimeError {}
-
-export const isLost = (error: unknown): boolean => error instanceof RepositoryLost;
+/**
+ * True if the connection to a repository was lost, or to the program that opens an image there. That says nothing about
+ * the repository's content.
+ */
+export const isLost = (error: unknown): boolean =>
+  error instanceof MinimeError && error.kind === 'unreachable';

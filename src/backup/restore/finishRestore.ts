@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { BackupWorkResult, WorkProgress } from '../../contract/backups/backupWork.ts';
 import { disksFromPoints, pointOfFile } from '../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import type { Host } from '../../host/host.ts';
+import { clusterHosts, type Host } from '../../host/host.ts';
 import type { VmRecord } from '../../host/ports/hypervisor.ts';
 import { signingKeys } from '../key.ts';
 import { openRepository } from '../openRepository.ts';
@@ -65,9 +65,16 @@ export async function finishRestore(
     // Before the use of the point ends: if this is cut short, the next call verifies it again.
     const [damage] = problems;
     if (damage !== undefined) await host.hypervisor.noteDamage(vm, damage);
-    await repository.endUse(at, vm);
+    // During the verification, the VM may have been rolled back to the same point.
+    if (!(await readsFrom(host, vm, at))) await repository.endUse(at, vm);
   }
   return { points: used.length, problems };
+}
+
+async function readsFrom({ hypervisor }: Host, vm: string, at: PointPlace): Promise<boolean> {
+  const record = (await hypervisor.vms()).find(({ uuid }) => uuid === vm);
+  const points = disksFromPoints(record?.spec.disks ?? []).map(({ from }) => from);
+  return points.some((from) => from.vm === at.uuid && from.point === at.name);
 }
 
 interface UsedPoint {
@@ -86,6 +93,7 @@ async function pointsUsedBy(
   // The same repository may have been named in two ways.
   const add = ({ id }: Repository, point: UsedPoint): void =>
     void used.set(`${id}/${point.at.uuid}/${point.at.name}`, point);
+  const cluster = await clusterHosts(platform.host);
   const repository = await openRepository(platform, place);
   for (const { user, point } of await repository.uses()) {
     const from = pointOfFile(join(point, 'any'));
@@ -95,7 +103,7 @@ async function pointsUsedBy(
   for (const { from } of disksFromPoints(spec.disks)) {
     const at = { uuid: from.vm, name: from.point };
     const other = await openRepository(platform, from.repository);
-    await other.noteUse(at, { uuid, name });
+    await other.noteUse(at, { uuid, name, cluster });
     add(other, { place: from.repository, at });
   }
   return [...used.values()];

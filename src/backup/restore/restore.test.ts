@@ -3,12 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import { libvirtPaths } from '../../host/linux/libvirt/paths.ts';
 import type { VmDisk } from '../../host/ports/hypervisor.ts';
 import { FakeHost } from '../../host/testing/fakeHost.ts';
+import { plainSpec } from '../../host/testing/fakeHypervisor.ts';
 import type { Source } from '../repository/images/readChecked.ts';
 import { placeOfPoint } from '../repository/points/points.ts';
 import { deletePoint, prune } from '../repository/prune.ts';
@@ -180,6 +181,10 @@ describe.runIf(hasQemu)('a restore', () => {
     await expect(finish()).rejects.toThrow('does not answer');
     expect(await prunePoints()).toEqual([]);
     fake.pull = () => Promise.resolve();
+    // It was rolled back to the same point meanwhile.
+    expect((await finish()).problems).toHaveLength(1);
+    expect(await prunePoints()).toEqual([]);
+    fake.pull = async () => void Object.assign(fake.vms.get(vm.uuid) ?? {}, { spec: plainSpec });
     const { problems } = await finish();
     expect(problems).toHaveLength(1);
     expect(fake.vms.get(vm.uuid)?.spec.damage).toBe(problems[0]);
@@ -197,6 +202,18 @@ describe.runIf(hasQemu)('a restore', () => {
     expect(await readFile(join(disks, 'web-vda.raw'), 'utf8')).toBe('now');
     expect(defined()).toContain(`file="${disks}/web-vda-2.raw"`);
     expect(fake.vms.get(uuid)?.content.nvram?.toString()).toBe('variables');
+  });
+
+  it('rolls back single disks, and keeps what has changed in the VM meanwhile', async () => {
+    vmWithDisk();
+    const moved = xml('/old').replace('</devices>', '<disk><source file="/new/data.raw"/></disk></devices>');
+    const onProgress = (): void =>
+      void Object.assign(fake.vms.get(uuid) ?? {}, { content: { xml: moved, tpm } });
+    const only = { ...options, disks: ['vda'], onProgress };
+    await (await planReplacement(fake.host, source, undefined, only)).carryOut();
+    expect(defined()).toContain(`file="${disks}/web-vda.raw"`);
+    expect(defined()).toContain('file="/new/data.raw"');
+    expect(fake.vms.get(uuid)?.content.tpm).toEqual(tpm);
   });
 
   it('brings back a VM that was deleted', async () => {
@@ -230,6 +247,27 @@ describe.runIf(hasQemu)('a restore', () => {
     expect(defined()).toContain(`file="${disks}/web-vda.qcow2"`);
     expect(await readdir(disks)).toEqual(['web-vda.qcow2']);
     expect((await site.place.repository.uses()).map(({ user }) => user.uuid)).toEqual([uuid]);
+  });
+
+  it('leaves the restored disks to a VM that was defined with them although libvirt reported an error', async () => {
+    vmWithDisk();
+    await writeFile(join(disks, 'web-vda.raw'), 'now');
+    const define = fake.host.hypervisor.define.bind(fake.host.hypervisor);
+    const lost = new Error('End of file while reading data');
+    const restored = { ...options, format: 'qcow2', atOnce: true } as const;
+    for (const answersAgain of [true, false]) {
+      fake.host.hypervisor.define = async (id, content) => {
+        await define(id, content);
+        Object.assign(fake.vms.get(id) ?? {}, { spec: parseDomain(content.xml) });
+        fake.reachable = answersAgain;
+        throw lost;
+      };
+      const { result, carryOut } = await planReplacement(fake.host, source, undefined, restored);
+      await expect(carryOut()).rejects.toBe(lost);
+      fake.reachable = true;
+      expect(await readdir(disks)).toContain(basename(result.disks[0]?.path ?? ''));
+      expect((await site.place.repository.uses()).map(({ user }) => user.uuid)).toEqual([uuid]);
+    }
   });
 
   it('starts the VM again if libvirt did not answer while it shut down', async () => {

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { DiskFormat } from '../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import type { Host } from '../../host/host.ts';
+import { clusterHosts, type Host } from '../../host/host.ts';
 import { libvirtPaths } from '../../host/linux/libvirt/paths.ts';
-import type { VmRecord } from '../../host/ports/hypervisor.ts';
+import type { VmContent, VmRecord } from '../../host/ports/hypervisor.ts';
 import { readdir, stat } from '../../host/util/files.ts';
 import { namesIn } from '../../host/util/filesIfThere.ts';
 import type { Progress } from '../progress.ts';
@@ -68,11 +68,12 @@ export async function restoreAsNew(
     ...{ disks: byTarget(files), nvramPath, isPatient: true },
   });
   const vm = { uuid, name };
-  const disks = { files, vm, onProgress: options.onProgress };
+  const user = { ...vm, cluster: await clusterHosts(host) };
+  const disks = { files, vm: user, onProgress: options.onProgress };
   const restored = { ...content, xml };
   // Before hours of copying.
   await host.hypervisor.checkDevices(uuid, restored, { isRestore: true });
-  await useRestored(source, disks, () => host.hypervisor.define(uuid, restored, { isRestore: true }));
+  await useRestored(host, source, disks, () => host.hypervisor.define(uuid, restored, { isRestore: true }));
   return { disks: files.map(describe), vm };
 }
 
@@ -131,19 +132,22 @@ export async function planReplacement(
     replaced: await existingPaths(source, replacedFiles(present, partly ? files : undefined)),
   };
   const carryOut = async (): Promise<void> => {
-    const content = partly ? await host.hypervisor.content(vm.uuid) : await contentOf(source.point);
-    const disks = byTarget(files);
-    const restored = {
-      ...content,
-      xml: changeDefinition(content.xml, { disks, nvramPath, isPatient: true }),
+    const whole = partly ? undefined : await contentOf(source.point);
+    // What is not rolled back may change during hours of copying: its other disks may get new files.
+    const restored = async (): Promise<VmContent> => {
+      const content = whole ?? (await host.hypervisor.content(vm.uuid));
+      const xml = changeDefinition(content.xml, { disks: byTarget(files), nvramPath, isPatient: true });
+      return { ...content, xml };
     };
     // Before hours of copying.
-    await host.hypervisor.checkDevices(vm.uuid, restored, { isRestore: true });
+    await host.hypervisor.checkDevices(vm.uuid, await restored(), { isRestore: true });
     let start = async (): Promise<void> => undefined;
-    await useRestored(source, { files, vm, onProgress: options.onProgress }, async () => {
+    const user = { ...vm, cluster: await clusterHosts(host) };
+    await useRestored(host, source, { files, vm: user, onProgress: options.onProgress }, async () => {
       // Checked again, since restoring the disks took a while.
       await mustBeOff(host, vm, { mayRunHere: turnOff });
-      const define = (): Promise<void> => host.hypervisor.define(vm.uuid, restored, { isRestore: true });
+      const define = async (): Promise<void> =>
+        await host.hypervisor.define(vm.uuid, await restored(), { isRestore: true });
       if (turnOff) start = await whileOff(host, vm.uuid, define);
       else await define();
     });

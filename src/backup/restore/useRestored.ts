@@ -28,24 +28,36 @@ interface RestoredDisks {
 
 /**
  * Restores the disks of a VM, then runs `work`, which puts them to use. If `work` fails, the disks are
- * deleted, since they would be in the way of the next attempt.
+ * deleted, since they would be in the way of the next attempt, unless the VM may have them.
  */
 export async function useRestored(
+  host: Host,
   source: Source,
   { files, vm, onProgress }: RestoredDisks,
   work: () => Promise<void>,
 ): Promise<void> {
   const at = placeOfPoint(source.point);
   const { repository } = source.point;
+  const before = await diskFilesOf(host, vm.uuid);
   const isNoted = files.some(({ below }) => below !== undefined) && (await repository.noteUse(at, vm));
+  let isUsed = false;
   try {
     await restoreFiles(source, files, onProgress);
     await work().catch(async (error: unknown) => {
-      for (const { path } of files) await rm(source.images.at(path), { force: true });
+      // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
+      const now = await diskFilesOf(host, vm.uuid).catch(() => undefined);
+      isUsed = now === undefined || files.some(({ path }) => now.includes(path) && !before.includes(path));
+      if (!isUsed) for (const { path } of files) await rm(source.images.at(path), { force: true });
       throw error;
     });
   } catch (error) {
-    if (isNoted) await repository.endUse(at, vm.uuid);
+    if (isNoted && !isUsed) await repository.endUse(at, vm.uuid);
     throw error;
   }
+}
+
+/** Empty if this host does not have the VM. */
+async function diskFilesOf({ hypervisor }: Host, uuid: string): Promise<string[]> {
+  const vm = (await hypervisor.vms()).find((each) => each.uuid === uuid);
+  return (vm?.spec.disks ?? []).flatMap(({ source }) => (source?.kind === 'file' ? [source.path] : []));
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import { FakeHost } from '../../host/testing/fakeHost.ts';
+import { plainSpec } from '../../host/testing/fakeHypervisor.ts';
 import { signingKeys } from '../key.ts';
 import { NbdClient } from '../nbd/client.ts';
 import type { Platform } from '../platform.ts';
@@ -108,7 +109,7 @@ describe.runIf(hasQemu)('a VM that runs from a restore point on another machine'
     const restored = fake.vms.get(vm.uuid);
     if (restored === undefined) throw new Error('no VM was defined');
     const { xml: definition } = restored.content;
-    restored.spec = parseDomain(definition);
+    Object.assign(restored, { name: 'quick', spec: parseDomain(definition) });
     const [, socket = ''] = /socket="([^"]+)"/.exec(definition) ?? [];
     const [, name = ''] = /name="(ssh:[^"]+)"/.exec(definition) ?? [];
     return { vm: vm.uuid, definition, path: files[0]?.path ?? '', nbd: { socket, name, what: 'the disk' } };
@@ -132,7 +133,7 @@ describe.runIf(hasQemu)('a VM that runs from a restore point on another machine'
     fake.pull = () => Promise.reject(new Error('the copy was cut off'));
     await expect(finish()).rejects.toThrow('cut off');
     await expect(remove()).rejects.toThrow('quick still reads from it');
-    fake.pull = () => Promise.resolve();
+    fake.pull = async () => void Object.assign(fake.vms.get(vm) ?? {}, { spec: plainSpec });
     expect(await finish()).toEqual({ points: 1, problems: [] });
     await remove();
   });

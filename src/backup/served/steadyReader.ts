@@ -1,6 +1,6 @@
-import { MinimeError } from '../../contract/errors.ts';
 import type { Clock } from '../../host/ports/clock.ts';
 import type { DiskReader } from '../repository/repository.ts';
+import { isLost } from '../repository/trouble.ts';
 
 const retryMs = 2000;
 
@@ -47,7 +47,7 @@ export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
       try {
         return await work(reader);
       } catch (error) {
-        if (!isCutOff(error)) throw error;
+        if (!isLost(error)) throw error;
         // The first of several readers opens the disk for all of them.
         if (this.#reader !== opened) continue;
         this.#reader = this.#openAgain(error);
@@ -73,6 +73,3 @@ export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
     }
   }
 }
-
-/** The connection broke, or on the other machine that to the program that opens the image. */
-const isCutOff = (error: unknown): boolean => error instanceof MinimeError && error.kind === 'unreachable';

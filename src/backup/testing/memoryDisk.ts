@@ -39,7 +39,10 @@ export class MemoryDisk {
         : 2 * Number(isZero(content.subarray(block * blockBytes, (block + 1) * blockBytes)));
     return {
       size: content.length,
-      read: (offset, length) => Promise.resolve(Buffer.from(content.subarray(offset, offset + length))),
+      read: async (offset, length, into = Buffer.alloc(length)) => {
+        content.copy(into, 0, offset, offset + length);
+        return into.subarray(0, length);
+      },
       status: (offset, length) => {
         const first = offset / blockBytes;
         const extents = Array.from(

@@ -4,6 +4,7 @@ import { findingSchema } from '../finding.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { isDiskPlace, parseDiskPlace } from './backupDisk.ts';
 import { formatMachinePlace, isMachinePlace, parseMachinePlace } from './machinePlace.ts';
+import { pointNameSchema } from './pointPlace.ts';
 
 /**
  * Backups of VMs: the settings that admins choose, and the state that hosts report. Times are Unix
@@ -13,9 +14,6 @@ import { formatMachinePlace, isMachinePlace, parseMachinePlace } from './machine
 const time = z.number().int().nonnegative();
 const bytes = z.number().int().nonnegative();
 const count = z.number().int().nonnegative();
-
-/** Name of a restore point and of its folder: the time of its content, in UTC. */
-export const pointNameSchema = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ$/);
 
 /** An absolute path on a host. */
 export const folderSchema = z

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
-import { pointNameSchema } from './backup.ts';
 import { restoreTargetSchema } from './backupWork.ts';
+import { pointNameSchema } from './pointPlace.ts';
 
 const ofVm = z.object({
   vm: z.object({ uuid: vmUuidSchema, name: z.string() }),

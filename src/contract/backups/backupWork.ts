@@ -1,12 +1,7 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
-import {
-  folderSchema,
-  pointNameSchema,
-  pointSummarySchema,
-  repositoryPlaceSchema,
-  retentionSchema,
-} from './backup.ts';
+import { folderSchema, pointSummarySchema, repositoryPlaceSchema, retentionSchema } from './backup.ts';
+import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl
@@ -205,6 +200,8 @@ export const backupWork = {
   },
   /** Keeps the place of a VM whose backup waits for others. `ahead`: how many these are. */
   queue: { params: ofVm, result: z.object({ ahead: count }) },
+  /** Gives that place up, because the backup does not wait any more. */
+  'leave-queue': { params: ofVm, result: nothing },
   points: {
     params: ofVm,
     result: z.object({
@@ -256,6 +253,14 @@ export const backupWork = {
    * read from. `folder`: the repository of the first of these.
    */
   'finish-restore': { params: ofVm, result: z.object({ points: count, problems: z.array(z.string()) }) },
+  /**
+   * Stops protecting restore points from which these VMs ran: they were deleted. `searched`: the hosts that do not
+   * have them. Leaves out VMs that other hosts may have.
+   */
+  'end-uses': {
+    params: inRepository.extend({ vms: z.array(vmUuidSchema), searched: clusterHostsSchema }),
+    result: nothing,
+  },
   /**
    * The public key (type and key) with which the hosts of this cluster log in to the machine that has this
    * repository.

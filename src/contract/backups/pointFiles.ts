@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
-import { pointNameSchema, repositoryPlaceSchema } from './backup.ts';
+import { repositoryPlaceSchema } from './backup.ts';
+import { pointNameSchema } from './pointPlace.ts';
 
 /**
  * Access to files inside a restore point. The console starts one `vmcl backup browse` for each point that an

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,7 +13,7 @@ import { plainSpec } from '../testing/fakeHypervisor.ts';
 import { readShown } from './display.ts';
 import { BackupKeeper } from './keeper.ts';
 import { askForBackup } from './requests.ts';
-import { setBackupSettings } from './settings.ts';
+import { readBackupSettings, setBackupSettings } from './settings.ts';
 
 const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
 const pointName = '2026-12-17T02-00-00Z';
@@ -38,6 +38,8 @@ let points: number[];
 let fails: MinimeError | undefined;
 /** Why the repository cannot be read. */
 let unmounted: MinimeError | undefined;
+/** VMs that read from a restore point in the repository. */
+let users: string[];
 let finishing: () => Promise<unknown>;
 /** What a verification of this point finds. */
 let verdict: (point: string) => BackupWorkResult<'verify'>;
@@ -56,6 +58,7 @@ beforeEach(async () => {
     fake.now += ms;
   };
   points = [];
+  users = [];
   fails = undefined;
   unmounted = undefined;
   verdict = (point) => ({ points: 1, problems: [{ point, problem: 'The disk vda is damaged.' }] });
@@ -66,7 +69,7 @@ beforeEach(async () => {
     if (name === 'survey') {
       const [last] = summaries();
       const vms = last === undefined ? [] : [{ uuid, name: 'web', points: points.length, last }];
-      return { id: 'r', size: 100, free: 50, clones: true, perDay: 0, vms, users: [] };
+      return { id: 'r', size: 100, free: 50, clones: true, perDay: 0, vms, users };
     }
     if (name === 'finish-restore') return await finishing();
     if (name === 'queue') return { ahead: 0 };
@@ -87,7 +90,8 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await keeper.stop();
-  await rm(folder, { recursive: true });
+  // What the last tasks did is still being noted.
+  await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 50 });
 });
 
 const shown = async () => {
@@ -124,6 +128,61 @@ describe('the backup keeper', () => {
     expect((await shown()).vms).toMatchObject([{ points: 2 }]);
   });
 
+  it('does not repeat the backup of a VM that has just come from another host', async () => {
+    const vm = fake.vms.get(uuid);
+    fake.vms.delete(uuid);
+    await look();
+    pass(30_000);
+    points.push(fake.now - 1000);
+    if (vm !== undefined) fake.vms.set(uuid, vm);
+    await look();
+    expect(points).toHaveLength(1);
+    expect((await shown()).vms).toMatchObject([{ points: 1 }]);
+  });
+
+  it('makes no backup that an admin has taken out of the job while it waited', async () => {
+    const db = '11111111-2222-4333-8444-555555555555';
+    fake.define(db, 'db');
+    const work = fake.backupWork;
+    const begun: unknown[] = [];
+    fake.backupWork = async (name, params) => {
+      if (name === 'back-up' && begun.push((params as { vm: string }).vm) === 1) {
+        const vms = { kind: 'only' as const, vms: [uuid] };
+        const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [{ ...job, vms }] };
+        await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
+        await keeper.takeRequests();
+      }
+      return await work(name, params);
+    };
+    await look();
+    expect(begun).toEqual([uuid]);
+    expect((await shown()).tasks).toMatchObject([
+      { vm: { uuid: db }, state: 'cancelled' },
+      { state: 'done' },
+    ]);
+  });
+
+  it('backs up to a repository that was added just before, on another host', async () => {
+    await look();
+    const { repositories, jobs } = (await readBackupSettings(fake.host)).settings;
+    const { engine } = fake.host;
+    const before = await engine.documents('backups-');
+    const settings = { jobs, repositories: [...repositories, { name: 'Second', folder: '/srv/second' }] };
+    await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
+    const documents = engine.documents.bind(engine);
+    let reads = 0;
+    engine.documents = async (prefix) => (++reads <= 2 ? before : await documents(prefix));
+    await askForBackup(
+      fake.host,
+      { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Second' },
+      'anna',
+    );
+    await look();
+    expect((await shown()).tasks).toContainEqual(
+      expect.objectContaining({ repository: 'Second', state: 'done' }),
+    );
+  });
+
   it('does what an admin requests once, even if it looks for requests twice at the same time', async () => {
     const asked: string[] = [];
     const work = fake.backupWork;
@@ -137,6 +196,26 @@ describe('the backup keeper', () => {
       await askForBackup(fake.host, { kind: 'restore', ...ofVm, to }, 'anna');
       await Promise.all([keeper.takeRequests(), keeper.takeRequests(), look()]);
       expect(asked.filter((name) => name === 'restore')).toHaveLength(round);
+    }
+  });
+
+  it('does what an admin requests once, even if the agent ends before it could begin or just after', async () => {
+    const wait = fake.host.clock.sleep.bind(fake.host.clock);
+    // It waits for the settings with this repository.
+    fake.host.clock.sleep = () => keeper.stop();
+    const request = { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Second' } as const;
+    await askForBackup(fake.host, request, 'anna');
+    const files = join(fake.host.paths.run, 'backup-requests');
+    await cp(files, `${files}.kept`, { recursive: true });
+    await keeper.takeRequests();
+    fake.host.clock.sleep = wait;
+    for (let agents = 0; agents < 2; agents++) {
+      keeper = await BackupKeeper.begin(fake.host);
+      await look();
+      expect((await shown()).tasks.filter(({ by }) => by === 'anna')).toHaveLength(1);
+      expect(await readdir(files)).toEqual([]);
+      await keeper.stop();
+      await cp(`${files}.kept`, files, { recursive: true });
     }
   });
 
@@ -180,6 +259,7 @@ describe('the backup keeper', () => {
     const vm = fake.vms.get(uuid);
     const disk = { target: 'vda', device: 'disk', optional: false, below } as const;
     if (vm !== undefined) Object.assign(vm, { state: 'running', spec: { ...vm.spec, disks: [disk] } });
+    users = [uuid];
     finishing = () => Promise.reject(new MinimeError({ kind: 'storage', message: 'The disk is full.' }));
     await look();
     expect((await shown()).problems).toMatchObject([{ id: 'restore-unfinished', subject: 'web' }]);
@@ -190,7 +270,9 @@ describe('the backup keeper', () => {
     await look();
     expect((await shown()).problems).toHaveLength(1);
     pass(hour);
+    // The repository was read just before the copy ended.
     await look();
+    users = [];
     await look();
     expect((await shown()).problems).toEqual([]);
     expect((await shown()).tasks.filter(({ kind }) => kind === 'finish-restore')).toHaveLength(2);
@@ -294,6 +376,7 @@ describe('the backup keeper', () => {
       return Promise.resolve({ points: 1, problems: [damage] });
     };
     await look();
+    await expect.poll(() => fake.mails.length).toBe(1);
     await keeper.stop();
     keeper = await BackupKeeper.begin(fake.host);
     await look();

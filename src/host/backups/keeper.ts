@@ -4,6 +4,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import type { ShownFile } from '../state/shownFile.ts';
 import { coalesce } from '../util/nextTurn.ts';
+import { DeletedVms } from './deletedVms.ts';
 import { backupsDisplay, type ShownBackups, tasksLeft } from './display.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
 import { BackupMemory } from './memory.ts';
@@ -12,16 +13,11 @@ import { OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
 import { backupProblems, runsDamaged } from './problems.ts';
 import { Repositories } from './repositories.ts';
-import { takeRequests } from './requests.ts';
+import { dropRequest, readRequests } from './requests.ts';
 import { readBackupSettings } from './settings.ts';
 import { Tasks, type TaskWork } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
 
-/**
- * Before a backup starts, we look at a repository again if our last look is older than this: another host may
- * have made the backup meanwhile.
- */
-const freshMs = 60_000;
 /** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
 const verifyAgainMs = 6 * 60 * 60_000;
 
@@ -35,11 +31,14 @@ export class BackupKeeper {
   readonly #news: BackupAlerts;
   readonly #works: TaskFactory;
   readonly #restores: OpenRestores;
+  readonly #deleted: DeletedVms;
   /** When each verification last began, by `clock.elapsed`, and when the one before it was completed. */
   readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
   #self = '';
   #settings: BackupSettings = { repositories: [], jobs: [] };
   #vms: OwnVm[] = [];
+  /** When we began to read them, by `clock.elapsed`. */
+  #vmsAt = 0;
   #stopped = false;
 
   private constructor(host: Host, memory: BackupMemory, left: ShownBackups['tasks']) {
@@ -49,6 +48,7 @@ export class BackupKeeper {
     this.#display = backupsDisplay(host);
     this.#news = new BackupAlerts(host, memory);
     this.#restores = new OpenRestores(host.clock);
+    this.#deleted = new DeletedVms(host);
     this.#works = new TaskFactory(host, memory, () => this.#settings);
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
@@ -77,14 +77,21 @@ export class BackupKeeper {
     const doubtful = repositories.filter(({ name }) =>
       this.#due().some(({ job }) => job.repository === name),
     );
-    await learn(doubtful, onSurvey, freshMs);
+    // Another host may have made the backup meanwhile, above all if the VM has just come from there.
+    await learn(doubtful, onSurvey, this.#vmsAt);
     if (this.#stopped) return;
     for (const due of this.#due()) {
       const task = taskOf(due);
-      this.#begin(task, this.#works.of(task));
+      this.#begin(
+        task,
+        this.#works.of(task, () => dueNow(this.#situation()).some((each) => isSameTask(taskOf(each), task))),
+      );
     }
     this.#verifyIfIdle();
     await this.#afterBackup();
+    await this.#deleted.look(
+      repositories.map(({ name, folder }) => ({ folder, users: this.#repositories.usersOf(name).uuids })),
+    );
   }
 
   /** Starts what admins request at once, even while `look` still waits for a repository that hangs. */
@@ -107,9 +114,12 @@ export class BackupKeeper {
    * another host.
    */
   async #lookAtRestores(): Promise<void> {
-    this.#vms = await ownVms(this.#host);
+    const at = this.#host.clock.elapsed();
+    const vms = await ownVms(this.#host);
+    this.#vms = vms;
+    this.#vmsAt = at;
     const { repositories } = this.#settings;
-    for (const open of this.#restores.due(this.#vms, repositories, (name) =>
+    for (const open of this.#restores.due({ vms, at }, repositories, (name) =>
       this.#repositories.usersOf(name),
     )) {
       const { vm, folder } = open;
@@ -179,7 +189,12 @@ export class BackupKeeper {
 
   /** Two calls at once would begin each request twice. */
   readonly #takeRequests = coalesce(async () => {
-    for (const { id, request, by } of await takeRequests(this.#host)) {
+    const asked = await readRequests(this.#host);
+    await this.#learnRepositories(asked.map(({ request }) => request.repository));
+    // The next agent takes them.
+    if (this.#stopped) return;
+    const known = new Set(this.#tasks.all().map(({ id }) => id));
+    for (const { id, request, by } of asked.filter((each) => !known.has(each.id))) {
       const { kind, vm, repository } = request;
       const ended = this.#tasks.add({ kind, vm, repository, by }, this.#works.of(request), id);
       void ended.then(async () => {
@@ -188,7 +203,23 @@ export class BackupKeeper {
         await this.#afterBackup();
       });
     }
+    // From then on, the next agent knows these tasks. It must not begin a restore again.
+    await this.#show();
+    for (const { id } of asked) await dropRequest(this.#host, id);
   });
+
+  /**
+   * An admin may have added a repository on another host just before the request. This host then learns of it a
+   * moment later.
+   */
+  async #learnRepositories(names: readonly string[]): Promise<void> {
+    const isKnown = (name: string): boolean =>
+      this.#settings.repositories.some((repository) => repository.name === name);
+    for (let attempt = 0; attempt < 5 && !this.#stopped && !names.every(isKnown); attempt++) {
+      if (attempt > 0) await this.#host.clock.sleep(1000);
+      await this.#readSettings();
+    }
+  }
 
   /** Updates the consoles, and notifies admins if needed. */
   async #afterBackup(): Promise<void> {
@@ -229,3 +260,7 @@ const taskOf = ({ job, vm }: Due): { kind: 'back-up' | 'copy'; vm: BackedUpVm; r
   vm,
   repository: job.repository,
 });
+
+type TaskOfVm = ReturnType<typeof taskOf>;
+const isSameTask = (one: TaskOfVm, other: TaskOfVm): boolean =>
+  one.kind === other.kind && one.vm.uuid === other.vm.uuid && one.repository === other.repository;

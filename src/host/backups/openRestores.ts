@@ -3,6 +3,7 @@ import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { OwnVm } from './ownVms.ts';
+import type { UsersOfPoints } from './repositories.ts';
 
 const retryMs = 10 * 60_000;
 
@@ -23,21 +24,30 @@ export interface OpenRestore {
 /** VMs that were started directly from a restore point, and failed attempts to copy their disks. */
 export class OpenRestores {
   readonly #attempts = new Map<string, Attempt>();
+  /** When the disks of each VM were last copied completely, by `clock.elapsed`. */
+  readonly #completed = new Map<string, number>();
   readonly #clock: Pick<Clock, 'elapsed'>;
 
   constructor(clock: Pick<Clock, 'elapsed'>) {
     this.#clock = clock;
   }
 
-  /** Restores to finish now. `users`: VMs that need a repository, according to that repository. */
+  /**
+   * Restores to finish now. `at`: when we began to read the VMs, by `clock.elapsed`. `users`: the VMs that need a
+   * repository, according to that repository.
+   */
   due(
-    vms: readonly OwnVm[],
+    { vms, at: vmsAt }: { vms: readonly OwnVm[]; at: number },
     repositories: BackupSettings['repositories'],
-    users: (repository: string) => readonly string[],
+    users: (repository: string) => UsersOfPoints,
   ): OpenRestore[] {
     const open = vms.flatMap((vm) => {
-      const user = repositories.find(({ name }) => users(name).includes(vm.uuid));
-      const folder = vm.runsFrom ?? user?.folder;
+      const completed = this.#completed.get(vm.uuid) ?? -1;
+      const user = repositories.find(({ name }) => {
+        const { uuids, at } = users(name);
+        return uuids.includes(vm.uuid) && at > completed;
+      });
+      const folder = (vmsAt > completed ? vm.runsFrom : undefined) ?? user?.folder;
       return vm.isActive && folder !== undefined ? [{ vm, folder }] : [];
     });
     for (const uuid of this.#attempts.keys())
@@ -53,6 +63,7 @@ export class OpenRestores {
     try {
       const result = await work();
       this.#attempts.delete(uuid);
+      this.#completed.set(uuid, this.#clock.elapsed());
       return result;
     } catch (error) {
       this.#attempts.set(uuid, { name, at: this.#clock.elapsed(), error: toErrorInfo(error) });

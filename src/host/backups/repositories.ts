@@ -25,6 +25,12 @@ interface Look {
   failingSince?: number;
 }
 
+export interface UsersOfPoints {
+  uuids: readonly string[];
+  /** When the look began, by `clock.elapsed`. */
+  at: number;
+}
+
 /** The repositories of the settings, as this host sees them. */
 export class Repositories {
   readonly #host: Host;
@@ -36,20 +42,20 @@ export class Repositories {
 
   /**
    * Looks at repositories whose last result is missing or too old. Calls `onSurvey` for each that can be
-   * used. `since`: when this look began, by `clock.elapsed`.
+   * used. `since`: when this look began, by `clock.elapsed`. `newerThan`: looks that began before this are too old.
    */
   async look(
     repositories: BackupSettings['repositories'],
     onSurvey: (name: string, survey: RepositorySurvey, since: number) => Promise<void>,
-    maximumAgeMs = surveyValidMs,
+    newerThan = this.#host.clock.elapsed() - surveyValidMs,
   ): Promise<void> {
     const now = this.#host.clock.elapsed();
     const old = repositories.filter(({ name, folder }) => {
       const look = this.#looks.get(name);
       // A backup disk that is moving to another host is back soon.
       const isMoving = look?.error?.kind === 'unreachable';
-      const age = isMoving ? Math.min(maximumAgeMs, movingMs) : maximumAgeMs;
-      return look === undefined || look.folder !== folder || now - look.at > age;
+      const oldest = isMoving ? Math.max(newerThan, now - movingMs) : newerThan;
+      return look === undefined || look.folder !== folder || look.at < oldest;
     });
     await Promise.all(
       old.map(async ({ name, folder }) => {
@@ -65,9 +71,10 @@ export class Repositories {
     );
   }
 
-  /** UUIDs of VMs that still run from a restore point in this repository. */
-  usersOf(name: string): readonly string[] {
-    return this.#looks.get(name)?.survey?.users ?? [];
+  /** The VMs that ran from restore points in this repository when we last looked. */
+  usersOf(name: string): UsersOfPoints {
+    const look = this.#looks.get(name);
+    return { uuids: look?.survey?.users ?? [], at: look?.at ?? 0 };
   }
 
   isUsable(name: string): boolean {

@@ -22,16 +22,18 @@ export async function askForBackup(host: Host, request: BackupRequest, by: strin
   return id;
 }
 
-/** Takes the requests that have arrived, in one call at a time. Drops those that cannot be parsed. */
-export async function takeRequests(host: Host): Promise<AskedFor[]> {
+/** Requests stay until `dropRequest`, so none is lost if the agent ends. Drops those that cannot be parsed. */
+export async function readRequests(host: Host): Promise<AskedFor[]> {
   const asked: AskedFor[] = [];
   for (const name of await namesIn(folderOf(host))) {
     // A request that is still being written.
     if (name.startsWith('.')) continue;
-    const path = join(folderOf(host), name);
-    const found = await readJsonIfExists(path, askedSchema);
-    await rm(path, { force: true });
-    if (found !== undefined) asked.push(found);
+    const found = await readJsonIfExists(join(folderOf(host), name), askedSchema);
+    if (found?.id === name) asked.push(found);
+    else await dropRequest(host, name);
   }
   return asked;
 }
+
+export const dropRequest = (host: Host, id: string): Promise<void> =>
+  rm(join(folderOf(host), id), { force: true });

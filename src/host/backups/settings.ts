@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type BackupSettings, backupSettingsSchema, noBackups } from '../../contract/backups/backup.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { isSamePlace, mustHaveNoJobs } from '../../provision/unused.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { parseJson } from '../util/json.ts';
@@ -34,6 +35,25 @@ export async function readBackupSettings(host: Host): Promise<SettingsInForce> {
     : { revision, ...kept, unreadable: false };
 }
 
+/** Rejects with `conflict`, and names the jobs, if any uses the repository at this place. */
+export async function mustBeWithoutJobs(host: Host, place: string): Promise<SettingsInForce> {
+  const found = await readBackupSettings(host);
+  if (found.unreadable) throw tooNew();
+  mustHaveNoJobs(found.settings, place);
+  return found;
+}
+
+/**
+ * Removes the repository at this place from the settings, if it is there: the hosts will lose it. Rejects like
+ * `mustBeWithoutJobs`.
+ */
+export async function forgetRepository(host: Host, place: string, by: string): Promise<void> {
+  const { settings, revision } = await mustBeWithoutJobs(host, place);
+  const repositories = settings.repositories.filter(({ folder }) => !isSamePlace(folder, place));
+  if (repositories.length < settings.repositories.length)
+    await setBackupSettings(host, { ...settings, repositories }, { revision, by });
+}
+
 /** Rejects with `conflict` if another edit came first. Resolves with the new revision. */
 export async function setBackupSettings(
   host: Host,
@@ -56,6 +76,13 @@ function wordsOf({ jobs }: BackupSettings): string {
   if (jobs.length === 0) return 'no scheduled backups';
   return jobs.map(({ name, repository }) => `${name} to ${repository}`).join('; ');
 }
+
+export const tooNew = (): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: 'The backup settings cannot be read: a newer version of Minime wrote them.',
+    remedy: 'Update this host.',
+  });
 
 const overtaken = (by: string | undefined): MinimeError =>
   new MinimeError({

@@ -7,6 +7,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
+import { plainSpec } from '../testing/fakeHypervisor.ts';
 import { BackupMemory } from './memory.ts';
 import type { TaskProgress } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
@@ -34,12 +35,12 @@ describe('a backup to a repository with limits', () => {
     asides = 0;
     return () => rm(folder, { recursive: true });
   });
-  const backUp = async (): Promise<TaskProgress[]> => {
+  const backUp = async (stop = new AbortController()): Promise<TaskProgress[]> => {
     const told: TaskProgress[] = [];
     const factory = new TaskFactory(fake.host, await BackupMemory.read(fake.host), () => settings);
     const work = factory.of({ kind: 'back-up', vm, repository: repository.name });
     await work(
-      new AbortController().signal,
+      stop.signal,
       (progress) => told.push(progress),
       async (wait) => {
         asides++;
@@ -89,6 +90,73 @@ describe('a backup to a repository with limits', () => {
     };
     await backUp();
     expect(asked.map(([name]) => name)).toEqual(['back-up', 'queue', 'back-up', 'queue', 'back-up']);
+  });
+
+  it('gives up its place in the queue as soon as it is cancelled', async () => {
+    const stop = new AbortController();
+    fake.host.clock.sleep = async (_ms, signal) => signal?.throwIfAborted();
+    fake.backupWork = async (name, params) => {
+      asked.push([name, params]);
+      if (name === 'back-up') throw waits;
+      if (name === 'queue') stop.abort();
+      return { ahead: 4 };
+    };
+    await expect(backUp(stop)).rejects.toMatchObject({ name: 'AbortError' });
+    expect(asked.map(([name]) => name)).toEqual(['back-up', 'queue', 'leave-queue']);
+    expect(asked.at(-1)?.[1]).toEqual({ folder: repository.folder, vm: vm.uuid });
+  });
+
+  it('leaves its place in the queue to the new host of its VM', async () => {
+    fake.backupWork = async (name) => {
+      asked.push([name, {}]);
+      if (name === 'queue') return { ahead: 0 };
+      // A migration has interrupted the backup.
+      fake.vms.delete(vm.uuid);
+      throw new MinimeError({ kind: 'busy', message: 'The backup was ended from outside.' });
+    };
+    await expect(backUp()).rejects.toThrow('web has moved to another host');
+    expect(asked.map(([name]) => name)).toEqual(['back-up', 'queue']);
+  });
+
+  it('does not keep others waiting while its VM still runs from a restore point', async () => {
+    fake.backupWork = async (name) => {
+      asked.push([name, {}]);
+      throw waits;
+    };
+    const below = [`/srv/backup/${vm.uuid}/2026-12-17T02-00-00Z/vda.raw`];
+    const disk = { target: 'vda', device: 'disk', optional: false, below } as const;
+    const restored = { state: 'running', spec: { ...plainSpec, disks: [disk] } };
+    Object.assign(fake.vms.get(vm.uuid) ?? {}, restored);
+    await expect(backUp()).rejects.toThrow('web still runs from its restore point');
+    expect(asked).toEqual([]);
+  });
+
+  it('is not copied by its former host too', async () => {
+    const schedule = { days: [1], times: ['02:00'] };
+    const retention = { last: 1, days: 0, weeks: 0, months: 0, years: 0 };
+    const job = { name: 'Offsite', repository: 'Far', from: 'Main', schedule, retention, limit: 0 };
+    const far = { name: 'Far', folder: '/srv/far' };
+    const jobs = [{ ...job, vms: { kind: 'all' as const, except: [] }, verify: 'no' as const }];
+    settings = { repositories: [repository, far], jobs };
+    fake.backupWork = async (name) => {
+      asked.push([name, {}]);
+      return { ...result, made: true };
+    };
+    fake.vms.delete(vm.uuid);
+    const copy = async (isDue?: () => boolean): Promise<string> => {
+      const factory = new TaskFactory(fake.host, await BackupMemory.read(fake.host), () => settings);
+      const work = factory.of({ kind: 'copy', vm, repository: 'Far' }, isDue);
+      return await work(
+        new AbortController().signal,
+        () => undefined,
+        (wait) => wait(),
+      );
+    };
+    await expect(copy(() => true)).rejects.toThrow('web has moved to another host');
+    expect(asked).toEqual([]);
+    // An admin may want a copy while the host of the VM is down.
+    await copy();
+    expect(asked).toHaveLength(1);
   });
 
   it('begins as soon as an admin allows more backups at a time', async () => {

@@ -15,9 +15,21 @@ import { notifyInBackground } from '../notify/send.ts';
 import { type BackedUpVm, isChosen } from './due.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
-import { ownVms } from './ownVms.ts';
+import { type OwnVm, ownVms } from './ownVms.ts';
 import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
-import { backedUpText, copiedText, finishedText, imagesText, restoredText, verifiedText } from './words.ts';
+import {
+  backedUpText,
+  copiedText,
+  doesNotBoot,
+  finishedText,
+  HasMoved,
+  IsRestored,
+  imagesText,
+  noCopies,
+  notDue,
+  restoredText,
+  verifiedText,
+} from './words.ts';
 
 const busyMs = 15_000;
 const busyTries = 20;
@@ -45,13 +57,14 @@ export class TaskFactory {
     this.#settings = settings;
   }
 
-  of(request: BackupRequest): TaskWork {
+  /** `isDue`: for scheduled work, which may wait for hours until it begins. */
+  of(request: BackupRequest, isDue?: () => boolean): TaskWork {
     const { vm, repository } = request;
     switch (request.kind) {
       case 'back-up':
-        return this.#backUp(vm, repository);
+        return this.#backUp(vm, repository, isDue);
       case 'copy':
-        return this.#copy(vm, repository);
+        return this.#copy(vm, repository, isDue);
       case 'verify':
         return this.#verify(vm, repository, request.point === undefined ? {} : { point: request.point });
       case 'test-boot':
@@ -121,13 +134,12 @@ export class TaskFactory {
     };
   }
 
-  #backUp(vm: BackedUpVm, repository: string): TaskWork {
+  #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
     return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
       const result = await this.#onceNotBusy(waiting, async () => {
-        // The VM may have moved while this task waited, or the move may be why the VM was busy. What is here
-        // is then an old copy.
-        if (!(await ownVms(this.#host)).some(({ uuid }) => uuid === vm.uuid)) throw elsewhere(vm.name);
+        const { runsFrom } = await this.#mustBeDue(vm, isDue);
+        if (runsFrom !== undefined) throw new IsRestored(vm.name);
         const jobs = this.#jobsOf(vm, repository);
         const { limit } = jobs.find(({ from }) => from === undefined) ?? {};
         const to = this.#repository(repository);
@@ -142,10 +154,22 @@ export class TaskFactory {
     });
   }
 
-  #copy(vm: BackedUpVm, repository: string): TaskWork {
+  /**
+   * The VM may have moved while its task waited, or the move may be why it was busy. What is here is then an old copy.
+   */
+  async #mustBeDue({ uuid, name }: BackedUpVm, isDue?: () => boolean): Promise<OwnVm> {
+    const vm = (await ownVms(this.#host)).find((each) => each.uuid === uuid);
+    if (vm === undefined) throw new HasMoved(name);
+    if (isDue?.() === false) throw notDue(name);
+    return vm;
+  }
+
+  #copy(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
     return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
       const result = await this.#onceNotBusy(waiting, async () => {
+        // Its new host makes the copy then, and may have begun.
+        if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
         const { from, limit } = jobs.find((job) => job.from !== undefined) ?? {};
         if (from === undefined) throw noCopies(vm.name, repository);
@@ -181,21 +205,44 @@ export class TaskFactory {
    * the repository. Rejects with `busy` if the former takes too long.
    */
   async #onceNotBusy<T>(waiting: Waiting, work: () => Promise<T>): Promise<T> {
-    for (let tries = 1; ; tries++) {
-      try {
-        return await work();
-      } catch (error) {
-        const { kind, message } = toErrorInfo(error);
-        if (kind !== 'busy' || tries === busyTries) throw error;
-        waiting.onProgress({ waitsFor: message });
-        const pause = (): Promise<void> => this.#host.clock.sleep(busyMs, waiting.signal);
-        await pause();
-        if (!(await this.#isQueued(waiting))) continue;
-        await waiting.stepAside(async () => {
-          do await pause();
-          while (await this.#isQueued(waiting));
-        });
+    let hasWaited = false;
+    try {
+      for (let tries = 1; ; tries++) {
+        try {
+          return await work();
+        } catch (error) {
+          const { kind, message } = toErrorInfo(error);
+          if (kind !== 'busy' || error instanceof IsRestored) throw error;
+          hasWaited = true;
+          if (tries === busyTries) throw error;
+          waiting.onProgress({ waitsFor: message });
+          await this.#untilItsTurn(waiting);
+        }
       }
+    } catch (error) {
+      // Its place would hold up others for minutes. If the VM has moved, its new host has taken the place over.
+      if (hasWaited && !(error instanceof HasMoved)) await this.#leaveQueue(waiting);
+      throw error;
+    }
+  }
+
+  async #untilItsTurn(waiting: Waiting): Promise<void> {
+    const pause = (): Promise<void> => this.#host.clock.sleep(busyMs, waiting.signal);
+    await pause();
+    if (!(await this.#isQueued(waiting))) return;
+    await waiting.stepAside(async () => {
+      do await pause();
+      while (await this.#isQueued(waiting));
+    });
+  }
+
+  /** Never rejects: without it, the place expires. */
+  async #leaveQueue({ vm, repository }: Waiting): Promise<void> {
+    try {
+      const params = { folder: this.#folderOf(repository), vm: vm.uuid };
+      await this.#host.backupWork.do('leave-queue', params);
+    } catch (error) {
+      this.#host.log.info({ error, vm: vm.name }, 'a backup keeps its place in the queue for some minutes');
     }
   }
 
@@ -240,21 +287,3 @@ function limitsOf(
   const limits = [limit, Math.ceil(together / atOnce)].filter((rate) => rate > 0);
   return { limit: limits.length === 0 ? 0 : Math.min(...limits), atOnce };
 }
-
-const elsewhere = (name: string): MinimeError =>
-  new MinimeError({ kind: 'cancelled', message: `${name} has moved to another host, which backs it up.` });
-
-const doesNotBoot = (name: string, text: string): MinimeError =>
-  new MinimeError({
-    kind: 'storage',
-    message: `${name} does not boot from this restore point. ${text}`,
-    remedy:
-      'Look at its screen, beside the restore point. Test an earlier one too: the VM itself may not boot any more.',
-  });
-
-const noCopies = (name: string, repository: string): MinimeError =>
-  new MinimeError({
-    kind: 'not-found',
-    message: `No job copies restore points of ${name} to ${repository} any more.`,
-    remedy: 'Look at the jobs under Backups.',
-  });

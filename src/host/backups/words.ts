@@ -59,3 +59,43 @@ export const restoredText = ({ vm, started, replaced }: BackupWorkResult<'restor
 
 export const imagesText = ({ vm, disks }: BackupWorkResult<'restore'>, host: string): string =>
   `The disks of ${vm.name} are restored on ${host} as ${disks.join(', ')}.`;
+
+export const doesNotBoot = (name: string, text: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${name} does not boot from this restore point. ${text}`,
+    remedy:
+      'Look at its screen, beside the restore point. Test an earlier one too: the VM itself may not boot any more.',
+  });
+
+export const noCopies = (name: string, repository: string): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `No job copies restore points of ${name} to ${repository} any more.`,
+    remedy: 'Look at the jobs under Backups.',
+  });
+
+export const notDue = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'cancelled',
+    message: `${name} is not due any more: its job was changed, there is a newer restore point, or the latest start has passed.`,
+  });
+
+export class HasMoved extends MinimeError {
+  constructor(name: string) {
+    super({
+      kind: 'cancelled',
+      message: `${name} has moved to another host, which makes its scheduled backups.`,
+    });
+  }
+}
+
+/** That takes hours, in which the backups of other VMs must not wait. */
+export class IsRestored extends MinimeError {
+  constructor(name: string) {
+    super({
+      kind: 'busy',
+      message: `${name} still runs from its restore point. It is backed up once its disks are copied.`,
+    });
+  }
+}

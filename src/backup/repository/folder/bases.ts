@@ -10,6 +10,8 @@ import { hashOfFile } from './hashOfFile.ts';
 /** What the last point has of a disk, from which the next one starts. */
 export interface Base {
   disk: StoredDisk;
+  /** The new image on top of it. To clone a disk that consists of many pieces takes a while. */
+  making?: Promise<ImageFile>;
   /**
    * A complete copy of the disk in the folder of the new point, if the chain of images would become too long.
    */
@@ -39,7 +41,12 @@ export async function basesOf(
       bases.set(disk.target, await baseOf(disk, from, place));
     } catch (error) {
       const expected = error instanceof MinimeError || (error as NodeJS.ErrnoException).code !== undefined;
-      if (!expected || from.signal.aborted) throw error;
+      if (!expected || from.signal.aborted) {
+        await Promise.allSettled(
+          [...bases.values()].map(async (base) => 'making' in base && (await base.making)),
+        );
+        throw error;
+      }
       bases.set(disk.target, { why: reasonOf(error) });
     }
   }
@@ -55,8 +62,20 @@ async function baseOf(
   for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing) {
     if (!(await stat(each.path)).isFile()) return { why: `${each.path} is no file` };
   }
-  if ((await hashOfFile(hashes.path)) !== hashes.sha256) return { why: `${hashes.path} is damaged` };
-  if (depthOf(image) < longestChain) return { disk };
+  if (depthOf(image) < longestChain) {
+    const making = images.make({ folder, name, size, clones }, image);
+    // Whoever needs the image gets the error.
+    const made = making.catch(() => undefined);
+    try {
+      await mustBeWhole(hashes);
+      return { disk, making };
+    } catch (error) {
+      const { path } = (await made) ?? {};
+      if (path !== undefined) await rm(path, { force: true });
+      throw error;
+    }
+  }
+  await mustBeWhole(hashes);
   const copy = await images.make({ folder, name, size, clones }, undefined);
   try {
     await copyChecked(from, disk, { images, to: copy });
@@ -65,4 +84,9 @@ async function baseOf(
     throw error;
   }
   return { disk, copy };
+}
+
+async function mustBeWhole({ path, sha256 }: StoredDisk['hashes']): Promise<void> {
+  if ((await hashOfFile(path)) !== sha256)
+    throw new MinimeError({ kind: 'storage', message: `${path} is damaged` });
 }

@@ -12,7 +12,7 @@ import { DiskWriter } from '../images/diskWriter.ts';
 import type { DiskReader, Draft, DraftDisk, DraftOptions, NoBase, StoredDisk } from '../repository.ts';
 import { type Base, basesOf } from './bases.ts';
 import { hashOfFile } from './hashOfFile.ts';
-import { newFolder, removeLeftovers } from './leftovers.ts';
+import { newFolder, removeFolder, removeLeftovers } from './leftovers.ts';
 import { makeFolders } from './makeFolders.ts';
 
 interface Place {
@@ -37,6 +37,8 @@ export class FolderDraft implements Draft {
   readonly #early = new Map<string, Promise<ImageFile>>();
   /** The folders in it. */
   readonly #folders = new Set<string>();
+  /** Images of the last point on which those of this one build. */
+  readonly #below = new Set<string>();
 
   private constructor(
     images: Images,
@@ -47,13 +49,8 @@ export class FolderDraft implements Draft {
     this.#folder = folder;
     this.#clones = clones;
     this.#bases = bases;
-    for (const [target, base] of bases) {
-      if ('why' in base || base.copy !== undefined) continue;
-      const { size, image } = base.disk;
-      const making = images.make({ folder, name: target, size, clones }, image);
-      making.catch(() => undefined);
-      this.#early.set(target, making);
-    }
+    for (const [target, base] of bases)
+      if ('making' in base && base.making !== undefined) this.#early.set(target, base.making);
   }
 
   static async begin(
@@ -69,11 +66,8 @@ export class FolderDraft implements Draft {
       await removeUnfinished(repository, (await stat(folder)).mtimeMs);
       const clones = await images.clones(folder);
       if (clones) await images.prepare(folder);
-      const bases = await basesOf(
-        last,
-        { repository: { openDisk }, signal },
-        { images, folder, clones, longestChain },
-      );
+      const place = { images, folder, clones, longestChain };
+      const bases = await basesOf(last, { repository: { openDisk }, signal }, place);
       return new FolderDraft(images, { folder, clones }, bases);
     } catch (error) {
       await rm(folder, { recursive: true, force: true });
@@ -105,6 +99,7 @@ export class FolderDraft implements Draft {
     const made = isResized ? undefined : early;
     const file = base?.copy ?? (await (made ?? images.make(place, base?.disk.image)));
     if (isResized && base.copy !== undefined) await images.resize(file, size);
+    if (file.backing !== undefined) this.#below.add(file.backing.path);
     const image = await images.open(file, 'r+');
     const sink = await DiskWriter.open(image, hashes, base === undefined);
     this.#open.push(sink);
@@ -157,6 +152,8 @@ export class FolderDraft implements Draft {
     for (const making of this.#early.values()) await rm((await making).path, { force: true });
     const folders = [...this.#folders, this.#folder];
     await unlessOvertaken(Promise.all(folders.map((folder) => diskSteps.flushFolder(folder))));
+    // QEMU has them open, so it does not notice that an admin deletes the last point.
+    for (const path of this.#below) await stat(path).catch(baseGone);
     await unlessOvertaken(rename(this.#folder, join(home, name)));
     await diskSteps.flushFolder(home);
   }
@@ -164,7 +161,8 @@ export class FolderDraft implements Draft {
   async abandon(): Promise<void> {
     for (const disk of this.#open) await disk.close().catch(() => undefined);
     await Promise.allSettled(this.#early.values());
-    await rm(this.#folder, { recursive: true, force: true });
+    // A host may have lost its connection while it published the point, which must be whole or not there.
+    await removeFolder(this.#folder);
   }
 }
 
@@ -183,7 +181,7 @@ export const nameAt = (time: number): string =>
     .replace(/\.\d+Z$/, 'Z')
     .replaceAll(':', '-');
 
-/** A run on another host removes drafts it finds, since it assumes that they were cut short. */
+/** Another run removes this draft if its host gives no sign of life for minutes (`inTurn`). */
 async function unlessOvertaken<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
@@ -192,9 +190,20 @@ async function unlessOvertaken<T>(work: Promise<T>): Promise<T> {
   }
 }
 
+function baseGone(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'ENOENT') throw error;
+  throw new MinimeError({
+    kind: 'conflict',
+    message:
+      'The last restore point was deleted during this backup, which builds on it. There is no new restore point.',
+    remedy: 'Back up the VM again.',
+  });
+}
+
 const overtaken = (): MinimeError =>
   new MinimeError({
     kind: 'conflict',
     message: 'Another host has started to back up this VM. This backup has made no restore point.',
-    remedy: 'Back up a VM only from the host where it is.',
+    cause: 'This one could not reach the repository for minutes.',
+    remedy: 'Check the connection to the repository. A backup that is due is tried again.',
   });

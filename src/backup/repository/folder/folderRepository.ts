@@ -1,6 +1,6 @@
 import { open, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pointNameSchema } from '../../../contract/backups/backup.ts';
+import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { diskSteps, temporaryFor, writeAtomically } from '../../../host/util/atomicFile.ts';
@@ -17,6 +17,7 @@ import type { DiskReader, Repository, StoredDisk } from '../repository.ts';
 import { FolderDraft } from './folderDraft.ts';
 import { removeFolder } from './leftovers.ts';
 import { readMarker } from './place.ts';
+import { patience, readOrLost } from './readOrLost.ts';
 import { endTurn, takeTurn } from './turns.ts';
 import { endUse, noteUse, usesIn } from './uses.ts';
 
@@ -27,10 +28,24 @@ import { endUse, noteUse, usesIn } from './uses.ts';
 export async function openFolder(images: Images, folder: string): Promise<Repository> {
   const { id } = await readMarker(folder);
   const pathOf = ({ uuid, name }: PointPlace, file = ''): string => join(folder, uuid, name, file);
-  const openDisk = (disk: StoredDisk): Promise<DiskReader> => openStored(images, disk);
+  const mustAnswer = async (): Promise<void> => {
+    await readMarker(folder);
+    // The marker may be in the cache of this host.
+    await statfs(folder);
+  };
+  const openDisk = async (disk: StoredDisk): Promise<DiskReader> => {
+    const patiently = <T>(read: () => Promise<T>): Promise<T> => readOrLost(read, mustAnswer, patience);
+    const reader = await patiently(() => openStored(images, disk));
+    return {
+      ...reader,
+      read: (offset, length) => patiently(() => reader.read(offset, length)),
+      hashes: (first, count) => patiently(() => reader.hashes(first, count)),
+    };
+  };
   return {
     ...{ id, folder, name: folder, isHere: true },
     room: async () => {
+      await readMarker(folder);
       const { blocks, bavail, bsize } = await statfs(folder);
       return { size: blocks * bsize, free: bavail * bsize, clones: await images.clones(folder) };
     },
@@ -45,27 +60,23 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
     vms: async () => (await readdir(folder)).filter((name) => vmUuidSchema.safeParse(name).success).sort(),
     pointNames: async (uuid) =>
       (await namesIn(join(folder, uuid))).filter((name) => pointNameSchema.safeParse(name).success).sort(),
-    read: (at, file) => readSmall(pathOf(at, file), largestFile(file)),
+    // Without pauses: all points are read often, and a bad one must not delay the others.
+    read: (at, file) => readOrLost(() => readSmall(pathOf(at, file), largestFile(file)), mustAnswer, []),
     note: async (at, note, bytes) => {
       const path = pathOf(at, note);
       if (bytes === null) await rm(path, { force: true });
       else await writeAtomically(path, bytes);
     },
-    remove: async (at) => {
-      await removeFolder(pathOf(at)).catch((error: NodeJS.ErrnoException) => {
-        // Another host has removed it first.
-        if (error.code !== 'ENOENT') throw error;
-      });
-    },
+    remove: (at) => removeFolder(pathOf(at)),
     uses: () => usesIn(folder),
     noteUse: (at, user) => noteUse(folder, at, user),
     endUse: (at, user) => endUse(folder, at, user),
-    takeTurn: async (vm) => {
+    takeTurn: async (vm, writer) => {
       // Nothing is written to the folder that an unmounted disk leaves.
       await readMarker(folder);
-      return await takeTurn(folder, vm);
+      return await takeTurn(folder, vm, writer);
     },
-    endTurn: (vm) => endTurn(folder, vm),
+    endTurn: (vm, writer) => endTurn(folder, vm, writer),
     openDisk,
     verify: (disk, { signal, onRead }) =>
       readChecked({ repository: { openDisk }, signal }, disk, async (_offset, data) => onRead(data.length)),

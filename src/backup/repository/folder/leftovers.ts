@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { rename, rm } from '../../../host/util/files.ts';
-import { namesIn } from '../../../host/util/filesIfThere.ts';
+import { isMissing, namesIn } from '../../../host/util/filesIfThere.ts';
 
 const making = '.new-';
 const removed = '.removed-';
@@ -11,13 +11,18 @@ const unique = (): string => randomBytes(4).toString('hex');
 export const newFolder = (home: string): string => join(home, `${making}${unique()}`);
 
 /**
- * Removes a folder. It is renamed first, so that if this is cut short, no one mistakes the rest for a restore
- * point, and no run can publish it as one.
+ * Removes a folder, if it is there. It is renamed first, so that if this is cut short, no one mistakes the rest for a
+ * restore point, and no run can publish it as one.
  */
 export async function removeFolder(folder: string): Promise<void> {
   const aside = join(dirname(folder), `${removed}${unique()}`);
-  await rename(folder, aside);
-  await rm(aside, { recursive: true, force: true });
+  try {
+    await rename(folder, aside);
+  } catch (error) {
+    if (isMissing(error)) return;
+    throw error;
+  }
+  await removeAside(aside);
 }
 
 /**
@@ -27,6 +32,13 @@ export async function removeFolder(folder: string): Promise<void> {
 export async function removeLeftovers(home: string): Promise<void> {
   for (const name of await namesIn(home)) {
     if (name.startsWith(making)) await removeFolder(join(home, name));
-    if (name.startsWith(removed)) await rm(join(home, name), { recursive: true, force: true });
+    if (name.startsWith(removed)) await removeAside(join(home, name));
   }
+}
+
+/** On NFS, a file stays as long as a program of this host has it open, even a dying one. The next run removes it. */
+async function removeAside(folder: string): Promise<void> {
+  await rm(folder, { recursive: true, force: true }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EBUSY' && error.code !== 'ENOTEMPTY') throw error;
+  });
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { z } from 'zod';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { open, rm, stat } from '../../../host/util/files.ts';
 import { isMissing, namesIn } from '../../../host/util/filesIfThere.ts';
@@ -7,7 +8,7 @@ import { makeFolders } from './makeFolders.ts';
 /**
  * Holds one file for each VM of which a backup is written to the repository or waits for that, whatever the host:
  * NUMBER_VM-UUID. The lowest number is the first; of equal ones, the lower UUID. Number 0 is no place yet: that VM
- * is just taking its number.
+ * is just taking its number. Whoever writes a restore point has a file too: VM-UUID_WRITER.
  *
  * Hosts may do that at the same time, so each looks again once it has its number (Lamport's bakery algorithm). Who
  * does not see our number then has shown its own 0 before we look, and counts as ahead of us. So of all VMs that are
@@ -21,9 +22,20 @@ const validMs = 180_000;
 /** An older place of our own is given up: another host may be removing it now. */
 const renewableMs = validMs / 2;
 
+/** See `writerOf` in `../../inTurn.ts`. */
+export const writerSchema = z.string().regex(/^[0-9a-f]{32}$/);
+
+interface OtherWriter {
+  writer: string;
+  /** The time of its file, which changes as long as the writer is there. Not to be compared with a clock. */
+  sign: number;
+}
+
 export interface Turn {
   /** How many backups are ahead of this one, those in progress included. */
   ahead: number;
+  /** Who else writes a restore point of the VM, or has died. Only for a writer. */
+  others?: OtherWriter[] | undefined;
 }
 
 interface Place {
@@ -34,9 +46,11 @@ interface Place {
 const fileOf = (folder: string, { vm, number }: Place): string => join(folder, `${number}_${vm}`);
 
 /** See `Repository.takeTurn`. */
-export async function takeTurn(repository: string, vm: string): Promise<Turn> {
+export async function takeTurn(repository: string, vm: string, writer?: string): Promise<Turn> {
   const folder = join(repository, folderName);
   await makeFolders(repository, folder);
+  // Before we look for others: of two that begin at the same moment, at least one then sees the other.
+  if (writer !== undefined) await touch(markOf(folder, vm, writer));
   const joining = { vm, number: noNumber };
   // An NFS client reads a folder again only after a change, so there is a change of our own before each look.
   const now = await touch(fileOf(folder, joining));
@@ -56,11 +70,28 @@ export async function takeTurn(repository: string, vm: string): Promise<Turn> {
     const hasNumberNow = seen.some((place) => place.vm === other.vm && place.number > other.number);
     if (!hasNumberNow && isBefore(other, { vm, number })) ahead++;
   }
-  return { ahead };
+  return writer === undefined ? { ahead } : { ahead, others: await othersThan(writer, folder, vm) };
 }
 
-export async function endTurn(repository: string, vm: string): Promise<void> {
+/** The file of a writer. No place: those begin with a number. */
+const markOf = (folder: string, vm: string, writer: string): string => join(folder, `${vm}_${writer}`);
+
+async function othersThan(writer: string, folder: string, vm: string): Promise<OtherWriter[]> {
+  const others: OtherWriter[] = [];
+  for (const file of await namesIn(folder)) {
+    const [of, name] = file.split('_');
+    const other = writerSchema.safeParse(name).data;
+    if (of !== vm || other === undefined || other === writer) continue;
+    const sign = await timeOf(join(folder, file));
+    if (sign !== undefined) others.push({ writer: other, sign });
+  }
+  return others;
+}
+
+/** See `Repository.endTurn`. */
+export async function endTurn(repository: string, vm: string, writer?: string): Promise<void> {
   const folder = join(repository, folderName);
+  if (writer !== undefined) return await rm(markOf(folder, vm, writer), { force: true });
   for (const place of await placesIn(folder))
     if (place.vm === vm) await rm(fileOf(folder, place), { force: true });
 }
@@ -103,10 +134,11 @@ async function touch(path: string): Promise<number> {
   const file = await open(path, 'w', 0o600);
   try {
     await file.writeFile('.');
+    // Not by its path: a backup and a copy of the same VM share their place, and one may just have removed the file.
+    return (await file.stat()).mtimeMs;
   } finally {
     await file.close();
   }
-  return (await stat(path)).mtimeMs;
 }
 
 /** Undefined if there is no such file. */

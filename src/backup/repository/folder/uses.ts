@@ -1,21 +1,24 @@
 import { dirname, join } from 'node:path';
-import { pointOfFile } from '../../../contract/backups/pointPlace.ts';
+import { type ClusterHosts, clusterHostsSchema, pointOfFile } from '../../../contract/backups/pointPlace.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { writeAtomically } from '../../../host/util/atomicFile.ts';
 import { mkdir, rm } from '../../../host/util/files.ts';
 import { namesIn, readIfExists } from '../../../host/util/filesIfThere.ts';
+import { parseJson } from '../../../host/util/json.ts';
 import type { PointPlace } from '../points/manifest.ts';
 
 /**
  * Holds one file for each VM that runs from a restore point. The file name consists of the VM's UUID, the
- * UUID of the backed-up VM and the name of the point. The content is the VM's name.
+ * UUID of the backed-up VM and the name of the point. The content is the VM's name, and in a second line the
+ * cluster that has the VM.
  */
 const folderName = '.in-use';
 const longestName = 200;
 
 /** A VM that was started directly from a restore point, and reads from it until its disks are copied. */
 export interface PointUse {
-  user: { uuid: string; name: string };
+  /** `cluster`: one of its hosts has the VM. Absent if the VM's host belongs to none, or noted this long ago. */
+  user: { uuid: string; name: string; cluster?: ClusterHosts | undefined };
   /** Folder of the point. */
   point: string;
   /** Path of the file that records the use. */
@@ -28,10 +31,15 @@ const markOf = (repository: string, { uuid, name }: PointPlace, user: string): s
 /** See `Repository.noteUse`. `repository`: its folder. */
 export async function noteUse(repository: string, at: PointPlace, user: PointUse['user']): Promise<boolean> {
   const mark = markOf(repository, at, user.uuid);
-  if ((await readIfExists(mark)) !== undefined) return false;
-  await mkdir(dirname(mark), { recursive: true, mode: 0o700 });
-  await writeAtomically(mark, user.name);
-  return true;
+  const text = `${user.name}\n${user.cluster === undefined ? '' : JSON.stringify(user.cluster)}`;
+  const before = await readIfExists(mark);
+  if (before === text) return false;
+  if (before === undefined) await mkdir(dirname(mark), { recursive: true, mode: 0o700 });
+  await writeAtomically(mark, text).catch((error: unknown) => {
+    // The point is protected all the same, and a repository that is full must not keep the VM from its own disks.
+    if (before === undefined) throw error;
+  });
+  return before === undefined;
 }
 
 export const endUse = (repository: string, at: PointPlace, user: string): Promise<void> =>
@@ -41,13 +49,15 @@ export async function usesIn(repository: string): Promise<PointUse[]> {
   const folder = join(repository, folderName);
   const uses: PointUse[] = [];
   for (const file of await namesIn(folder)) {
-    const [user, vm = '', name = ''] = file.split('_');
+    const [userUuid, vm = '', name = ''] = file.split('_');
     const point = join(repository, vm, name);
     const mark = join(folder, file);
-    const uuid = vmUuidSchema.safeParse(user).data;
+    const uuid = vmUuidSchema.safeParse(userUuid).data;
     if (uuid === undefined || pointOfFile(join(point, 'any')) === undefined) continue;
-    const text = (await readIfExists(mark)) ?? '';
-    uses.push({ user: { uuid, name: text.slice(0, longestName) || uuid }, point, mark });
+    const [vmName = '', cluster = ''] = ((await readIfExists(mark)) ?? '').split('\n');
+    const user = { uuid, name: vmName.slice(0, longestName) || uuid };
+    const of = clusterHostsSchema.safeParse(parseJson(cluster)).data;
+    uses.push({ user: of === undefined ? user : { ...user, cluster: of }, point, mark });
   }
   return uses;
 }

@@ -128,6 +128,47 @@ describe.runIf(hasQemu)('a repository whose program is killed', () => {
     await mustGoOn();
   }, 60_000);
 
+  it('has no partly removed point if the connection to the host breaks during its publication', async () => {
+    await site.backUp();
+    const writer = await PointWriter.begin(site.place, { full: false, signal });
+    const disk = await site.fill(writer, 'all');
+    let publishing: Promise<unknown> = Promise.resolve();
+    const removeSlowly: Files['rm'] = async (path, options) => {
+      if (options?.recursive === true) await rm(join(path, 'vda.qcow2'));
+      await publishing.catch(() => undefined);
+      await nofollowFiles.rm(path, options);
+    };
+    const route = routeFiles(site.folder, { ...nofollowFiles, watchFolder, rm: removeSlowly });
+    publishing = site.publish(writer, disk);
+    await Promise.allSettled([publishing, writer.abandon()]);
+    route.stop();
+    expect(await site.verdicts()).not.toContain(false);
+    await mustGoOn();
+  });
+
+  it('continues at once while the killed program still clears up, or has files open on NFS', async () => {
+    await site.backUp();
+    await PointWriter.begin(site.place, { full: false, signal });
+    const readdirLate: Files['readdir'] = async (path) => {
+      const names = await nofollowFiles.readdir(path);
+      for (const name of names) if (name.startsWith('.new-')) await rm(join(path, name), { recursive: true });
+      return names;
+    };
+    const clearing = routeFiles(site.folder, { ...nofollowFiles, watchFolder, readdir: readdirLate });
+    await site.backUp();
+    clearing.stop();
+
+    await PointWriter.begin(site.place, { full: false, signal });
+    const busy = Object.assign(new Error('EBUSY: resource busy or locked, unlink'), { code: 'EBUSY' });
+    const rmOpen: Files['rm'] = (path, options) =>
+      options?.recursive === true ? Promise.reject(busy) : nofollowFiles.rm(path, options);
+    const dying = routeFiles(site.folder, { ...nofollowFiles, watchFolder, rm: rmOpen });
+    await site.backUp();
+    dying.stop();
+    expect((await site.points()).good).toHaveLength(3);
+    await mustGoOn();
+  });
+
   it('keeps its points in order after the clock was set back', async () => {
     await site.backUp();
     site.at -= 30 * 86_400_000;

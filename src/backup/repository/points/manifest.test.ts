@@ -40,6 +40,21 @@ describe('a manifest', () => {
     },
   );
 
+  it.each([[[-1]], [[0.5]], [['1']], [Array.from({ length: 513 }, () => 0)]])(
+    'has no other numbers of changed blocks than its disk can have (case %#)',
+    (changed) => {
+      const sha256 = '0'.repeat(64);
+      const disk: Manifest['disks'][number] = {
+        ...{ target: 'vda', size: 2 ** 20, stored: 0, changed: [0, 16], read: { what: 'all' } },
+        image: { file: 'vda.raw', format: 'raw', parent: null },
+        hashes: { file: 'vda.hashes', sha256 },
+      };
+      expect(read({ ...manifest, disks: [disk] }).disks).toEqual([disk]);
+      const wrong = { ...disk, changed: changed as number[] };
+      expect(() => read({ ...manifest, disks: [wrong] })).toThrow('cannot be understood');
+    },
+  );
+
   it('contains no VM name that leads out of a folder', () => {
     expect(() => read({ ...manifest, vm: { ...manifest.vm, name: '../web' } })).toThrow(
       'cannot be understood',

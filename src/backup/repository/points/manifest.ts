@@ -1,6 +1,6 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
-import { pointNameSchema } from '../../../contract/backups/backup.ts';
+import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { parseJson } from '../../../host/util/json.ts';
@@ -13,6 +13,12 @@ export const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** To show where a disk has changed, it is divided into at most this many parts. */
 export const changedParts = 512;
+
+/** A manifest consists mostly of these, and each backup reads all manifests of its VM: an array schema is much slower. */
+const isCounts = (value: unknown): boolean =>
+  Array.isArray(value) &&
+  value.length <= changedParts &&
+  value.every((count) => Number.isSafeInteger(count) && count >= 0);
 
 export const diskSchema = z.object({
   /** Name of the disk in the VM: vda, sdb, … */
@@ -38,7 +44,7 @@ export const diskSchema = z.object({
   /** Bytes written to the image because they differ from the last point. */
   stored: z.number().int().nonnegative(),
   /** How many blocks of 64 KiB differ from the last point, in each of up to 512 equal parts of the disk. */
-  changed: z.array(z.number().int().nonnegative()).max(changedParts),
+  changed: z.custom<number[]>(isCounts),
   /**
    * Number of the point in which the disk was last stored anew. If one since then has damaged data, so have the
    * later ones. Absent in points of an earlier Minime.

@@ -29,6 +29,12 @@ export interface Point {
 /** A file with this name in the folder of a point marks it as kept: until the time that it names, if any. */
 export const keepMark = 'keep' satisfies Note;
 
+/** What the content of that file says. Undefined if there is none. */
+export function readKeepMark(mark: Buffer | undefined): Pick<Point, 'kept' | 'neededUntil'> {
+  const until = Number(mark?.toString()) || 0;
+  return until === 0 ? { kept: mark !== undefined } : { kept: false, neededUntil: until };
+}
+
 export interface BadPoint {
   uuid: string;
   name: string;
@@ -59,11 +65,10 @@ export async function readPoint(
     readNote(repository, at, keepMark),
     readVerified(repository, at),
   ]);
-  const until = Number(mark?.toString()) || 0;
   return {
     repository,
     folder: join(repository.folder, at.uuid, at.name),
-    ...(until === 0 ? { kept: mark !== undefined } : { kept: false, neededUntil: until }),
+    ...readKeepMark(mark),
     manifest: readManifest(manifest, signature.toString(), keys, at),
     ...(verified === undefined ? {} : { verified }),
   };

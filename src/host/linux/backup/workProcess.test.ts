@@ -39,10 +39,12 @@ describe('backup work in its own process', () => {
 
   it('is what the kernel ends first if the host runs out of memory, not a VM', async () => {
     // The request may come before the parent has set it.
-    const work = doing(`setTimeout(() => {
+    const work = doing(`const look = setInterval(() => {
       const points = Number(require('node:fs').readFileSync('/proc/self/oom_score_adj', 'utf8'));
+      if (points !== 1000 && performance.now() < 30_000) return;
+      clearInterval(look);
       say({ result: { points, problems: [] } });
-    }, 100);`);
+    }, 10);`);
     expect(await work.do('verify', { folder, vm })).toMatchObject({ points: 1000 });
   });
 

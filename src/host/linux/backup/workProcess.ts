@@ -16,6 +16,7 @@ import { parseJson } from '../../util/json.ts';
 const quickMs: { [K in BackupWorkName]?: number } = {
   look: 20_000,
   queue: 20_000,
+  'leave-queue': 10_000,
   points: 25_000,
   trust: 25_000,
   changes: 25_000,
