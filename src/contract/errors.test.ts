@@ -16,6 +16,14 @@ describe('converts anything thrown into an ErrorInfo', () => {
     expect(toErrorInfo(abort.signal.reason)).toMatchObject({ kind: 'cancelled' });
   });
 
+  test('does not report a disk error as a defect', () => {
+    const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
+    expect(toErrorInfo(full)).toMatchObject({
+      kind: 'storage',
+      message: 'A disk reported an error: ENOSPC: no space left on device, write.',
+    });
+  });
+
   test('reports anything else as a defect instead of hiding it', () => {
     expect(toErrorInfo(new TypeError('x is undefined'))).toMatchObject({
       kind: 'internal',

@@ -55,9 +55,12 @@ export class MinimeError extends Error {
   }
 }
 
+/** Codes by which the operating system reports a disk that is full, read-only or broken. */
+const diskErrors: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EROFS', 'EIO']);
+
 /**
- * Converts anything thrown into an `ErrorInfo`. An aborted signal becomes `cancelled`. Anything else that is
- * not a `MinimeError` is reported as a defect.
+ * Converts anything thrown into an `ErrorInfo`. An aborted signal becomes `cancelled`, a disk error `storage`.
+ * Anything else that is not a `MinimeError` is reported as a defect.
  */
 export function toErrorInfo(thrown: unknown, context: { host?: string } = {}): ErrorInfo {
   if (thrown instanceof MinimeError) {
@@ -69,6 +72,14 @@ export function toErrorInfo(thrown: unknown, context: { host?: string } = {}): E
     return { kind: 'cancelled', message: 'The operation was cancelled.', ...context };
   }
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  if ('code' in error && diskErrors.has(error.code)) {
+    return {
+      kind: 'storage',
+      message: `A disk reported an error: ${error.message}.`,
+      remedy: 'Check its free space, the storage and the kernel log.',
+      ...context,
+    };
+  }
   return {
     kind: 'internal',
     message: `An unexpected error occurred: ${error.message}`,

@@ -1,3 +1,4 @@
+import type { ClusterHosts } from '../contract/backups/pointPlace.ts';
 import { MinimeError } from '../contract/errors.ts';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import type { BackupWork } from './ports/backupWork.ts';
@@ -112,4 +113,12 @@ export async function configOf(host: Host): Promise<HostConfig> {
     message: 'This host belongs to no cluster of Minime.',
     remedy: 'Deploy a cluster from the console.',
   });
+}
+
+/** The cluster of this host. Undefined if it belongs to none. */
+export async function clusterHosts(host: Pick<Host, 'config'>): Promise<ClusterHosts | undefined> {
+  const config = await host.config();
+  if (config === undefined) return undefined;
+  const { clusterId: id, nodeName, dispatch } = config;
+  return { id, hosts: [...new Set([nodeName, ...Object.keys(dispatch?.hosts ?? {})])].sort() };
 }

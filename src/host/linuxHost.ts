@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { hostPaths } from '../contract/host-api/manifest.ts';
 import type { Host, Log } from './host.ts';
-import { workProcesses } from './linux/backup/workProcess.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
 import { orderAgent } from './linux/machine/agentSocket.ts';
 import { readClusterKey, readHostConfig } from './linux/machine/config.ts';
@@ -10,10 +9,10 @@ import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
 import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
-import { SshPeers } from './linux/ssh/peers.ts';
-import { openProcess } from './linux/ssh/ssh.ts';
+import type { BackupWork } from './ports/backupWork.ts';
 import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
+import type { Peers } from './ports/peers.ts';
 import type { Runner } from './ports/runner.ts';
 
 const runFolder = '/run/minime';
@@ -49,16 +48,9 @@ export function linuxHost(
     }),
     config: () => readHostConfig(),
     clusterKey: () => readClusterKey(),
-    peers: new SshPeers({
-      config: () => readHostConfig(),
-      clock: systemClock,
-      open: openProcess,
-      // Loaded only if needed: this is what answers other hosts, most of the program.
-      local: async (_self, name, params, options) =>
-        (await import('./api/peers/local.ts')).callLocally(host, name, params, options),
-    }),
+    peers: peersOf(() => host),
     messenger: linuxMessenger(runner),
-    backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
+    backupWork,
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: {
@@ -78,6 +70,38 @@ export function linuxHost(
     log,
   };
   return host;
+}
+
+const backupWork: BackupWork = {
+  do: async (name, params, options) => {
+    const { workProcesses } = await import('./linux/backup/workProcess.ts');
+    const command = [process.execPath, process.argv[1] ?? '', 'backup', 'work'];
+    return await workProcesses(command).do(name, params, options);
+  },
+};
+
+/** Loaded only if needed: what calls the other hosts, and what answers them, which is most of the program. */
+function peersOf(host: () => Host): Peers {
+  const load = async (): Promise<Peers> => {
+    const { SshPeers } = await import('./linux/ssh/peers.ts');
+    const { openProcess } = await import('./linux/ssh/ssh.ts');
+    return new SshPeers({
+      config: () => readHostConfig(),
+      clock: systemClock,
+      open: openProcess,
+      local: async (_self, name, params, options) =>
+        (await import('./api/peers/local.ts')).callLocally(host(), name, params, options),
+    });
+  };
+  let loaded: Promise<Peers> | undefined;
+  const peers = (): Promise<Peers> => {
+    loaded ??= load();
+    return loaded;
+  };
+  return {
+    call: async (to, name, params, options) => await (await peers()).call(to, name, params, options),
+    warmUp: async () => await (await peers()).warmUp(),
+  };
 }
 
 const pacemaker = (runner: Runner): ClusterEngine =>

@@ -1,24 +1,17 @@
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import type { Command } from 'commander';
 import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/host-api/manifest.ts';
-import { addBackupDiskCommands } from './api/cli/backupDisks.ts';
-import { addBackupSettings } from './api/cli/backupSettings.ts';
-import { addBackupTasks } from './api/cli/backupTasks.ts';
 import { emptyProgram, runProgram } from './api/cli/runProgram.ts';
-import { addScreenCommand } from './api/cli/screenCommand.ts';
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
-import { ChildRunner } from './linux/runner/childRunner.ts';
-import { startThroughLauncher } from './linux/runner/launcher.ts';
-import { startInOpenVirsh } from './linux/runner/openVirsh.ts';
 import { linuxHost } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
+import { isAgent, isBackupRun, runner } from './tools.ts';
 
 /** The build inserts this from package.json. */
 declare const VMCL_VERSION: string;
@@ -96,20 +89,7 @@ function finish(exitCode: number): void {
 /** For one access to a quorum disk. A shutdown has time, and a busy host may start the process of a disk late. */
 const shutdownDiskLimitMs = 30_000;
 
-const isAgent = process.argv[2] === 'agent';
 const isShutdown = process.argv[2] === 'shutdown';
-// On a host without perl, the agent starts its tools itself.
-const hasLauncher = isAgent && existsSync('/usr/bin/perl') && existsSync(hostPaths.launcher);
-/**
- * A backup asks libvirt a dozen things, one after the other. The agent also starts VMs, several at a time, and
- * looks after all others meanwhile.
- */
-const startTool = startInOpenVirsh(
-  hasLauncher
-    ? { start: startThroughLauncher(hostPaths.launcher), most: 8 }
-    : { most: isAgent ? 8 : 1, isUrgent: process.argv[2] === 'backup' && process.argv[3] === 'run' },
-);
-const runner = new ChildRunner(startTool);
 if (isAgent || isShutdown) {
   // While storage is dead, the agent must be able to end and to release its locks, and a host that shuts down must
   // still move or stop its VMs.
@@ -130,16 +110,20 @@ const loadBackups = async () =>
   (await import('../backup/program.ts')).backupProgram({ host: mine, runner, terminal, finish });
 const addBackups = async (program: Command): Promise<void> => {
   const backup = program.command('backup').description('backups of VMs, as plain disk images');
-  addBackupSettings(backup, mine, finish, terminal);
-  addBackupTasks(backup, mine, finish, terminal);
-  addBackupDiskCommands(backup, { host: mine, runner, terminal, finish });
-  if (process.argv.includes('backup')) (await loadBackups()).addCommands(backup);
+  if (!isBackupRun) {
+    const { addBackupSettings } = await import('./api/cli/backupSettings.ts');
+    const { addBackupTasks } = await import('./api/cli/backupTasks.ts');
+    const { addBackupDiskCommands } = await import('./api/cli/backupDisks.ts');
+    addBackupSettings(backup, mine, finish, terminal);
+    addBackupTasks(backup, mine, finish, terminal);
+    addBackupDiskCommands(backup, { host: mine, runner, terminal, finish });
+  }
+  if (process.argv.includes('backup')) await (await loadBackups()).addCommands(backup, isBackupRun);
 };
 
 async function run(): Promise<void> {
   const argv = process.argv.slice(2);
   if (argv[0] === 'backup') {
-    // A backup of few changes takes about as long as loading the rest of the program.
     const program = emptyProgram(mine, terminal);
     await addBackups(program);
     await runProgram(program, argv, { host: mine, terminal, finish });
@@ -151,6 +135,7 @@ async function run(): Promise<void> {
     serveBackups: async (disk) => (await loadBackups()).serveDisk(disk),
     addMore: async (program) => {
       await addBackups(program);
+      const { addScreenCommand } = await import('./api/cli/screenCommand.ts');
       addScreenCommand(program, { runner, clock: mine.clock, terminal, finish });
     },
   });

@@ -62,7 +62,10 @@ export const failoverVmSchema = z.object({
    * planned.
    */
   nextTry: time.optional(),
-  /** Set while it is being tried again after the failover has ended. */
+  /**
+   * Set while it is being tried again after the failover has ended, and while it is down and will be tried on the host
+   * that an admin chose.
+   */
   trying: z.literal(true).optional(),
   /** Why it stays down or was refused, or why it runs where it does, in words for the admin. */
   reasons: z.array(z.string()),

@@ -4,6 +4,7 @@ import { failoverRecordSchema } from '../cluster/failover.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { passedDeviceSchema } from '../vm/passedDevice.ts';
+import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
@@ -18,21 +19,6 @@ export const DISPATCH_PREAMBLE = 'minime-vmcl-dispatch-1';
 
 const nothing = z.object({});
 const uuid = z.object({ uuid: vmUuidSchema });
-
-export const startOutcomeSchema = z.discriminatedUnion('outcome', [
-  z.object({ outcome: z.literal('running') }),
-  /** The VM is confirmed not to run. */
-  z.object({ outcome: z.literal('failed'), reason: z.string() }),
-  /**
-   * Abandoned after the timeout. `stopped`: true if the VM is confirmed not to run; otherwise it may still
-   * come up.
-   */
-  z.object({ outcome: z.literal('hung'), reason: z.string(), stopped: z.boolean() }),
-  /** The signature of the definition is not valid. Nothing was done. */
-  z.object({ outcome: z.literal('refused'), reason: z.string() }),
-  /** The request arrived after `until`. Nothing was done. */
-  z.object({ outcome: z.literal('late') }),
-]);
 
 export const dispatchCalls = {
   hello: { params: z.object({ protocol: z.number().int() }), result: z.object({ host: z.string() }) },
@@ -230,4 +216,3 @@ export type DispatchCallName = keyof typeof dispatchCalls;
 export type DispatchCallParams<K extends DispatchCallName> = z.infer<(typeof dispatchCalls)[K]['params']>;
 export type DispatchCallResult<K extends DispatchCallName> = z.infer<(typeof dispatchCalls)[K]['result']>;
 export type PeerAnswer = z.infer<typeof peerAnswerSchema>;
-export type StartOutcome = z.infer<typeof startOutcomeSchema>;

@@ -13,7 +13,7 @@ export const hostPaths = {
   command: '/usr/sbin/vmcl',
   /** Connects consoles and other hosts to the agent. */
   relay: '/usr/lib/minime/relay',
-  /** Starts tools for the agent. */
+  /** Starts tools for the agent and for backups. */
   launcher: '/usr/lib/minime/launcher',
   /** The SSH wrapper that libvirt uses to connect to the target host of a migration. */
   dispatchSsh: '/usr/lib/minime/dispatch-ssh',

@@ -62,6 +62,11 @@ export const hostSurveySchema = z.object({
   /** UUIDs of all VMs defined here, running or not. Absent if the hypervisor does not answer. */
   defined: z.array(z.string()).optional(),
   /**
+   * VMs defined here that were started directly from a restore point and still read from it. `repository`: its place.
+   * Absent if the hypervisor does not answer.
+   */
+  onPoints: z.array(z.object({ name: z.string(), repository: z.string() })).optional(),
+  /**
    * UUIDs of VMs that are off because their owner or an admin shut them down, as far as the hypervisor
    * remembers.
    */

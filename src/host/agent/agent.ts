@@ -56,6 +56,7 @@ export class Agent {
   #trials: { keeper: TrialKeeper; job: RepeatedJob } | undefined;
   readonly #homes = new Map<string, HomeCare>();
   #watches: Watch[] = [];
+  #questions: Watch | undefined;
   #hypervisorLost = false;
   #ending = false;
   #leaving = false;
@@ -114,11 +115,11 @@ export class Agent {
         if (kind !== 'changed') this.#hypervisorLost = kind === 'lost';
         this.#sync.request();
       }),
-      host.engine.watch((what) => {
-        if (what === 'state') void this.#answer();
-      }),
       await watchLosses(host),
     ];
+    this.#questions = host.engine.watch((what) => {
+      if (what === 'state') void this.#answer();
+    });
     await forgetAnnounced(host);
     await this.#look();
     void this.#answer();
@@ -190,6 +191,8 @@ export class Agent {
     const homes = [...this.#homes.values()].map((each) => each.stop());
     const keepers = [this.#backups?.keeper, this.#trials?.keeper].map((keeper) => keeper?.stop());
     await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
+    // Until then, this host may still be starting VMs, and silence would mean that it starts none.
+    this.#questions?.stop();
   }
 
   #beginLoadLog(): void {

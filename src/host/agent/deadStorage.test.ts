@@ -28,7 +28,8 @@ beforeEach(async () => {
 afterEach(async () => {
   for (const agent of agents) agent.kill('SIGKILL');
   await frozen.unmount();
-  await rm(folder, { recursive: true });
+  // An agent that was killed may still be writing.
+  await rm(folder, { recursive: true, maxRetries: 5, retryDelay: 100 });
 });
 
 /** `told`: messages of the agent, as they arrive. */
@@ -61,8 +62,8 @@ it.runIf(mayFreeze)(
     const first = startAgent();
     const hold = (home: string) => writeFile(join(folder, 'run/homes', home), '');
     await hold('n1');
-    await expect.poll(() => stuckChildOf(first.agent)).toBeDefined();
-    const left = stuckChildOf(first.agent);
+    let left: number | undefined;
+    await expect.poll(() => (left = stuckChildOf(first.agent))).toBeDefined();
 
     await hold('n2');
     await expect.poll(() => first.told).toContain('failover of n2 ends');

@@ -22,18 +22,20 @@ beforeEach(async () => {
   const text = (await readFile(script, 'utf8'))
     .replace('run=/run/minime', `run=${folder}/run`)
     .replace('away=/var/lib/minime', `away=${folder}`)
-    .replace('seconds=20', 'seconds=1');
+    .replace('seconds=20', 'seconds=$patience');
   await writeFile(join(folder, 'vmcl'), text);
   await writeFile(join(folder, 'ocf-shellfuncs'), shellFunctions);
   await mkdir(join(folder, 'bin'));
   await writeFile(join(folder, 'bin', 'systemctl'), '#!/bin/sh\n', { mode: 0o755 });
 });
-afterEach(() => rm(folder, { recursive: true }));
+// What the agent was doing when it ended may still write something.
+afterEach(() => rm(folder, { recursive: true, maxRetries: 5, retryDelay: 100 }));
 
-/** Runs the resource agent. Resolves with its exit code and the reason. */
-const pacemaker = (action: string): Promise<{ code: number; reason: string }> =>
+/** Runs the resource agent, which waits `patience` seconds for the agent. Resolves with its exit code and the reason. */
+const pacemaker = (action: string, patience = 60): Promise<{ code: number; reason: string }> =>
   new Promise((resolve) => {
     const env = {
+      patience: String(patience),
       PATH: `${folder}/bin:${process.env.PATH}`,
       OCF_FUNCTIONS_DIR: folder,
       OCF_RESKEY_host: 'n1',
@@ -69,12 +71,12 @@ it('makes the agent look after a home host, and waits on stop until the agent ha
   expect(await pacemaker('start')).toEqual(fine);
   expect(await pacemaker('monitor')).toEqual(fine);
   await agent.end();
-  expect((await pacemaker('monitor')).code).toBe(1);
+  expect((await pacemaker('monitor', 0)).code).toBe(1);
 });
 
 it('reports that no agent looks after a home host, and can still be stopped', async () => {
   expect(await pacemaker('start')).toEqual(fine);
-  expect(await pacemaker('monitor')).toMatchObject({
+  expect(await pacemaker('monitor', 1)).toMatchObject({
     code: 1,
     reason: expect.stringContaining('minime-agent.service does not look after the VMs of n1') as string,
   });

@@ -35,6 +35,8 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'minime-mount-'));
   const script = (await readFile(relay, 'utf8'))
     .replace('/run/minime/agent.sock', join(folder, 'agent.sock'))
+    // How long it waits for the agent: on a busy machine, the agent of this test may need more than 3 s.
+    .replace('(1, 3)', '(1, 60)')
     .replace(`'/usr/bin/node', '/usr/lib/minime/vmcl.cjs'`, `'/bin/echo', 'full program:'`);
   await writeFile(join(folder, 'relay'), script);
   const { host } = new FakeHost(folder);

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { heldHomesFolder } from '../agent/heldHomes.ts';
 import type { Host } from '../host.ts';
+import { retryOnceUsable } from '../quorum-disk/retryMount.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './cli/exitCodes.ts';
 
@@ -24,6 +25,9 @@ export function mounterFor(
     try {
       await host.exclusively(`mount-${home}`, () => mountFor(host, home, { caller, ending }));
     } catch (error) {
+      retryOnceUsable(host, home, ending).catch((cause: unknown) =>
+        host.log.warn({ error: cause, home }, 'the mount of a quorum disk could not be retried'),
+      );
       const info = toErrorInfo(error);
       if (info.kind === 'internal') host.log.error({ error, home }, 'a quorum disk could not be mounted');
       answer = `${exitCodeOf(info.kind)} ${reasonOf(info)}`;

@@ -27,7 +27,7 @@ export async function fenceTest(
   const started = performance.now();
   const seconds = (): number => Math.round((performance.now() - started) / 100) / 10;
   const [agent] = state.fencing.agents;
-  host.log.warn({ target }, 'fence test asked for by the console');
+  host.log.warn({ target }, 'an admin requested the fencing of this host');
   try {
     await host.engine.fence(target, { signal, onProgress });
     await note(host, target, state.fencing.method);
@@ -36,11 +36,11 @@ export async function fenceTest(
   } catch (error) {
     if (signal.aborted) throw cancelled(target);
     if (!(error instanceof MinimeError)) throw error;
-    host.log.error({ target, error: toErrorInfo(error) }, 'fence test failed');
+    host.log.error({ target, error: toErrorInfo(error) }, 'the fencing that an admin requested failed');
     await noteEvent(host, {
       ...fenceTestEvent(target, by, error.info.cause ?? error.info.message),
       severity: 'error',
-      text: `The fence test of ${target} failed.`,
+      text: `An admin tried to fence ${target}, but fencing failed.`,
     });
     const problem = findingOf(error, { id: 'fence-test-failed', severity: 'error', host: target });
     return { ok: false, seconds: seconds(), problem, ...(agent === undefined ? {} : { agent }) };
@@ -78,7 +78,7 @@ const fenceTestEvent = (target: string, by: string | undefined, detail: string):
   kind: 'fence-test',
   severity: 'info',
   host: target,
-  text: `${target} was fenced to test fencing.`,
+  text: `An admin fenced ${target}.`,
   details: [detail],
   ...(by === undefined ? {} : { by }),
 });

@@ -4,9 +4,18 @@ import type { BoardVm } from './model/board.ts';
 import { newRoundState, type RoundState } from './model/roundState.ts';
 import { ownFailovers } from './owner.ts';
 import { apply } from './plan/apply.ts';
+import { refreshMembers } from './plan/planning.ts';
+import { tryAgain } from './round/tryAgain.ts';
 import { FakeCluster, GB } from './testing/fakeCluster.ts';
 
 const never = new AbortController().signal;
+const times = { begunAt: 0, mountedAt: 0 };
+
+const vmCalled = (uuid: string): BoardVm => ({
+  ...{ uuid, name: uuid, homes: ['n1'], tier: 0, phase: 'to-plan' },
+  figures: { uuid, name: uuid, memory: 1, vcpus: 1 },
+  ...{ definition: Buffer.from(uuid), attempts: [], excluded: [], reasons: [], handed: new Set() },
+});
 
 describe('a VM whose start may still succeed on a silent host', () => {
   it('is not started elsewhere while the hypervisor there does not answer', async () => {
@@ -47,20 +56,63 @@ describe('a VM whose start may still succeed on a silent host', () => {
   });
 });
 
+describe('a failover that has ended, but left VMs down that may be running on another host', () => {
+  let cluster: FakeCluster;
+  /** Hosts whose fate was looked up. */
+  let asked: string[];
+  let state: RoundState;
+  beforeEach(async () => {
+    cluster = new FakeCluster('n1', 'n2', 'n3');
+    const uuids = [cluster.vm('a', 'n1'), cluster.vm('b', 'n1')];
+    cluster.kill('n1');
+    const world = cluster.world('n2');
+    asked = [];
+    const of: typeof world.fates.of = (host, options) => {
+      asked.push(host);
+      return world.fates.of(host, options);
+    };
+    const { policy } = cluster;
+    const beginning = { kind: 'failover' as const, atHome: false, policy, owners: [], ...times };
+    state = newRoundState({ ...world, fates: { of } }, beginning);
+    for (const disk of await world.awayDisks()) state.notes.disks.set(disk.home, disk);
+    state.losses.set('n1', { state: 'fenced' });
+    await refreshMembers(state);
+    const again = { since: 0, at: Number.POSITIVE_INFINITY };
+    state.vms = uuids.map((uuid) => ({ ...vmCalled(uuid), phase: 'down', mayComeUpOn: 'n3', again }));
+  });
+  const phases = async (): Promise<string[]> => {
+    await cluster.clock.until(tryAgain(state));
+    return state.vms.map(({ phase }) => phase);
+  };
+
+  it('tries them at once when that host is dead, and looks only once for all of them', async () => {
+    cluster.kill('n3', 'unfenced');
+    expect(await phases()).toEqual(['down', 'down']);
+    expect(asked).toEqual(['n3']);
+    cluster.losses.set('n3', { state: 'fenced' });
+    expect(await phases()).toEqual(['to-plan', 'to-plan']);
+  });
+
+  it('tries them within a minute when that host answers again', async () => {
+    cluster.host('n3').silent = true;
+    state.mute.add('n3');
+    expect(await phases()).toEqual(['down', 'down']);
+    cluster.host('n3').silent = false;
+    await cluster.clock.until(cluster.clock.sleep(60_000));
+    expect(await phases()).toEqual(['to-check', 'to-check']);
+    expect(state.mute.size).toBe(0);
+  });
+});
+
 describe('what a survey shows', () => {
   let state: RoundState;
   let vm: BoardVm;
   beforeEach(() => {
     const cluster = new FakeCluster('n1', 'n2', 'n3');
     const policy = cluster.policy;
-    const times = { begunAt: 0, mountedAt: 0 };
     const world = cluster.world('n2');
     state = newRoundState(world, { kind: 'failover', atHome: false, policy, owners: [], ...times });
-    vm = {
-      ...{ uuid: 'a', name: 'a', homes: ['n1'], tier: 0, phase: 'to-plan' },
-      figures: { uuid: 'a', name: 'a', memory: 1, vcpus: 1 },
-      ...{ definition: Buffer.from('a'), attempts: [], excluded: [], reasons: [], handed: new Set() },
-    };
+    vm = vmCalled('a');
   });
   const shown = (host: string, running: Partial<HostSurvey['running'][number]>[] = []) => ({
     at: 0,

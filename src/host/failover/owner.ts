@@ -41,6 +41,8 @@ export async function ownFailovers(
   const waits = new WaitNotifier(world);
   const noting: Promise<void>[] = [];
   let unreadable: Finding[] = [];
+  /** True once another host continues the record of a round that has more to do here. */
+  let beginsAnew = false;
   const show = async (): Promise<void> => {
     const running = states.filter(({ endedAt }) => endedAt === undefined).map(({ notes }) => notes.id);
     const problems = states.flatMap((state) => [...state.problems.values()]);
@@ -54,10 +56,11 @@ export async function ownFailovers(
     // disk.
     if (ended && round.running !== before) for (const disk of round.disks) noting.push(world.noteDisk(disk));
     sort(round);
+    beginsAnew = !ended && round.isOpen;
     await show();
   };
   try {
-    while (!signal.aborted) {
+    while (!signal.aborted && !beginsAnew) {
       const ready = await watch.look();
       waits.look([...watch.problems, ...unreadable]);
       unreadable = [];
@@ -116,6 +119,8 @@ export async function ownFailovers(
     await Promise.all(states.map(({ sender }) => sender.close()));
     await world.show([], []);
   }
+  // Continues from the journals, as another process of this host would.
+  if (beginsAnew && !signal.aborted) return await ownFailovers(world, signal, waitingSince ?? begunAt);
   // If this failover is being stopped, the caller is waiting for it, and the next owner notifies the admins.
   if (!signal.aborted) await pause(world.clock, tellMs, { signal, woken: world.notified() });
 }

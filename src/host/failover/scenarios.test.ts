@@ -363,7 +363,9 @@ describe('another host', () => {
     expect(cluster.violations).toEqual([]);
     expect(cluster.whereIs(a)).toEqual(['n3']);
     expect(vmOf(cluster, 'a')).toMatchObject({ outcome: 'stays-down' });
-    expect(vmOf(cluster, 'a').reasons.join(' ')).toContain('So it is not started anywhere else.');
+    expect(vmOf(cluster, 'a').reasons.join(' ')).toContain(
+      'So it is not started anywhere else until n3 answers',
+    );
     cluster.host('n3').silent = false;
     await cluster.clock.until(work);
     expect(cluster.whereIs(a)).toEqual(['n3']);

@@ -7,7 +7,6 @@ import { judgeDefinitions, judgeRecord, readDiskNote } from '../quorum-disk/disk
 import { FileHomeDisk } from '../quorum-disk/fileHomeDisk.ts';
 import { gone, type HomeDisk, withTimeLimit } from '../quorum-disk/homeDisk.ts';
 import { movedLock } from '../quorum-disk/movedVms.ts';
-import { diskOf } from '../quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { type ActivityKind, activityWriter } from '../state/activity.ts';
 import { announcer } from '../state/announced.ts';
@@ -51,8 +50,7 @@ export async function worldOf(
     isMounted: async (disk) => (await mounted()).includes(disk),
     noteDisk: async ({ home }) => {
       try {
-        const disk = await diskOf(host, home);
-        if (disk !== undefined) await updateNoteAfterFailover(host, disk);
+        await updateNoteAfterFailover(host, home);
       } catch (error) {
         host.log.warn({ error, home }, 'the cluster could not note what is on the quorum disk');
       }

@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../contract/cluster/events.ts';
 import { configIfGood, type Host, nodeNameOf } from '../host.ts';
+import type { Peers } from '../ports/peers.ts';
 import { changeJournal, type EventJournal, newEventId, readJournal } from './journal.ts';
 import { type NewEvent, newEvent, openOutage, withOutage, withOutageEnded } from './outages.ts';
 
@@ -13,6 +14,16 @@ interface Noted {
   told: Promise<void>;
   /** False if the event was already known, or is a problem that has come back within minutes. */
   news: boolean;
+}
+
+const telling = new WeakMap<Peers, Promise<void>>();
+
+/**
+ * Resolves when the other hosts have every event noted so far, or did not answer. A command that changes something must
+ * wait for it before it ends.
+ */
+export async function allTold({ peers }: Pick<Host, 'peers'>): Promise<void> {
+  await telling.get(peers);
 }
 
 /**
@@ -53,7 +64,12 @@ async function noted(host: Host, change: (journal: EventJournal) => Promise<Even
   try {
     const events = await changeJournal(host, change);
     const isNew = ({ count, until }: ClusterEvent): boolean => count === undefined && until === undefined;
-    return { told: sendToOthers(host, events), news: events.some(isNew) };
+    const told = sendToOthers(host, events);
+    telling.set(
+      host.peers,
+      Promise.all([telling.get(host.peers), told]).then(() => undefined),
+    );
+    return { told, news: events.some(isNew) };
   } catch (error) {
     host.log.error({ error }, 'what happened could not be noted');
     return { told: Promise.resolve(), news: false };

@@ -2,6 +2,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type MovedVm, movedOrNone, withMoved } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { forgetHome } from '../state/guestHome.ts';
 import { onlineMembers } from '../state/members.ts';
 import { changeOwnMoved } from '../sync/lateMoves.ts';
 import { sync } from '../sync/sync.ts';
@@ -59,6 +60,7 @@ export async function handOver(
   if (vm.home === undefined) await noteMovedFrom(host, vm, 'cleared');
   else if (doubt !== undefined) await noteMovedFrom(host, vm, 'leaving');
   else await forgetMovedFrom(host, vm.uuid);
+  await forgetHome(host, vm.uuid);
   await sync(host);
   return vm.home === undefined ? undefined : doubt;
 }

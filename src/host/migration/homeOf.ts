@@ -5,6 +5,7 @@ import { readGuests } from '../quorum-disk/guests.ts';
 import { movedOrNone, ownOnly } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
+import { rememberedHome } from '../state/guestHome.ts';
 import { withTimeout } from '../util/patience.ts';
 
 type Claim = DispatchCallResult<'vm.home'>['home'];
@@ -20,10 +21,11 @@ export async function homeElsewhere(host: Host, uuid: string): Promise<string | 
   const self = await nodeNameOf(host);
   const { members } = await host.engine.state();
   const disk = await diskOf(host, self);
-  const noted = disk === undefined ? undefined : (await guestsOrNone(host, disk)).get(uuid);
+  const onDisk = disk === undefined ? undefined : (await guestsOrNone(host, disk)).get(uuid);
+  const noted = onDisk ?? (await rememberedHome(host, uuid));
   // If its home was removed from the cluster, the VM belongs here from now on.
   if (noted !== undefined && members.some(({ name }) => name === noted)) return noted;
-  // Our quorum disk may have been made anew since the VM came.
+  // This host may have lost its notes, for example if it was reinstalled after the VM came.
   const claims = await Promise.all(
     members
       .filter(({ online }) => online)

@@ -41,7 +41,7 @@ export function endedMessage(record: FailoverRecord): Message {
   return {
     kind: 'failover-ended',
     title: `The failover of ${listed(record.failed)} has ended: ${
-      lost === 0 ? 'all its VMs are running' : `${vms(lost)} of ${total} are down`
+      lost === 0 ? 'all its VMs are running' : `${lost} of ${vms(total)} ${lost === 1 ? 'is' : 'are'} down`
     }.`,
     lines: [
       `${running} of ${vms(total)} running.`,

@@ -1,15 +1,19 @@
-import type { Host } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { readGuests, writeGuest } from '../quorum-disk/guests.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { forgetHome, rememberHome } from '../state/guestHome.ts';
 import { withTimeout } from '../util/patience.ts';
 
 /** A disk that does not answer must not keep VMs from coming here. */
 const earlyMs = 5000;
 
-/** Records on this host's quorum disk to which host a VM belongs. Rejects if that fails. */
+/** Records here and on this host's quorum disk to which host a VM belongs. Rejects if neither can be written, or the disk fails. */
 export async function noteHome(host: Host, { uuid, home }: { uuid: string; home: string }): Promise<void> {
-  const disk = await ownDisk(host);
-  if (disk === undefined) return;
+  const isOurs = home === (await nodeNameOf(host));
+  const remembered = isOurs ? forgetHome(host, uuid) : rememberHome(host, uuid, home);
+  // This host may have no room for its own files. Then the quorum disk must do.
+  const [disk] = await Promise.all([ownDisk(host), remembered.catch(() => undefined)]);
+  if (disk === undefined) return await remembered;
   // The lock takes a process, and the start of the VM has usually noted this.
   if ((await readGuests(disk)).get(uuid) === (home === disk.home ? undefined : home)) return;
   const guest = { uuid, home, at: Math.floor(host.clock.now()) };

@@ -211,50 +211,94 @@ describe('starting a VM of another host', () => {
   });
 });
 
-it('restarts a VM that was being received when its source host died', async () => {
-  fake.define(uuid, 'vm');
-  const vm = fake.vms.get(uuid);
-  if (vm !== undefined) Object.assign(vm, { state: 'paused', persistent: false, incoming: true });
-  const destroyed: string[] = [];
-  fake.onDestroy = async (dropped) => {
-    destroyed.push(dropped);
-    fake.vms.delete(dropped);
-  };
-  expect(await start()).toEqual({ outcome: 'running' });
-  expect(destroyed).toEqual([uuid]);
-  expect(fake.vms.get(uuid)?.state).toBe('running');
-});
+describe('a VM that is arriving by live migration', () => {
+  const silent = () => Promise.reject(new MinimeError({ kind: 'unreachable', message: 'no route' }));
+  const surveyOf = (host: string, ...running: string[]): HostSurvey => ({
+    ...{ host, at: 0, memoryTotal: 1, memoryFree: 1, cores: 1, cpuPercent: 0 },
+    running: running.map((each) => ({ uuid: each, name: 'vm', memory: 1, vcpus: 1, starting: false })),
+  });
+  let dropped: string[];
+  beforeEach(() => {
+    fake.define(uuid, 'vm');
+    Object.assign(fake.vms.get(uuid) ?? {}, { state: 'paused', persistent: false, incoming: true });
+    fake.engine = {
+      ...fake.engine,
+      members: ['n1', 'n3'].map((name, index) => ({ name, nodeId: index + 1, online: true })),
+    };
+    let elapsed = 0;
+    fake.host.clock.elapsed = () => elapsed;
+    // Only the pauses between two looks end.
+    fake.host.clock.sleep = (ms) => {
+      if (ms > 1000) return new Promise(() => undefined);
+      elapsed += ms;
+      return Promise.resolve();
+    };
+    dropped = [];
+    fake.onDestroy = async (one) => {
+      dropped.push(one);
+      fake.vms.delete(one);
+    };
+  });
+  const startAndSee = async () => ({ ...(await start()), dropped });
+  const startedAnew = { outcome: 'running', dropped: [uuid] };
+  const kept = (reason: string) => ({ outcome: 'hung', reason, stopped: false, dropped: [] });
 
-it('does not drop a VM that another host is moving here: it runs there', async () => {
-  fake.define(uuid, 'vm');
-  const vm = fake.vms.get(uuid);
-  if (vm !== undefined) Object.assign(vm, { state: 'paused', persistent: false, incoming: true });
-  fake.engine = {
-    ...fake.engine,
-    members: ['n1', 'n3'].map((name, index) => ({ name, nodeId: index + 1, online: true })),
-  };
-  fake.host.peers.call = (async (host: string, name: string) =>
-    name === 'vm.leaving' ? { leaving: host === 'n3' } : {}) as unknown as typeof fake.host.peers.call;
-  fake.onDestroy = () => Promise.reject(new Error('must not be destroyed'));
-  expect(await start()).toEqual({ outcome: 'hung', reason: 'n3 is moving it there.', stopped: false });
-});
+  it.each([false, true])(
+    'is dropped, and started here, if its sender was fenced, in doubt: %s',
+    async (doubtful) => {
+      fake.engine.members = fake.engine.members.map((one) => ({ ...one, online: one.name === 'n1' }));
+      fake.host.engine.lossOf = async () => ({ state: 'fenced', doubtful });
+      fake.host.peers.call = silent;
+      expect(await startAndSee()).toEqual(startedAnew);
+    },
+  );
 
-it('does not drop a VM either if the host that is moving it here answers only through the cluster engine', async () => {
-  fake.define(uuid, 'vm');
-  const vm = fake.vms.get(uuid);
-  if (vm !== undefined) Object.assign(vm, { state: 'paused', persistent: false, incoming: true });
-  fake.engine = {
-    ...fake.engine,
-    members: ['n1', 'n3'].map((name, index) => ({ name, nodeId: index + 1, online: true })),
-  };
-  fake.host.peers.call = () => Promise.reject(new MinimeError({ kind: 'unreachable', message: 'no route' }));
-  const survey: HostSurvey = {
-    ...{ host: 'n3', at: 0, memoryTotal: 1, memoryFree: 1, cores: 1, cpuPercent: 0 },
-    running: [{ uuid, name: 'vm', memory: 1, vcpus: 1, starting: false }],
-  };
-  fake.host.engine.documents = async (question) => new Map([[`${question}.n3`, JSON.stringify(survey)]]);
-  fake.onDestroy = () => Promise.reject(new Error('must not be destroyed'));
-  expect(await start()).toEqual({ outcome: 'hung', reason: 'n3 is moving it there.', stopped: false });
+  it('is kept if its sender still runs it, although it counts as fenced', async () => {
+    fake.engine.members = fake.engine.members.map((one) => ({ ...one, online: one.name === 'n1' }));
+    fake.host.engine.lossOf = async () => ({ state: 'fenced', doubtful: true });
+    fake.host.peers.call = (async () => surveyOf('n3', uuid)) as unknown as typeof fake.host.peers.call;
+    expect(await startAndSee()).toEqual(kept('n3 is moving it there.'));
+  });
+
+  it('is dropped, and started here, if all other hosts report that they do not run it', async () => {
+    fake.host.peers.call = (async () => surveyOf('n3')) as unknown as typeof fake.host.peers.call;
+    expect(await startAndSee()).toEqual(startedAnew);
+  });
+
+  it('is kept if another host runs it', async () => {
+    fake.host.peers.call = (async () => surveyOf('n3', uuid)) as unknown as typeof fake.host.peers.call;
+    expect(await startAndSee()).toEqual(kept('n3 is moving it there.'));
+  });
+
+  it('is kept if a host that answers only through the cluster engine runs it', async () => {
+    fake.host.peers.call = silent;
+    fake.host.engine.documents = async (question) =>
+      new Map([[`${question}.n3`, JSON.stringify(surveyOf('n3', uuid))]]);
+    expect(await startAndSee()).toEqual(kept('n3 is moving it there.'));
+  });
+
+  it.each(['member', 'unfenced', 'left'] as const)(
+    'is kept if a host that does not answer may be sending it: %s',
+    async (state) => {
+      const online = state === 'member';
+      fake.engine.members = fake.engine.members.map((one) => ({
+        ...one,
+        online: one.name === 'n1' || online,
+      }));
+      fake.host.engine.lossOf = async () => ({ state });
+      fake.host.peers.call = silent;
+      expect(await startAndSee()).toEqual(kept('n3 may be moving it there, and does not answer.'));
+    },
+  );
+
+  it('is not dropped if it has arrived while the other hosts were asked', async () => {
+    fake.host.peers.call = (async () => {
+      Object.assign(fake.vms.get(uuid) ?? {}, { state: 'running', persistent: true, incoming: false });
+      return surveyOf('n3');
+    }) as unknown as typeof fake.host.peers.call;
+    expect(await start()).toEqual({ outcome: 'running' });
+    expect(dropped).toEqual([]);
+  });
 });
 
 describe('if libvirt restarts while a VM is being started', () => {
@@ -328,6 +372,13 @@ describe('a survey', () => {
     fake.define(uuid, 'vm');
     const vm = fake.vms.get(uuid);
     if (vm !== undefined) Object.assign(vm, { state: 'paused', persistent: false, incoming: true });
+    // Its QEMU runs already.
+    fake.host.hypervisor.processes = () => Promise.resolve([uuid]);
+    expect((await surveyHost(fake.host)).running).toEqual([]);
+    const now = fake.host.clock.now();
+    await noteStarting(fake.host, {
+      ...{ uuid, name: 'vm', memory: 0, vcpus: 1, since: now, until: now + 1000, endedAt: now },
+    });
     expect((await surveyHost(fake.host)).running).toEqual([]);
   });
 

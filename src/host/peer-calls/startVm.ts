@@ -1,14 +1,14 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
-import type { DispatchCallParams, StartOutcome } from '../../contract/host-api/dispatchProtocol.ts';
+import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
 import { isDisk } from '../../contract/vm/passedDevice.ts';
+import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import type { Host } from '../host.ts';
 import { mustNotHaveOtherFile } from '../portability/sameFile.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { type Definition, decodeDefinition } from '../quorum-disk/format.ts';
 import { rememberAutostart } from '../state/autostart.ts';
 import { hasFlag } from '../state/flags.ts';
-import { onlineMembers } from '../state/members.ts';
 import {
   forgetStarting,
   gaveUpSince,
@@ -17,18 +17,15 @@ import {
   startingVms,
 } from '../state/starting.ts';
 import { withinClock } from '../util/withinClock.ts';
+import { reasonToKeepArriving } from './arriving.ts';
 import { dropCopy } from './dropCopy.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
-import { surveyThroughEngine } from './throughEngine.ts';
 
 /** Limit for each step before the start itself. */
 const prepareMs = 30_000;
 /** Time to check, to prepare and, if necessary, to stop the VM again. */
 const graceMs = 5 * prepareMs;
-const askMs = 5000;
-/** For a host that does not answer calls. An agent that was just restarted still answers in time. */
-const answerMs = 10_000;
 /** If a sync takes longer, it is waiting for a disk. We must not, since our caller waits for an answer. */
 const tidyUpS = 5;
 
@@ -173,8 +170,8 @@ async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<vo
 }
 
 /**
- * Asks the hypervisor, and looks for a process of the VM. A sentence if the VM runs on another host, which is moving it
- * here. Rejects if the hypervisor does not answer and there is no process.
+ * Asks the hypervisor, and looks for a process of the VM. A sentence if another host is moving the VM here, or may be.
+ * Rejects if the hypervisor does not answer and there is no process.
  */
 async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
   const { hypervisor, clock } = host;
@@ -190,34 +187,16 @@ async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
     throw error;
   }
   if (vm?.incoming === true) {
-    const sender = await senderOf(host, uuid);
-    if (sender !== undefined) return `${sender} is moving it there.`;
-    // This start was requested because the source host is dead, so the incoming copy will never run.
-    host.log.warn({ vm: vm.name }, 'a VM that was being received is dropped, to be started anew');
+    const reason = await reasonToKeepArriving(host, uuid);
+    if (reason !== undefined) return reason;
+    // It may have arrived while the other hosts were asked.
+    const now = (await hypervisor.vms()).find((each) => each.uuid === uuid);
+    if (now?.incoming !== true) return now !== undefined && isActive(now.state);
+    host.log.warn({ vm: vm.name }, 'an incoming VM is dropped, so that it can start here');
     await hypervisor.destroy(uuid);
     return false;
   }
   return hasProcess || (vm !== undefined && isActive(vm.state));
-}
-
-/**
- * The host that is migrating the VM here now. The host that wants it started here may not reach that one, and so not know
- * that the VM runs there.
- */
-async function senderOf(host: Host, uuid: string): Promise<string | undefined> {
-  const self = await nodeNameOf(host);
-  const others = (await onlineMembers(host.engine)).filter((name) => name !== self);
-  const answers = await Promise.all(
-    others.map(async (name) => {
-      const asked = host.peers.call(name, 'vm.leaving', { uuid }, { timeoutMs: askMs });
-      return { name, leaving: (await asked.catch(() => undefined))?.leaving };
-    }),
-  );
-  const sender = answers.find(({ leaving }) => leaving === true);
-  if (sender !== undefined) return sender.name;
-  const silent = answers.filter(({ leaving }) => leaving === undefined).map(({ name }) => name);
-  const surveys = await surveyThroughEngine(host, silent, { vms: [uuid], timeoutMs: answerMs });
-  return surveys.find(({ running }) => running.some((vm) => vm.uuid === uuid))?.host;
 }
 
 /**

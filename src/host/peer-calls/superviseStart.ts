@@ -1,5 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
-import type { StartOutcome } from '../../contract/host-api/dispatchProtocol.ts';
+import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
 import { withinClock } from '../util/withinClock.ts';

@@ -1,3 +1,4 @@
+import { disksFromPoints } from '../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { HostSurvey, SurveyedVm } from '../../contract/host-api/survey.ts';
 import { type SurveyedTrial, surveyedTrials } from '../../contract/vm/trial.ts';
@@ -71,6 +72,9 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
       ? {}
       : {
           defined: records.map(({ uuid }) => uuid),
+          onPoints: records.flatMap(({ name, spec }) =>
+            disksFromPoints(spec.disks).map(({ from: { repository } }) => ({ name, repository })),
+          ),
           // While the host shuts down, VMs go off that no one decided to switch off.
           shutDown: shuttingDown ? [] : await shutDownVms(host, records),
         }),
@@ -133,8 +137,9 @@ export function runningVms(
     });
   }
   for (const { uuid, name, memory, vcpus, endedAt } of starting) {
-    // If the start has ended and there is no process, the VM did not come up.
-    const there = endedAt === undefined || processes.includes(uuid);
+    // If the start has ended and there is no process, the VM did not come up. The process of a VM that is being received is
+    // not that of the start.
+    const there = endedAt === undefined || (processes.includes(uuid) && !incoming.has(uuid));
     if (there && !found.has(uuid)) found.set(uuid, { uuid, name, memory, vcpus, starting: true });
   }
   for (const uuid of processes) {

@@ -104,4 +104,11 @@ describe('a question through the cluster engine', () => {
     await questions.look();
     expect(fake.documents.size).toBe(0);
   });
+
+  it('keeps the answer of a host whose name ends like that of another one', async () => {
+    fake.documents.set('question-x', JSON.stringify({ hosts: ['kvm.n1'], vms: [web] }));
+    fake.documents.set('question-x.kvm.n1', '{}');
+    await new EngineQuestions(fake.host).look();
+    expect([...fake.documents.keys()]).toEqual(['question-x', 'question-x.kvm.n1']);
+  });
 });

@@ -100,10 +100,12 @@ export class EngineQuestions {
     const documents = await engine.documents(questionPrefix);
     for (const name of this.#answered.keys()) if (!documents.has(name)) this.#answered.delete(name);
     // Their askers gave up before the answers came.
-    const ending = answerNameOf('', self);
-    for (const name of documents.keys())
-      if (name.endsWith(ending) && !documents.has(name.slice(0, -ending.length)))
+    for (const name of documents.keys()) {
+      // The name of a question has no dot, but that of a host may have some.
+      const [question = ''] = name.split('.', 1);
+      if (name === answerNameOf(question, self) && !documents.has(question))
         await engine.removeDocument(name);
+    }
     const questions = [...documents].flatMap(([name, text]) => {
       const question = questionSchema.safeParse(parseJson(text)).data;
       return question?.hosts.includes(self) === true ? [{ name, ...question }] : [];

@@ -104,6 +104,8 @@ export interface ClusterEngine {
    * engine continue with it. Rejects with `tool-failed` if the stop fails again.
    */
   retryStop(resource: string): Promise<void>;
+  /** Has the engine start a resource that failed to start, without waiting until it would try again. */
+  retryStart(resource: string): Promise<void>;
   /**
    * Small texts by name, shared by all hosts of the cluster. Returns those whose names begin with `prefix`.
    * Rejects with `unreachable` while the engine is not running.

@@ -19,6 +19,8 @@ export interface QuorumDisks {
    */
   mount(home: string): Promise<void>;
   unmount(home: string): Promise<void>;
+  /** False if this host cannot read or write the disk now. It must not be mounted here. Changes nothing on it. */
+  canUse(home: string): Promise<boolean>;
   /** Rejects unless the disk is mounted, is the right one, and is writable. */
   check(home: string): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { hostDocuments } from '../../contract/cluster/documents.ts';
+import { hostDocuments, isDiskNote } from '../../contract/cluster/documents.ts';
 import type { ClusterEngine } from '../ports/clusterEngine.ts';
 import { parseJson } from '../util/json.ts';
 import type { HomeDefinition } from './homeDisk.ts';
@@ -32,11 +32,10 @@ const prefixOf = hostDocuments.diskNotes;
 
 /** Undefined if there is none. Rejects with `unreachable` while the engine is down. */
 export async function readDiskNote(engine: Engine, home: string): Promise<DiskNote | undefined> {
-  const prefix = prefixOf(home);
-  const notes = [...(await engine.documents(prefix))].flatMap(([name, text]): DiskNote[] => {
-    const stamp = Number(name.slice(prefix.length));
+  const notes = (await notesOf(engine, home)).flatMap(([name, text]): DiskNote[] => {
+    const stamp = Number(name.slice(prefixOf(home).length));
     const { data } = schema.safeParse(parseJson(text));
-    if (data === undefined || !Number.isSafeInteger(stamp)) return [];
+    if (data === undefined) return [];
     const bytes = Buffer.from(data.definitions, 'base64');
     const marks = Array.from({ length: bytes.length / markBytes }, (_, index) =>
       bytes.subarray(index * markBytes, (index + 1) * markBytes).toString('hex'),
@@ -52,9 +51,11 @@ export async function writeDiskNote(engine: Engine, home: string, note: DiskNote
   const name = `${prefixOf(home)}${note.stamp}`;
   const definitions = Buffer.from(note.definitions.join(''), 'hex').toString('base64');
   await engine.createDocument(name, JSON.stringify({ definitions, running: note.running }));
-  for (const other of (await engine.documents(prefixOf(home))).keys())
-    if (other !== name) await engine.removeDocument(other);
+  for (const [other] of await notesOf(engine, home)) if (other !== name) await engine.removeDocument(other);
 }
+
+const notesOf = async (engine: Engine, home: string): Promise<[name: string, text: string][]> =>
+  [...(await engine.documents(prefixOf(home)))].filter(([name]) => isDiskNote(home, name));
 
 const markOf = (text: string): string =>
   createHash('sha256')

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { syncReportSchema } from '../../contract/host-api/hostState.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, open, stat } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { open, stat } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 
 /**
@@ -50,9 +50,7 @@ export type SyncRecord = z.infer<typeof recordSchema>;
 export const readRecord = (folder: string): Promise<SyncRecord | undefined> =>
   readJsonIfExists(recordPath(folder), recordSchema);
 
-export async function writeRecord(folder: string, record: SyncRecord): Promise<void> {
-  await mkdir(folder, { recursive: true, mode: 0o755 });
-  await writeAtomically(recordPath(folder), `${JSON.stringify(record)}\n`);
-}
+export const writeRecord = (folder: string, record: SyncRecord): Promise<void> =>
+  writeUntilReboot(recordPath(folder), `${JSON.stringify(record)}\n`);
 
 const recordPath = (folder: string): string => join(folder, 'sync.json');

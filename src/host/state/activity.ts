@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { type Finding, findingSchema } from '../../contract/finding.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, rm } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 
 /**
@@ -37,10 +37,9 @@ export function activityWriter(
         await rm(path, { force: true });
         return;
       }
-      await mkdir(host.paths.run, { recursive: true, mode: 0o755 });
-      await writeAtomically(path, `${text}\n`);
+      await writeUntilReboot(path, `${text}\n`);
     } catch (error) {
-      host.log.warn({ error }, 'what goes on could not be shown');
+      host.log.warn({ error }, 'the current activity could not be saved');
     }
   };
 }

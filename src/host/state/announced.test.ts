@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -33,6 +33,15 @@ describe('doubts about VMs', () => {
     await after('b', { vms: [], inDoubt: [db] });
     fake.now += 60 * minuteMs;
     expect((await read()).inDoubt).toEqual([db]);
+  });
+
+  it('are still known if an agent of the previous release noted them', async () => {
+    await mkdir(fake.host.paths.run, { recursive: true });
+    const note = { vms: ['mail'], inDoubt: [web] };
+    await writeFile(join(fake.host.paths.run, 'announced-failover.json'), JSON.stringify(note));
+    expect(await read()).toEqual({ announced: { failover: ['mail'] }, inDoubt: [web] });
+    await forgetAnnounced(fake.host);
+    expect(await read()).toEqual({ announced: {}, inDoubt: [web] });
   });
 
   it('outlive an agent that was killed, but what it was about to start does not', async () => {

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Announced, VmInDoubt } from '../../contract/host-api/survey.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, rm } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rm } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
 import type { ActivityKind } from './activity.ts';
@@ -28,8 +28,8 @@ const kinds: readonly ActivityKind[] = ['rejoin', 'failover'];
 const doubtSchema = z.object({
   uuid: z.string(),
   host: z.string(),
-  /** Id of the rejoin or failover that has the doubt. */
-  owner: z.string(),
+  /** Id of the rejoin or failover that has the doubt. An agent of an older release did not note it. */
+  owner: z.string().default(''),
   /** When that was over, in Unix milliseconds. */
   leftAt: z.number().optional(),
 });
@@ -82,7 +82,7 @@ export async function forgetAnnounced(host: Host): Promise<void> {
     const inDoubt = await doubtsLeft(host, kind);
     try {
       if (inDoubt.length > 0) {
-        await writeAtomically(path, JSON.stringify({ inDoubt } satisfies Note));
+        await writeUntilReboot(path, JSON.stringify({ inDoubt } satisfies Note));
         continue;
       }
     } catch (error) {
@@ -116,8 +116,7 @@ export function announcer(
     };
     const text = JSON.stringify(note);
     if (text === written) return;
-    await mkdir(host.paths.run, { recursive: true, mode: 0o755 });
-    await writeAtomically(pathOf(host, kind), text);
+    await writeUntilReboot(pathOf(host, kind), text);
     written = text;
   };
   return (id, { vms, inDoubt, isOver }) => {

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, rename } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rename } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { hasFlag } from './flags.ts';
 
@@ -49,9 +49,8 @@ export async function expectVm(host: Host, from: string, { uuid, name }: Expecte
       cause: `${from} says that it is not moving this VM here.`,
     });
   }
-  await mkdir(folderOf(host), { recursive: true, mode: 0o700 });
   const note = { uuid, name, from, until: host.clock.now() + expectedForMs };
-  await writeAtomically(pathOf(host, uuid), JSON.stringify(note));
+  await writeUntilReboot(pathOf(host, uuid), JSON.stringify(note), 0o700);
 }
 
 /** Permissions that are still valid. An expired one stays until the VM gets another: there is one file per VM. */

@@ -3,8 +3,8 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import type { QuorumDisksSection } from '../../contract/host-api/hostState.ts';
 import type { Host } from '../host.ts';
 import { readRecord } from '../quorum-disk/syncMark.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, rm } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rm } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 
 /**
@@ -22,12 +22,8 @@ const markOf = (host: Host): string => join(host.paths.run, 'syncing');
  */
 export async function withSyncShown<T>(host: Host, work: () => Promise<T>): Promise<T> {
   const mark = markOf(host);
-  const show = async (): Promise<void> => {
-    await mkdir(host.paths.run, { recursive: true, mode: 0o755 });
-    await writeAtomically(mark, String(host.clock.now()));
-  };
-  const tried = (error: unknown): void => host.log.warn({ error }, 'that a sync goes on is not shown');
-  await show().catch(tried);
+  const tried = (error: unknown): void => host.log.warn({ error }, 'a running sync cannot be shown');
+  await writeUntilReboot(mark, String(host.clock.now())).catch(tried);
   try {
     return await work();
   } finally {

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
 
 const progressEveryMs = 1000;
 
@@ -39,10 +38,9 @@ export class ShownFile<T> {
   async #write(text: string): Promise<void> {
     const { run } = this.#host.paths;
     try {
-      await mkdir(run, { recursive: true, mode: 0o755 });
-      await writeAtomically(join(run, this.#name), text);
+      await writeUntilReboot(join(run, this.#name), text);
     } catch (error) {
-      this.#host.log.warn({ error, file: this.#name }, 'what goes on cannot be shown');
+      this.#host.log.warn({ error, file: this.#name }, 'the current activity could not be saved');
     }
   }
 }

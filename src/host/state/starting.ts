@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type StartOutcome, startOutcomeSchema } from '../../contract/host-api/dispatchProtocol.ts';
+import { type StartOutcome, startOutcomeSchema } from '../../contract/vm/startOutcome.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, rm } from '../util/files.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rm } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 
 /** How long the figures of a host may not yet include a VM that has just started. */
@@ -32,8 +32,7 @@ const pathOf = (host: Host, uuid: string): string => join(folderOf(host), `${uui
 
 /** Notes that a VM is being started, for all other processes of this host that report what runs here. */
 export async function noteStarting(host: Host, vm: StartingVm): Promise<void> {
-  await mkdir(folderOf(host), { recursive: true, mode: 0o755 });
-  await writeAtomically(pathOf(host, vm.uuid), JSON.stringify(vm));
+  await writeUntilReboot(pathOf(host, vm.uuid), JSON.stringify(vm));
 }
 
 export async function forgetStarting(host: Host, uuid: string): Promise<void> {

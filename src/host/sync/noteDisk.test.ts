@@ -8,6 +8,7 @@ import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { setFlag } from '../state/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { acceptDisk } from './noteDisk.ts';
+import { leaveOff } from './run-record/changeWanted.ts';
 import { sync } from './sync.ts';
 
 const web = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
@@ -144,4 +145,39 @@ describe('a good quorum disk never looks old', () => {
     expect(await readdir(join(disk, 'definitions'))).toHaveLength(2);
     expect(await seen()).toEqual({ ...good, [gone]: 'good' });
   });
+});
+
+it('keeps what an admin decides about a VM while the note is renewed after a failover', async () => {
+  let decided: Promise<boolean> | undefined;
+  const decide = (): Promise<boolean> => (decided ??= leaveOff(fake.host, gone));
+  const { engine } = fake.host;
+  const documents = engine.documents.bind(engine);
+  engine.documents = async (prefix) => {
+    // The decision waits for this lock.
+    if (!fake.held.has('sync')) await decide();
+    return await documents(prefix);
+  };
+  const world = await worldOf(fake.host, 'failover');
+  const own = await world.ownDisk();
+  if (own === undefined) throw new Error('no disk');
+  await world.noteDisk(own);
+  expect(await decide()).toBe(true);
+  const record = await own.runRecord();
+  expect(record.state === 'good' && record.value.vms.map(({ uuid }) => uuid)).toEqual([web]);
+});
+
+it('writes no note about a quorum disk that leaves meanwhile: it would look old on its own host', async () => {
+  const notes = [...fake.documents.keys()];
+  const { engine, quorumDisks } = fake.host;
+  const documents = engine.documents.bind(engine);
+  engine.documents = async (prefix) => {
+    quorumDisks.mounted = async () => [];
+    return await documents(prefix);
+  };
+  const world = await worldOf(fake.host, 'failover');
+  const own = await world.ownDisk();
+  if (own === undefined) throw new Error('no disk');
+  fake.now += hour;
+  await world.noteDisk(own);
+  expect([...fake.documents.keys()]).toEqual(notes);
 });

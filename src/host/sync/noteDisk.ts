@@ -8,6 +8,8 @@ import {
   runningMark,
   writeDiskNote,
 } from '../quorum-disk/diskNote.ts';
+import { gone } from '../quorum-disk/homeDisk.ts';
+import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { type RunRecord, writeRunRecord } from '../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
@@ -53,33 +55,39 @@ export async function noteDisk(
  * has no valid run record.
  */
 export async function acceptDisk(host: Host, disk: DiskKey): Promise<boolean> {
-  const record = await trustedRunRecord(disk);
-  if (record === undefined) return false;
-  const note = await readDiskNote(host.engine, disk.home);
-  await renewNote(host, disk, {
-    record,
-    note,
-    definitions: marksOf(await new DefinitionStore(disk).list()),
+  return await host.exclusively('sync', async () => {
+    const record = await trustedRunRecord(disk);
+    if (record === undefined) return false;
+    const note = await readDiskNote(host.engine, disk.home);
+    const definitions = marksOf(await new DefinitionStore(disk).list());
+    await renewNote(host, disk, { record, note, definitions });
+    return true;
   });
-  return true;
 }
 
-/** Updates the note after a failover, which has handed over VMs. The caller must have mounted the disk. */
-export async function updateNoteAfterFailover(host: Host, disk: DiskKey): Promise<void> {
-  const record = await trustedRunRecord(disk);
-  const note = await readDiskNote(host.engine, disk.home);
-  if (record === undefined || isOldRecord(record, note)) return;
-  const right = (await new DefinitionStore(disk).list()).filter(
-    (one) => one.state === 'good' && !isOldDefinition(one.definition, note),
-  );
-  await renewNote(host, disk, { record, note, definitions: marksOf(right) });
+/** Updates the note after a failover, which has handed over VMs. Does nothing if the disk of `home` is not here. */
+export async function updateNoteAfterFailover(host: Host, home: string): Promise<void> {
+  await host.exclusively('sync', async () => {
+    const disk = await diskOf(host, home);
+    if (disk === undefined) return;
+    const record = await trustedRunRecord(disk);
+    const note = await readDiskNote(host.engine, disk.home);
+    if (record === undefined || isOldRecord(record, note)) return;
+    const right = (await new DefinitionStore(disk).list()).filter(
+      (one) => one.state === 'good' && !isOldDefinition(one.definition, note),
+    );
+    await renewNote(host, disk, { record, note, definitions: marksOf(right) });
+  });
 }
 
+/** The caller must hold the sync lock: an admin may be deciding which VMs in the record should run. */
 async function renewNote(
   host: Host,
   disk: DiskKey,
   { record, note, definitions }: { record: RunRecord; note: DiskNote | undefined; definitions: string[] },
 ): Promise<void> {
+  // The home may have come back meanwhile. Its disk would look older than a note about what is written elsewhere.
+  if ((await diskOf(host, disk.home)) === undefined) throw gone(disk.home);
   const stamp = Math.max(Math.floor(host.clock.now()), (record.stamp ?? 0) + 1, (note?.stamp ?? 0) + 1);
   // Write to the disk first: the note must not run ahead of it.
   await writeRunRecord(disk, { ...record, stamp });

@@ -27,6 +27,7 @@ import {
 import { noteLateMoves } from './lateMoves.ts';
 import { goneGuests, splitMoved } from './moved.ts';
 import { noteDisk } from './noteDisk.ts';
+import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
 import { noteRunning, trustedRunRecord } from './run-record/noteRunning.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
@@ -128,6 +129,7 @@ class SyncRun {
       if (vm.unreadable !== undefined) this.#problem(notRead(nodeName, vm.name, vm.unreadable));
     const settled = new Set([...home, ...goneGuests(moved, record)]);
     await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, settled));
+    await this.#guard('the homes of guests', () => noteGuests(this.#host, signed, vms));
     const listed = await store.list();
     const stored = listed.filter(({ uuid }) => !stale.has(uuid));
     await this.#takeAutostartOver(vms);

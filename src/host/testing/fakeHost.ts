@@ -112,6 +112,7 @@ export class FakeHost extends FakeHypervisor {
         lossOf: () => Promise.resolve({ state: 'member' }),
         confirmFenced: async (target) => void this.confirmed.push(target),
         retryStop: async (resource) => void this.moved.push(`${resource} stopped`),
+        retryStart: async (resource) => void this.moved.push(`${resource} started`),
         documents: async (prefix) => new Map([...this.documents].filter(([name]) => name.startsWith(prefix))),
         createDocument: async (name, text) => {
           if (this.documents.has(name)) return false;
@@ -145,6 +146,7 @@ export class FakeHost extends FakeHypervisor {
         usage: () => Promise.resolve({ size: 1000, used: 10 }),
         mount: () => Promise.resolve(),
         unmount: () => Promise.resolve(),
+        canUse: () => Promise.resolve(true),
         check: () => Promise.resolve(),
       },
       config: () => Promise.resolve(this.config),

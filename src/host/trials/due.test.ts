@@ -52,8 +52,14 @@ describe('which VMs are tried next', () => {
   });
 
   it('forgets trials of VMs that are gone, but not of a host that did not answer', () => {
-    const trials = [trial('a'), trial('b'), trial('c', { home: 'n3' })];
-    const kept = dropOutdatedTrials(trials, [candidate('a')], new Set(['n3']));
+    const trials = [trial('a', failed), trial('b', failed), trial('c', { ...failed, home: 'n3' })];
+    const kept = dropOutdatedTrials(trials, { candidates: [candidate('a')], silent: new Set(['n3']), now });
     expect(kept.map(({ name }) => name)).toEqual(['a', 'c']);
+  });
+
+  it('remembers for a week that a VM can start here, also while it runs here or is off', () => {
+    const trials = [trial('a'), trial('b', { at: now - 169 * hour })];
+    const kept = dropOutdatedTrials(trials, { candidates: [], silent: new Set(), now });
+    expect(kept.map(({ name }) => name)).toEqual(['a']);
   });
 });

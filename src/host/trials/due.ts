@@ -59,13 +59,17 @@ export function dueTrials({ candidates, likely, trials, hostFingerprint, now }: 
 }
 
 /**
- * Drops trials of VMs that are gone. `silent`: hosts that did not report their VMs, whose trials are kept.
+ * Drops trials of VMs that no other host reports. A successful one is kept for as long as it counts: the VM may be
+ * off for a while, or run here after a failover, and a failover prefers hosts that have tried it. `silent`: hosts
+ * that did not report their VMs, whose trials are kept.
  */
 export const dropOutdatedTrials = (
   trials: readonly KeptTrial[],
-  candidates: readonly TrialCandidate[],
-  silent: ReadonlySet<string>,
+  { candidates, silent, now }: Pick<TrialView, 'candidates' | 'now'> & { silent: ReadonlySet<string> },
 ): KeptTrial[] =>
   trials.filter(
-    ({ uuid, home }) => silent.has(home) || candidates.some((candidate) => candidate.uuid === uuid),
+    ({ uuid, home, at, obstacles }) =>
+      silent.has(home) ||
+      candidates.some((candidate) => candidate.uuid === uuid) ||
+      (obstacles.length === 0 && now >= at && now - at < provedForMs),
   );

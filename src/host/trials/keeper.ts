@@ -48,7 +48,7 @@ export class TrialKeeper {
     if (host.clock.elapsed() < this.#askAt || (await urgentWork(host)) !== undefined) return;
     const { candidates, silent } = await this.#candidates();
     const before = await readTrials(host);
-    const known = dropOutdatedTrials(before, candidates, silent);
+    const known = dropOutdatedTrials(before, { candidates, silent, now: host.clock.now() });
     const repaired = await Promise.all(
       known.map(async (trial) => !silent.has(trial.home) && (await isFileRepaired(host, trial))),
     );

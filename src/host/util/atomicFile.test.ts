@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type AtomicSteps, removeUnfinished, writeAtomically } from './atomicFile.ts';
+import { type AtomicSteps, removeUnfinished, writeAtomically, writeUntilReboot } from './atomicFile.ts';
 
 class PowerCut extends Error {}
 
@@ -117,6 +117,12 @@ describe('files on a disk', () => {
     await reading;
     expect([...seen, await readFile(path, 'utf8')].every((text) => texts.includes(text))).toBe(true);
     expect(await readdir(folder)).toEqual(['a']);
+  });
+
+  it('below the folder that a boot empties create what is missing', async () => {
+    for (const text of ['first', 'second']) await writeUntilReboot(join(folder, 'run', 'a'), text);
+    expect(await readFile(join(folder, 'run', 'a'), 'utf8')).toBe('second');
+    expect(await readdir(join(folder, 'run'))).toEqual(['a']);
   });
 
   it('that a writer left half-written are removed, unless it may still be at work', async () => {

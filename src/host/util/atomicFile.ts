@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
-import { type OpenFile, open, rename, rm, stat } from './files.ts';
-import { namesIn } from './filesIfThere.ts';
+import { mkdir, type OpenFile, open, rename, rm, stat } from './files.ts';
+import { isMissing, namesIn } from './filesIfThere.ts';
 
 /** The single steps of an atomic write, so that a test can cut the power at each of them. */
 export interface AtomicSteps {
@@ -35,6 +35,20 @@ export const diskSteps: AtomicSteps = {
   async remove(path) {
     await rm(path, { force: true });
   },
+};
+
+/** For files in memory, which a power failure deletes anyway. */
+const memorySteps: AtomicSteps = {
+  ...diskSteps,
+  async writeAndFlush(path, bytes) {
+    const file = await openNew(path);
+    try {
+      await file.writeFile(bytes);
+    } finally {
+      await file.close();
+    }
+  },
+  flushFolder: () => Promise.resolve(),
 };
 
 /** Replaces any file that a crash or another process has left under that name, and never writes into it. */
@@ -77,6 +91,21 @@ export async function writeAtomically(
     throw error;
   }
   await steps.flushFolder(dirname(path));
+}
+
+/**
+ * Like `writeAtomically`, for a file below `paths.run`, which is empty after each boot: waits for no disk. Creates the
+ * folder if it is missing, with `mode`.
+ */
+export async function writeUntilReboot(path: string, content: string, mode = 0o755): Promise<void> {
+  const write = (): Promise<void> => writeAtomically(path, content, { steps: memorySteps });
+  try {
+    await write();
+  } catch (error) {
+    if (!isMissing(error)) throw error;
+    await mkdir(dirname(path), { recursive: true, mode });
+    await write();
+  }
 }
 
 /**

@@ -18,11 +18,11 @@ export async function readBounded(path: string, largest = maximumBytes): Promise
 }
 
 export async function readBoundedFrom(
-  { open }: Pick<Files, 'open'>,
+  files: Pick<Files, 'open'>,
   path: string,
   largest: number,
 ): Promise<Buffer | undefined> {
-  const file = await open(path, 'r');
+  const file = await files.open(path, 'r');
   try {
     return (await file.stat()).size > largest ? undefined : await file.readFile();
   } finally {

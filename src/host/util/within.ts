@@ -1,18 +1,19 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { timeLimit } from './timeLimit.ts';
 
 /**
  * Rejects with `timeout` after this time. The work itself continues, because access to dead storage cannot be
  * interrupted.
  */
 export async function within<T>(promise: Promise<T>, timeoutMs: number, message: string): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
+  let limit: { cancel: () => void } | undefined;
   const timeout = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(timedOut(message)), timeoutMs);
+    limit = timeLimit(timeoutMs, () => reject(timedOut(message)));
   });
   try {
     return await Promise.race([promise, timeout]);
   } finally {
-    clearTimeout(timer);
+    limit?.cancel();
     // If it fails later, nothing handles the error any more.
     promise.catch(() => undefined);
   }
@@ -22,5 +23,5 @@ const timedOut = (message: string): MinimeError =>
   new MinimeError({
     kind: 'timeout',
     message,
-    remedy: 'Check the storage and the way to it; what hangs there continues automatically once it answers.',
+    remedy: 'Check the storage and the path to it; what hangs there continues automatically once it answers.',
   });

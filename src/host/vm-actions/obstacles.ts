@@ -93,7 +93,7 @@ export function notOurs(
       kind: 'conflict',
       message: `${name} was not ${done} on ${self}, because it may be running on ${silent}.`,
       cause: `${silent} was asked to start it, and does not answer.`,
-      remedy: `Check the host program and the network of ${silent}. If it cannot be repaired now, fence it.`,
+      remedy: `Check the host program and the network of ${silent}. If it cannot be repaired now, fence it: vmcl fence ${silent}.`,
     };
   }
   if (rejoined) return undefined;

@@ -1,12 +1,15 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
 import type { PowerAction, VmResult } from '../../contract/vm/vmPower.ts';
 import { readJournal } from '../history/journal.ts';
+import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import { announcer } from '../state/announced.ts';
 import { setFlag } from '../state/flags.ts';
+import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
+import { sync } from '../sync/sync.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { powerVms } from './power.ts';
 
@@ -42,6 +45,16 @@ it('does what is requested, and records who requested it', async () => {
     ['web started on n1.', 'ann@desk', []],
     ['2 VMs shut down on n1.', 'ann@desk', ['web', 'mail']],
   ]);
+});
+
+it('records at once that a VM is to run, since this host may die before the next sync', async () => {
+  await mkdir(join(folder, 'disk'));
+  await act('shut-down', web, mail);
+  await sync(fake.host);
+  await act('start', web);
+  const disk = await ownDisk(fake.host);
+  const record = disk && (await trustedRunRecord(disk));
+  expect(record?.vms.map(({ name }) => name)).toEqual(['web']);
 });
 
 it('reports which guest ignores a request, and how to force it off, while the others shut down', async () => {

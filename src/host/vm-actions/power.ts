@@ -1,7 +1,9 @@
 import { isDone, type PowerAction, type VmResult } from '../../contract/vm/vmPower.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import { leaveOff } from '../sync/run-record/changeWanted.ts';
+import { noteRunning } from '../sync/run-record/noteRunning.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { each, type Problems } from './each.ts';
 import { noteAction } from './note.ts';
@@ -43,6 +45,7 @@ export async function powerVms(
   }
   for (const [uuid, problem] of await carryOut(host, action, due, signal)) problems.set(uuid, problem);
   const done = due.filter(({ uuid }) => !problems.has(uuid));
+  if (action === 'start' && done.length > 0) await keepRunning(host);
   if (action === 'shut-down' || action === 'force-off') await keepOff(host, done);
   await noteAction(host, action, due, problems, by);
   return uuids.map((uuid) => {
@@ -75,6 +78,21 @@ async function carryOut(
       return await resume(host, vms);
     case 'force-off':
       return await each(vms, atOnce, ({ uuid }) => hypervisor.destroy(uuid));
+  }
+}
+
+/**
+ * Records at once what runs here now. The next sync would do so too, but it waits while VMs are starting. If this host
+ * died before, no other one would start the new VMs.
+ */
+async function keepRunning(host: Host): Promise<void> {
+  try {
+    await host.exclusively('sync', async () => {
+      const disk = await ownDisk(host);
+      if (disk !== undefined) await noteRunning(host, disk, await host.hypervisor.vms());
+    });
+  } catch (error) {
+    host.log.warn({ error }, 'that VMs are to run is noted by the next sync');
   }
 }
 

@@ -27,7 +27,10 @@ export async function startFromHere(
   const { policy } = await policyForFailover(host);
   const { startTimeoutS: timeoutS } = policy.failover;
   const vm: MovedFrom = { uuid, name, to, chosen: true };
-  const begun = async (): Promise<void> => {
+  /** False if another request has started it there while we waited for that one. It also hands the VM over. */
+  const begun = async (): Promise<boolean> => {
+    const { ahead, surveys } = await survey(host.peers, host.clock, [to]);
+    if (surveys.some(({ running }) => running.some((one) => one.uuid === uuid))) return false;
     const copy = (await host.hypervisor.vms()).find((one) => one.uuid === uuid);
     if (copy === undefined || !isOff(copy.state)) throw notOff(name, config.nodeName);
     const { start, ...circumstances } = await circumstancesOf(host, [uuid]);
@@ -36,7 +39,6 @@ export async function startFromHere(
     const obstacle = obstacleTo('start', copy, { ...circumstances, ...leaving });
     if (obstacle !== undefined) throw new MinimeError(obstacle);
     const definition = encodeDefinition(await ownDefinition(host, config, copy), await host.clusterKey());
-    const { ahead } = await survey(host.peers, host.clock, [to]);
     vm.home = await homeElsewhere(host, uuid);
     await noteLeaving(host, vm);
     const until = Math.floor(host.clock.now() + (ahead.get(to) ?? 0) + arrivalLimitMs);
@@ -44,7 +46,7 @@ export async function startFromHere(
     const home = config.nodeName;
     const order = { host: to, home, belongsTo: vm.home ?? home, definition, timeoutS, until, dead };
     const result = await startOn(host.peers, host.clock, order);
-    if (result.outcome === 'running') return;
+    if (result.outcome === 'running') return true;
     // If the VM may still come up there, it stays marked as leaving, and the next moves find out what
     // happened.
     const isCertain = result.outcome !== 'unknown' && (result.outcome !== 'hung' || result.stopped);
@@ -55,7 +57,7 @@ export async function startFromHere(
       ...(result.outcome === 'late' ? {} : { cause: result.reason }),
     });
   };
-  await host.exclusively(`start-${uuid}`, begun, timeoutS);
+  if (!(await host.exclusively(`start-${uuid}`, begun, timeoutS))) return;
   const left = await handOver(host, vm, { wanted: true });
   if (left !== undefined)
     host.log.warn({ vm: name, to, left }, 'a VM that was started elsewhere is not handed over yet');

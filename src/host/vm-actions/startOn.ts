@@ -1,5 +1,6 @@
 import type { FailoverRecord, FailoverVm } from '../../contract/cluster/failover.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import type { SurveyedVm } from '../../contract/host-api/survey.ts';
 import type { StartOffer } from '../../contract/vm/vmStart.ts';
 import { survey } from '../failover/plan/survey.ts';
 import { startTargets } from '../failover/plan/targets.ts';
@@ -64,14 +65,19 @@ export async function startVmOn(
   { uuid, to, by }: { uuid: string; to: string; by?: string | undefined },
   waiting: Waiting,
 ): Promise<void> {
+  let there = await whereIs(host, uuid);
+  // Another request is starting it there.
+  while (there?.on === to && there.starting) {
+    await host.clock.sleep(lookEveryMs, waiting.signal);
+    there = await whereIs(host, uuid);
+  }
+  if (there?.on === to) return;
+  if (there !== undefined) throw runsAlready(there.name, there.on);
+  waiting.signal.throwIfAborted();
   const { home, vm, definition } = await storedVm(host, uuid);
   const self = await nodeNameOf(host);
   const { name } = vm;
   const isOurs = home === self;
-  const { surveys } = await survey(host.peers, host.clock, await onlineMembers(host.engine));
-  const there = surveys.find(({ running }) => running.some((one) => one.uuid === uuid));
-  if (there !== undefined) throw runsAlready(name, there.host);
-  waiting.signal.throwIfAborted();
   if (to === self && isOurs) {
     const [result] = await powerVms(host, { uuids: [uuid], action: 'start', by }, waiting.signal);
     if (result?.problem !== undefined) throw new MinimeError(result.problem);
@@ -91,6 +97,13 @@ export async function startVmOn(
     ...{ kind: 'vm-power', severity: 'info', host: to, text: `${name} started on ${to}.` },
     ...(by === undefined ? {} : { by }),
   });
+}
+
+async function whereIs(host: Host, uuid: string): Promise<(SurveyedVm & { on: string }) | undefined> {
+  const { surveys } = await survey(host.peers, host.clock, await onlineMembers(host.engine));
+  return surveys
+    .flatMap(({ host: on, running }) => running.map((vm) => ({ on, ...vm })))
+    .find((vm) => vm.uuid === uuid);
 }
 
 interface Asked {
@@ -130,15 +143,14 @@ async function untilStarted(host: Host, asked: Asked, { signal, onProgress }: Wa
   });
 }
 
-/** The VM in the newest record, if that record takes the admin's request into account. Pure. */
-export function latest(
-  records: readonly FailoverRecord[],
-  uuid: string,
-  askedAt: number,
-): FailoverVm | undefined {
+/**
+ * The VM in the newest record, if that record takes the admin's request into account, or if the VM has begun to run since
+ * at the request of another admin. Pure.
+ */
+function latest(records: readonly FailoverRecord[], uuid: string, askedAt: number): FailoverVm | undefined {
   return records
     .flatMap(({ vms }) => vms.filter((vm) => vm.uuid === uuid))
-    .find(({ forgivenAt = 0 }) => forgivenAt >= askedAt);
+    .find(({ forgivenAt = 0, runningAt = 0 }) => Math.max(forgivenAt, runningAt) >= askedAt);
 }
 
 const isGivenUp = ({ outcome, trying }: FailoverVm): boolean =>

@@ -3,8 +3,12 @@ import { tmpdir } from 'node:os';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
+import { MinimeError } from '../../../contract/errors.ts';
+import { removeBackupDisk } from '../../backups/backupDisks.ts';
+import { readBackupSettings, setBackupSettings } from '../../backups/settings.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
+import { plainSpec } from '../../testing/fakeHypervisor.ts';
 import { addBackupDiskCommands } from './backupDisks.ts';
 import { exitCodes } from './exitCodes.ts';
 import { runVmcl } from './run.ts';
@@ -29,6 +33,9 @@ beforeEach(async () => {
   };
   return () => rm(folder, { recursive: true });
 });
+
+/** No time limit ends. */
+const forever = (ms: number): Promise<void> => (ms > 1000 ? new Promise(() => undefined) : Promise.resolve());
 
 /** mkfs.xfs, after which Pacemaker would mount the disk. */
 const run: Runner['run'] = async ([program, ...args]) => {
@@ -79,6 +86,75 @@ it('a backup disk is released only if no VM runs from it, and only after that wa
   expect((await vmcl('remove-disk', 'san-1', '--yes')).code).toBe(exitCodes.done);
   expect(fake.moved).toEqual(['disk san-1 away']);
   expect((await vmcl('remove-disk', 'san-2', '--yes')).code).toBe(exitCodes.notFound);
+});
+
+it('a backup disk that no host has mounted is released only if no VM of any host needs it', async () => {
+  const uuid = '0b7e4a51-9d3e-4a1f-8c2b-4d6e6f2d3c1a';
+  fake.engine.backupDisks = [{ name: 'san-1', uuid, on: null, state: 'failed' }];
+  fake.define(uuid, 'web');
+  const vm = fake.vms.get(uuid);
+  const below = [`disk://san-1/${uuid}/2026-12-17T02-00-00Z/vda.0123`];
+  const disk = { target: 'vda', device: 'disk', optional: false, below } as const;
+  if (vm !== undefined) vm.spec = { ...plainSpec, disks: [disk] };
+  fake.host.clock.sleep = forever;
+  for (const options of [[], ['--yes']]) {
+    const { code, said } = await vmcl('remove-disk', 'san-1', ...options);
+    expect(code).toBe(exitCodes.refused);
+    expect(said).toContain('web on n1 still runs from a restore point on disk://san-1');
+  }
+  // The console asks the host to do it.
+  const removing = () => removeBackupDisk(fake.host, { name: 'san-1', by: 'anna@desk' });
+  await expect(removing()).rejects.toThrow('web on n1 still runs from');
+  if (vm !== undefined) vm.spec = plainSpec;
+  const call = fake.host.peers.call.bind(fake.host.peers);
+  fake.host.peers.call = () =>
+    Promise.reject(new MinimeError({ kind: 'unreachable', message: 'No answer.' }));
+  await expect(removing()).rejects.toThrow('A VM on n1 may still run from');
+  fake.host.peers.call = call;
+  expect(fake.moved).toEqual([]);
+  expect((await vmcl('remove-disk', 'san-1', '--yes')).code).toBe(exitCodes.done);
+  expect(fake.moved).toEqual(['disk san-1 away']);
+});
+
+it('a backup disk is not released while a job uses it, and leaves the settings when it is', async () => {
+  fake.engine.backupDisks = [
+    { name: 'san-1', uuid: '0b7e4a51-9d3e-4a1f-8c2b-4d6e6f2d3c1a', on: 'n1', state: 'started' },
+  ];
+  const repositories = [
+    { name: 'Main', folder: 'disk://san-1' },
+    { name: 'Second', folder: '/srv/backup' },
+  ];
+  const common = {
+    ...{ vms: { kind: 'all' as const, except: [] }, schedule: { days: [1], times: ['02:00'] } },
+    ...{ retention: { last: 1, days: 0, weeks: 0, months: 0, years: 0 }, limit: 0, verify: 'no' as const },
+  };
+  const jobs = [
+    { ...common, name: 'Nightly', repository: 'Main' },
+    { ...common, name: 'Offsite', repository: 'Second', from: 'Main' },
+  ];
+  const by = 'anna@desk';
+  await setBackupSettings(fake.host, { repositories, jobs }, { revision: 0, by });
+  for (const options of [[], ['--yes']]) {
+    const { code, said } = await vmcl('remove-disk', 'san-1', ...options);
+    expect(code).toBe(exitCodes.refused);
+    expect(said).toContain('The backup jobs Nightly, Offsite still use disk://san-1.');
+  }
+  // The console asks the host to do it.
+  await expect(removeBackupDisk(fake.host, { name: 'san-1', by })).rejects.toMatchObject({
+    kind: 'conflict',
+  });
+  expect(fake.moved).toEqual([]);
+  await setBackupSettings(fake.host, { repositories, jobs: [] }, { revision: 1, by });
+  expect((await vmcl('remove-disk', 'san-1', '--yes')).code).toBe(exitCodes.done);
+  expect(fake.moved).toEqual(['disk san-1 away']);
+  expect((await readBackupSettings(fake.host)).settings.repositories).toEqual(repositories.slice(1));
+
+  // That was cut short after the cluster had released the disk.
+  fake.engine.backupDisks = [];
+  fake.host.clock.sleep = forever;
+  await setBackupSettings(fake.host, { repositories, jobs: [] }, { revision: 3, by });
+  expect((await vmcl('remove-disk', 'san-1', '--yes')).code).toBe(exitCodes.done);
+  expect((await readBackupSettings(fake.host)).settings.repositories).toEqual(repositories.slice(1));
 });
 
 it('nothing is formatted if another backup disk has the name', async () => {

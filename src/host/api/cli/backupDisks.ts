@@ -6,15 +6,16 @@ import { MinimeError } from '../../../contract/errors.ts';
 import {
   type FormattingHost,
   findDisks,
-  mustBeUnused,
   notFree,
   notMounted,
   prepareDisk,
 } from '../../../provision/prepareDisk.ts';
+import { mustBeUnused } from '../../../provision/unused.ts';
 import { configOf, type Host } from '../../host.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { adminHere } from './admin.ts';
 import { exitCodes } from './exitCodes.ts';
+import { leaveRepository, placeInSettings } from './leaveRepository.ts';
 import type { Terminal } from './program.ts';
 
 interface Context {
@@ -80,6 +81,7 @@ export function addBackupDiskCommands(backup: Command, { host, runner, terminal,
         await addBackupDisk(host, { spec: { name, uuid }, by: await adminHere(host) });
         await untilMounted(host, name);
         await host.backupWork.do('look', { folder, make: true, onSystemDisk: false });
+        await (await import('../../history/note.ts')).allTold(host);
       }
       const text = yes === true ? `Made: ${folder}` : `${plan(disk, folder)} Do it with --yes.`;
       print(json === true ? JSON.stringify({ ...disk, name, folder, done: yes === true }) : text);
@@ -95,13 +97,15 @@ export function addBackupDiskCommands(backup: Command, { host, runner, terminal,
       const name = nameFrom(wanted);
       const folder = formatDiskPlace(name);
       const disk = (await host.engine.state({ fresh: true })).backupDisks.find((each) => each.name === name);
-      if (disk === undefined)
+      // An earlier attempt may have been cut short before it removed the repository from the settings.
+      if (disk === undefined && (await placeInSettings(host, folder)) === undefined)
         throw new MinimeError({ kind: 'not-found', message: `This cluster has no backup disk ${name}.` });
-      if (disk.on !== null) await mustBeUnused(name, () => host.backupWork.do('survey', { folder }));
-      if (yes === true) {
-        const { removeBackupDisk } = await load();
+      const { mustHaveNoReaders, removeBackupDisk } = await load();
+      if ((disk?.on ?? null) === null) await mustHaveNoReaders(host, name);
+      else await mustBeUnused(folder, () => host.backupWork.do('survey', { folder }));
+      const remove = async (): Promise<void> =>
         await removeBackupDisk(host, { name, by: await adminHere(host) });
-      }
+      await leaveRepository(host, folder, yes === true ? remove : undefined);
       const text =
         yes === true
           ? `Released: ${folder}`

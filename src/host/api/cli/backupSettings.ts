@@ -30,13 +30,14 @@ export function addBackupSettings(
     .option('--json', 'for programs')
     .action(async ({ set, json }: { set?: boolean; json?: boolean }) => {
       // Other backup commands do not need this, and should not wait for it.
-      const { readBackupSettings, setBackupSettings } = await import('../../backups/settings.ts');
+      const { readBackupSettings, setBackupSettings, tooNew } = await import('../../backups/settings.ts');
       if (set === true) {
         const { settings, revision } = readEdit(await text(input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
+        await (await import('../../history/note.ts')).allTold(host);
       }
       const { revision, settings, unreadable } = await readBackupSettings(host);
-      if (unreadable) throw tooNew;
+      if (unreadable) throw tooNew();
       output.write(`${json === true ? JSON.stringify({ revision, settings }) : describe(settings)}\n`);
       finish(exitCodes.done);
     });
@@ -53,12 +54,6 @@ function readEdit(edited: string): z.infer<typeof editSchema> {
     remedy: 'Edit the output of "vmcl backup settings --json".',
   });
 }
-
-const tooNew = new MinimeError({
-  kind: 'unsupported',
-  message: 'The backup settings cannot be read: a newer version of Minime wrote them.',
-  remedy: 'Update this host.',
-});
 
 function describe({ repositories, jobs }: BackupSettings): string {
   if (repositories.length === 0) return 'Backups are not set up.';

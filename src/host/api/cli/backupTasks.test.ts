@@ -56,5 +56,4 @@ it('an admin sees the tasks of a host, and cancels a restore', async () => {
   });
   expect((await listed()).map(({ state }) => state)).toEqual(['running', 'cancelled']);
   expect((await run('cancel', 'abcdefgh-1')).codes).toEqual([exitCodes.refused]);
-  tasks.cancel('abcdefgh-2');
 });

@@ -18,8 +18,8 @@ import { dispatch } from '../peers/peerServer.ts';
 import { runAgent } from '../runAgent.ts';
 import { sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
-import { addConfirmOff } from './confirmOff.ts';
 import { exitCodes } from './exitCodes.ts';
+import { addFencing } from './fencing.ts';
 import { emptyProgram } from './runProgram.ts';
 import { untilStopped } from './untilStopped.ts';
 
@@ -188,7 +188,7 @@ export function vmclProgram(
       finish(exitCodes.done);
     });
 
-  addConfirmOff(program, host, finish, terminal);
+  addFencing(program, host, finish, terminal);
 
   const disk = program.command('disk').description('the quorum disk of a host; used by the resource agent');
   disk

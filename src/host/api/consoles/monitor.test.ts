@@ -3,7 +3,7 @@ import { sectionsOfRunFile } from './monitor.ts';
 
 it.each([
   ['syncing', ['quorumDisks']],
-  ['sync.json', ['quorumDisks']],
+  ['sync.json', ['quorumDisks', 'failover']],
   ['syncing.new', []],
   ['cpu.json', []],
   ['sync.lock', []],

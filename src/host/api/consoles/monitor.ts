@@ -51,7 +51,9 @@ const collectAfterMs = settleMs + 1000;
  * what they do. A regular sync changes three of these files each time, and some sections take long to read. Pure.
  */
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
-  if (file === 'syncing' || file === 'sync.json') return ['quorumDisks'];
+  if (file === 'syncing') return ['quorumDisks'];
+  // A sync also drops VMs that are home again from the list of moved ones.
+  if (file === 'sync.json') return ['quorumDisks', 'failover'];
   if (file !== undefined && /\.(new|lock|xml)$|^cpu\.json$/.test(file)) return [];
   return ['failover', 'history', 'quorumDisks', 'backups', 'trials'];
 }

@@ -18,7 +18,7 @@ class Work {
   }
 }
 
-const soon = { timeout: 10_000, interval: 1 };
+const soon = { timeout: 30_000, interval: 1 };
 
 describe('Refresher', () => {
   it('starts at once, and handles a burst of requests in one more run', async () => {

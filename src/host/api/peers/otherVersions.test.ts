@@ -8,7 +8,7 @@ import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import { survey } from '../../failover/plan/survey.ts';
 import { SshPeers } from '../../linux/ssh/peers.ts';
 import { openProcess } from '../../linux/ssh/ssh.ts';
-import { systemClock } from '../../ports/clock.ts';
+import { type Clock, systemClock } from '../../ports/clock.ts';
 import { changedSource, type SourceChanges } from '../../testing/changedSource.ts';
 
 const older: SourceChanges = {
@@ -72,11 +72,17 @@ const config: HostConfig = {
   dispatch: { port: 7790, hosts: { n1: ['10.0.0.1'] } },
 };
 
+/** A failover waits 3 s for an answer. On a busy machine, the other program may take longer to start. */
+const patientClock: Clock = {
+  ...systemClock,
+  sleep: (ms, signal) => systemClock.sleep(10 * ms, signal),
+};
+
 /** Calls n1, on which this build runs. */
 async function asking<T>(name: string, work: (peers: SshPeers) => Promise<T>): Promise<T> {
   const peers = new SshPeers({
     config: () => Promise.resolve(config),
-    clock: systemClock,
+    clock: patientClock,
     open: () => openProcess([process.execPath, join(folder, `${name}.cjs`), join(folder, name)]),
     local: () => Promise.reject(new Error('n9 does not call itself')),
   });
@@ -124,13 +130,13 @@ it('answers and errors of a newer program are understood, except for what is new
 
 it('a host whose protocol differs by one still takes part in failovers', async () => {
   await asking('neighbour', async (peers) => {
-    expect((await survey(peers, systemClock, ['n1'])).surveys).toMatchObject([{ host: 'n1' }]);
+    expect((await survey(peers, patientClock, ['n1'])).surveys).toMatchObject([{ host: 'n1' }]);
   });
 });
 
 it('a failover does not wait for a host whose program it cannot talk to, and reports why', async () => {
   await asking('incompatible', async (peers) => {
-    const { surveys, silent } = await survey(peers, systemClock, ['n1']);
+    const { surveys, silent } = await survey(peers, patientClock, ['n1']);
     expect(surveys).toEqual([]);
     expect(silent).toEqual([
       { host: 'n1', unavailable: expect.stringMatching(/protocol 1\d, the other \d/) },

@@ -20,6 +20,8 @@ export class Notes {
   readonly #listener: NotesListener;
   readonly id: string;
   readonly disks = new Map<string, HomeDisk>();
+  /** Homes whose journals say that this failover has ended. Whoever gets the disk of another home continues it. */
+  readonly #ended = new Set<string>();
 
   constructor(id: string, world: Pick<FailoverWorld, 'clock' | 'log'>, listener: NotesListener) {
     this.id = id;
@@ -27,8 +29,13 @@ export class Notes {
     this.#listener = listener;
   }
 
+  hasEndedFor(home: string): boolean {
+    return this.#ended.has(home);
+  }
+
   /** Replaces the journal on the disk of this home. */
   async begin(home: string, events: readonly JournalEvent[]): Promise<void> {
+    this.#ended.delete(home);
     const at = this.#world.clock.now();
     await this.#write(home, (disk) => disk.beginJournal(events.map((event) => ({ id: this.id, at, event }))));
   }
@@ -41,7 +48,13 @@ export class Notes {
     const { clock, log } = this.#world;
     log.info({ failover: this.id, homes, ...event }, `failover: ${event.what}`);
     const line = { id: this.id, at: clock.now(), event };
-    const here = await Promise.all(homes.map((home) => this.#write(home, (disk) => disk.append(line))));
+    const here = await Promise.all(
+      homes.map(async (home) => {
+        const isHere = await this.#write(home, (disk) => disk.append(line));
+        if (isHere && event.what === 'ended') this.#ended.add(home);
+        return isHere;
+      }),
+    );
     return here.includes(true);
   }
 

@@ -95,6 +95,16 @@ export const peerSilent = (host: string, why: string): Finding => ({
   remedy: `Look at minime-dispatch.service on ${host}, and at the network between the hosts.`,
 });
 
+/** `vms`: names of VMs that are down because they may be running on this member. */
+export const silentHostMayRunVms = (host: string, vms: readonly string[]): Finding => ({
+  id: 'silent-host-may-run-vms',
+  severity: 'error',
+  host,
+  title: `${vms.length === 1 ? vms[0] : `${vms.length} VMs`} may be running on ${host}, which does not answer.`,
+  cause: `${host} is a member of the cluster, but its host program does not answer. ${vms.join(', ')} ${vms.length === 1 ? 'does' : 'do'} not start elsewhere until ${host} answers or is fenced: two copies of a VM would destroy its disks.`,
+  remedy: `On ${host}, run: systemctl restart minime-agent minime-dispatch. If that is not possible or does not help, fence ${host} on the Overview, or with "vmcl fence ${host}" on another host. All its VMs then go down, and the protected ones restart elsewhere.`,
+});
+
 export const journalRejected = (home: string, line: number, cause: string): Finding => ({
   id: 'journal-tampered',
   severity: 'error',

@@ -159,12 +159,19 @@ function vmOf(
     ...(vm.deaths === undefined || vm.deaths.length === 0 ? {} : { deaths: [...vm.deaths] }),
     ...(vm.ends === undefined || vm.ends.length === 0 ? {} : { ends: [...vm.ends] }),
     ...(vm.forgivenAt === undefined ? {} : { forgivenAt: Math.floor(vm.forgivenAt) }),
-    ...(now === 'pending' && endedAt !== undefined ? { trying: true as const } : {}),
+    ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
     ...(isWaiting(vm) && vm.again !== undefined ? { nextTry: Math.floor(vm.again.at + unixOffset) } : {}),
     reasons: [...vm.reasons],
     handedOver: isHandedOver(vm),
   };
 }
+
+/**
+ * True if an admin chose a host for the VM, and it will be tried there. If that host cannot take it, the choice is
+ * dropped.
+ */
+const isRequested = (vm: BoardVm): boolean =>
+  isWaiting(vm) && vm.chosen !== undefined && vm.mayComeUpOn === undefined;
 
 function outcomeOf(vm: BoardVm): FailoverVm['outcome'] {
   switch (vm.phase) {

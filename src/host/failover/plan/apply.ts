@@ -113,7 +113,7 @@ export async function apply(
 
 /** Checks the VM again later, but gives up for now once it has been checked for `patientMs`. */
 async function wait(
-  { world, notes }: RoundState,
+  { world, notes, members, mute }: RoundState,
   vm: BoardVm,
   { host, reason }: { host: string; reason: string },
   { next, patientMs }: { next: number; patientMs: number },
@@ -122,14 +122,17 @@ async function wait(
   vm.check ??= { since: elapsed, patientMs: 0 };
   vm.check.next = elapsed + next;
   if (elapsed - vm.check.since < patientMs) return;
-  explain(vm, reason, 'So it is not started anywhere else.');
+  const isMute = members.includes(host) && mute.has(host);
+  const until = isMute ? ` until ${host} answers or is fenced (vmcl fence ${host})` : '';
+  explain(vm, reason, `So it is not started anywhere else${until}.`);
   vm.phase = 'down';
   vm.mayComeUpOn = host;
   tryLater(vm, elapsed);
   await notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason });
 }
 
-function closeOpen(vm: BoardVm, now: number, but: string | undefined, reason?: string): void {
+/** Closes all starts in progress, except on `but`. How they ended will never be known. */
+export function closeOpen(vm: BoardVm, now: number, but: string | undefined, reason?: string): void {
   for (const attempt of vm.attempts) {
     if (attempt.outcome !== undefined || attempt.host === but) continue;
     Object.assign(attempt, {

@@ -3,6 +3,7 @@ import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
 import { apply } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
+import { surveyBooted } from './planning.ts';
 import { survey } from './survey.ts';
 
 /**
@@ -26,11 +27,14 @@ export async function refresh(state: RoundState, due: readonly BoardVm[]): Promi
   const { world, surveyed: before } = state;
   const asked = [...state.members, ...state.back];
   const ask = throughEngine(state, due);
-  const answered = await survey(world.peers, world.clock, asked, {
-    hurried: new Set(asked),
-    otherwise: (hosts) => ask(hosts.filter((host) => !state.mute.has(host))),
-  });
-  const surveyed = { ...answered, surveys: [...answered.surveys, ...answered.indirect] };
+  const [answered, booted] = await Promise.all([
+    survey(world.peers, world.clock, asked, {
+      hurried: new Set(asked),
+      otherwise: (hosts) => ask(hosts.filter((host) => !state.mute.has(host))),
+    }),
+    surveyBooted(state),
+  ]);
+  const surveyed = { ...answered, surveys: [...answered.surveys, ...answered.indirect, ...booted] };
   const now = world.clock.elapsed();
   const missing = surveyed.silent.filter(({ host }) => before?.hosts.has(host) === true);
   if (missing.length > 0 && now - (before?.at ?? 0) < silentMs) {
@@ -38,7 +42,7 @@ export async function refresh(state: RoundState, due: readonly BoardVm[]): Promi
     return;
   }
   state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
-  state.surveyed = { at: now, hosts: new Set(answered.surveys.map(({ host }) => host)) };
+  state.surveyed = { at: answered.at, hosts: new Set(answered.surveys.map(({ host }) => host)) };
   const running = new Set(surveyed.surveys.flatMap((one) => one.running.map(({ uuid }) => uuid)));
   for (const vm of due) {
     const isAsked = vm.attempts.some(({ outcome }) => outcome === undefined);

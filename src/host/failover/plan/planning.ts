@@ -11,8 +11,11 @@ import { hostsInDoubt } from './check.ts';
 import { holdBack } from './holdBack.ts';
 import { place } from './place.ts';
 import type { Placed, PlaceView } from './placeByPlan.ts';
+import { reportSilentHosts } from './silentHosts.ts';
 import { excludingRejoining, type Surveyed, survey } from './survey.ts';
 
+/** A host that was fenced is not up again before that. */
+const bootMs = 30_000;
 /** How long VMs wait for hosts that are starting their own VMs. */
 const rejoinPatienceMs = 120_000;
 
@@ -63,9 +66,10 @@ export async function planNow(
   );
   const announced = await announce(state);
   const otherwise = throughEngine(state, mine);
-  const [surveyed, back, absent] = await Promise.all([
+  const [surveyed, back, booted, absent] = await Promise.all([
     survey(world.peers, world.clock, state.members, { hurried: silentBefore, otherwise }),
     survey(world.peers, world.clock, state.back, { hurried: new Set(state.back), otherwise }),
+    surveyBooted(state),
     lookForAbsent(state, mine),
   ]);
   noteSilence(state, surveyed, silentBefore);
@@ -96,6 +100,7 @@ export async function planNow(
       ...surveyed.indirect,
       ...back.surveys,
       ...back.indirect,
+      ...booted,
       ...absent.surveys,
     ],
   };
@@ -104,6 +109,7 @@ export async function planNow(
   if (mine.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
   await holdBack(state, mine);
   await placeAll(state, mine, surveyed);
+  reportSilentHosts(state, surveyed);
   await announce(state);
   changed(state);
   return 'done';
@@ -140,6 +146,17 @@ function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: 
   for (const { host } of surveys) {
     if (hurried.delete(host)) clear(state, peerSilent(host, ''));
   }
+}
+
+/**
+ * What failed hosts report that have booted since, and whose cluster engine has not started. An admin may have started
+ * their VMs there, which no member knows.
+ */
+export async function surveyBooted(state: RoundState): Promise<HostSurvey[]> {
+  const { world, losses, back, boardedAt } = state;
+  if (world.clock.elapsed() - boardedAt < bootMs) return [];
+  const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
+  return (await survey(world.peers, world.clock, homes, { hurried: new Set(homes) })).surveys;
 }
 
 /** Hosts that are not members. */

@@ -23,7 +23,7 @@ export function closedRecord(
   return {
     ...record,
     stamp: nextStamp(now, record.stamp),
-    times: { ...record.times, ended },
+    times: { ...record.times, ended: record.times.ended ?? ended },
     vms: record.vms.map((vm) => {
       const known = journal.vms.get(vm.uuid);
       const host = known?.handedTo ?? known?.host;
@@ -55,7 +55,9 @@ function settledAttempts(
 ): StartAttempt[] {
   const longer = journaled.length >= told.length ? journaled : told;
   return longer.map((attempt, index) => {
-    const known = [attempt, told[index]].find(
+    // After the end, the journal has only the last try.
+    const last = journaled.findLast(({ startedAt }) => startedAt >= attempt.startedAt);
+    const known = [attempt, told[index], last].find(
       (one) => one?.host === attempt.host && one.outcome !== undefined,
     );
     return known ?? { ...attempt, outcome: 'unknown', endedAt: ended };
@@ -82,18 +84,21 @@ export async function sendFinalRecord(
   );
 }
 
+/** VMs that stayed down are tried again after the end. Their owner may die before it can send the result. */
+const isComplete = ({ times, vms }: FailoverRecord): boolean =>
+  times.ended !== undefined &&
+  vms.every(({ attempts }) => attempts.every(({ outcome }) => outcome !== undefined));
+
 /** Completes the records of failovers that have ended, if the owner died before it sent the final record. */
 export async function closeEnded(world: FailoverWorld, read: readonly ReadReady[]): Promise<void> {
   for (const { contents } of read) {
     const { journal } = contents;
     if (journal?.ended !== true) continue;
     const record = await world.storedRecord(journal.id);
-    if (record === undefined || record.times.ended !== undefined) continue;
+    if (record === undefined || isComplete(record)) continue;
     const others = await otherMembers(world);
     // The host that ended the failover has the most accurate record.
-    const known = (await recordsElsewhere(world, journal.id, others)).find(
-      ({ times }) => times.ended !== undefined,
-    );
+    const known = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
     if (known !== undefined) await world.saveRecord(known);
     else await sendFinalRecord(world, closedRecord(record, journal, world.clock.now()), others);
   }

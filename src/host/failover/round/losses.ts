@@ -28,6 +28,15 @@ export async function dropGoneDisks(state: RoundState): Promise<void> {
   if (isAnyReleased) await announce(state);
 }
 
+/**
+ * True if the quorum disk of the first home moved to another host before the failover ended. Whoever has that disk
+ * continues the record, so this host needs another one for the rest.
+ */
+export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
+  const [first = ''] = losses.keys();
+  return !notes.disks.has(first) && !notes.hasEndedFor(first);
+};
+
 function release(state: RoundState, vm: BoardVm): void {
   clear(state, notHandedOver(vm.name, '', vm.host ?? '', ''));
   vm.released = true;

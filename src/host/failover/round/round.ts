@@ -19,7 +19,7 @@ import { nextStarts, openTiers } from '../start/schedule.ts';
 import { beginRound, type RoundOptions } from './beginRound.ts';
 import { closeOrphans } from './closeRecord.ts';
 import { join, type ReadReady, readReady } from './join.ts';
-import { dropGoneDisks, replanLost } from './losses.ts';
+import { dropGoneDisks, isRecordElsewhere, replanLost } from './losses.ts';
 import { RoundEnd } from './roundEnd.ts';
 import { RoundLock } from './roundLock.ts';
 import { Tasks } from './tasks.ts';
@@ -43,6 +43,8 @@ export class Round {
   #lookedAt = Number.NEGATIVE_INFINITY;
   /** True if another host failed while VMs were being retried: its VMs come first. */
   yieldsToNewFailure = false;
+  /** Disks that it gave way to. If one cannot be read, this round must not give way to it for ever. */
+  readonly #gaveWayTo = new Set<HomeDisk>();
   /** True if `run` was stopped or gave way before everything was done. */
   #cutShort = false;
   /** True while it waits for members to start their own VMs. */
@@ -144,7 +146,10 @@ export class Round {
     }
   }
 
-  /** True if it has ended, at least for now. False if it was stopped and another owner will continue. */
+  /**
+   * True if it has ended, at least for now. False if it was stopped, or if another host continues its record. What is
+   * left here must then begin anew.
+   */
   async run(): Promise<boolean> {
     const { signal, world } = this.#options;
     this.#end.reopen();
@@ -158,9 +163,9 @@ export class Round {
       while (!signal.aborted) {
         await this.#look();
         if (this.yieldsToNewFailure) return true;
+        // All disks moved to other hosts, which continue, or the one with the record did.
+        if (this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state)) break;
         if (!this.#resting && !(await this.#lock())) break;
-        // All disks moved to other hosts, which continue.
-        if (this.#state.notes.disks.size === 0) break;
         this.#startTasks();
         await this.#options.show();
         if (await this.#end.isOver(this.#tasks.size > 0)) {
@@ -221,12 +226,14 @@ export class Round {
     const { watch } = this.#options;
     if (watch === undefined || this.#end.isSettled) return;
     const arrived = await watch.look();
-    // A host that fails now does not join a failover that has already ended.
+    // A host that fails now does not join a failover that has ended, or that another host continues by now.
     if (this.#state.endedAt !== undefined) {
-      this.yieldsToNewFailure = arrived.length > 0;
+      this.yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
+      for (const { disk } of arrived) this.#gaveWayTo.add(disk);
       return;
     }
-    await this.addHomes(arrived);
+    await dropGoneDisks(this.#state);
+    if (!isRecordElsewhere(this.#state)) await this.addHomes(arrived);
   }
 
   /**

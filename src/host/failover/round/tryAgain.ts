@@ -5,9 +5,11 @@ import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts'
 import { diedOf } from '../model/deaths.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
+import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { place } from '../plan/place.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
+import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { excludingRejoining, survey } from '../plan/survey.ts';
 import { runsNothing } from '../read/fates.ts';
 import { dropGoneDisks } from './losses.ts';
@@ -35,13 +37,17 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   await dropGoneDisks(state);
   await refreshMembers(state);
   const now = world.clock.elapsed();
+  await freeFromDeadHosts(state, now);
   const joined = !atHome && state.members.some((host) => !before.has(host));
   const { policy } = await world.policy();
   const isChanged = joined || policy.revision !== state.policy.revision;
   state.policy = policy;
   const asked = await takeAdminRequests(state);
   const look = asked || now - (state.lookedAt ?? 0) >= lookEveryMs;
-  if (look) state.lookedAt = now;
+  if (look) {
+    state.lookedAt = now;
+    await askSilentHosts(state, now);
+  }
   const isDue = (vm: BoardVm): boolean => isWaiting(vm) && (isChanged || (vm.again?.at ?? 0) <= now);
   const isOver = (look || state.vms.some(isDue)) && (await withdraw(state));
   const missing = await missingVms(state, look);
@@ -73,6 +79,35 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     delete vm.mayComeUpOn;
   }
   return true;
+}
+
+/** VMs that stayed down because a silent host might run them are tried at once when that host has been fenced. */
+async function freeFromDeadHosts({ world, vms, members }: RoundState, now: number): Promise<void> {
+  // Once per host, not per VM: each answer takes several tools, and this runs every two seconds.
+  for (const host of new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []))) {
+    if (members.includes(host) || !runsNothing(await world.fates.of(host))) continue;
+    for (const vm of vms) {
+      const { mayComeUpOn, again } = vm;
+      if (mayComeUpOn !== host || again === undefined || !isWaiting(vm)) continue;
+      closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
+      delete vm.mayComeUpOn;
+      vm.again = { ...again, at: now };
+    }
+  }
+}
+
+/**
+ * VMs that stayed down because a silent host might run them are tried at once when that host answers again. As long as they
+ * are not, the admins are advised to fence it.
+ */
+async function askSilentHosts({ world, vms, members, mute }: RoundState, now: number): Promise<void> {
+  const waiting = vms.filter(isWaiting);
+  const silent = members.filter((host) => mute.has(host) && waiting.some((vm) => vm.mayComeUpOn === host));
+  const { surveys } = await survey(world.peers, world.clock, silent, { hurried: new Set(silent) });
+  for (const vm of waiting) {
+    const answers = surveys.some(({ host }) => host === vm.mayComeUpOn);
+    if (answers && vm.again !== undefined) vm.again = { ...vm.again, at: now };
+  }
 }
 
 /**
@@ -131,6 +166,7 @@ async function withHost(
     hurried: new Set(members),
     otherwise: (hosts) => ask(hosts.filter((host) => due.some(({ mayComeUpOn }) => mayComeUpOn === host))),
   });
+  reportSilentHosts(state, surveyed);
   const answers = [...surveyed.surveys, ...surveyed.indirect];
   const certain: BoardVm[] = [];
   for (const vm of due) if (await isCertain(state, vm, answers)) certain.push(vm);

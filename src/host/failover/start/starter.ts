@@ -1,5 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import type { StartOutcome } from '../../../contract/host-api/dispatchProtocol.ts';
+import type { StartOutcome } from '../../../contract/vm/startOutcome.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Peers } from '../../ports/peers.ts';
 import { withTimeout } from '../../util/patience.ts';

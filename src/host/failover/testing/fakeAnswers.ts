@@ -1,6 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
-import type { DispatchCallParams, StartOutcome } from '../../../contract/host-api/dispatchProtocol.ts';
+import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
 import type { HostFate, HostSurvey } from '../../../contract/host-api/survey.ts';
+import type { StartOutcome } from '../../../contract/vm/startOutcome.ts';
 import type { FakeCluster, FakeMember } from './fakeCluster.ts';
 
 /** Answers that the hosts of an in-memory cluster give each other. */

@@ -1,5 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { MinimeError } from '../../../contract/errors.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
+import { doesNotAnswer } from './deadDisk.ts';
 import type { Answer, FileCalls, PlainError, Request } from './serveFiles.ts';
 
 export interface DiskProcessOptions {
@@ -14,7 +16,7 @@ export interface DiskProcessOptions {
 interface Waiting {
   resolve: (value: unknown) => void;
   reject: (error: Error) => void;
-  timer: NodeJS.Timeout;
+  limit: { cancel: () => void };
 }
 
 /**
@@ -55,13 +57,13 @@ export class DiskProcess {
     call: K,
     ...given: Parameters<FileCalls[K]>
   ): Promise<Awaited<ReturnType<FileCalls[K]>>> {
-    if (this.#stuck !== undefined) return Promise.reject(this.#dead());
+    if (this.#stuck !== undefined) return Promise.reject(doesNotAnswer(this.#options.name));
     const child = this.#child ?? this.#begin();
     const id = ++this.#last;
     clearTimeout(this.#idle);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#leave(child), this.#options.limitMs);
-      this.#waiting.set(id, { resolve: (value) => resolve(value as never), reject, timer });
+      const limit = timeLimit(this.#options.limitMs, () => this.#leave(child));
+      this.#waiting.set(id, { resolve: (value) => resolve(value as never), reject, limit });
       child.send({ id, call, given } satisfies Request, (error) => {
         if (error !== null) this.#ended(child);
       });
@@ -92,7 +94,7 @@ export class DiskProcess {
     const waiting = this.#waiting.get(answer.id);
     if (waiting === undefined) return;
     this.#waiting.delete(answer.id);
-    clearTimeout(waiting.timer);
+    waiting.limit.cancel();
     if (this.#waiting.size === 0) this.#idle = setTimeout(() => this.stop(), idleMs).unref();
     if ('error' in answer) waiting.reject(asThrown(answer.error));
     else waiting.resolve(answer.value);
@@ -103,7 +105,7 @@ export class DiskProcess {
     this.#child = undefined;
     this.#stuck = child;
     child.kill('SIGKILL');
-    this.#rejectAll(this.#dead());
+    this.#rejectAll(doesNotAnswer(this.#options.name));
   }
 
   #ended(child: ChildProcess): void {
@@ -122,19 +124,10 @@ export class DiskProcess {
   #rejectAll(error: Error): void {
     const waiting = [...this.#waiting.values()];
     this.#waiting.clear();
-    for (const { reject, timer } of waiting) {
-      clearTimeout(timer);
+    for (const { reject, limit } of waiting) {
+      limit.cancel();
       reject(error);
     }
-  }
-
-  #dead(): MinimeError {
-    const { name } = this.#options;
-    return new MinimeError({
-      kind: 'timeout',
-      message: `${name[0]?.toUpperCase()}${name.slice(1)} does not answer.`,
-      remedy: 'Check the storage and the way to it. Work continues automatically once it answers.',
-    });
   }
 }
 

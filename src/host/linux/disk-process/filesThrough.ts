@@ -1,5 +1,5 @@
-import { MinimeError } from '../../../contract/errors.ts';
 import type { FileStat, Files, OpenFile, RoutedFiles } from '../../util/files.ts';
+import { fileWasClosed } from './deadDisk.ts';
 import type { DiskProcess } from './diskProcess.ts';
 import type { FileCalls, PlainStat } from './serveFiles.ts';
 
@@ -34,9 +34,7 @@ function openFile(disk: DiskProcess, handle: number): OpenFile {
   const { generation } = disk;
   const call: DiskProcess['call'] = (name, ...given) => {
     if (disk.generation === generation) return disk.call(name, ...given);
-    return Promise.reject(
-      new MinimeError({ kind: 'storage', message: 'The process that had this file open has ended.' }),
-    );
+    return Promise.reject(fileWasClosed());
   };
   function readFile(): Promise<Buffer>;
   function readFile(encoding: 'utf8'): Promise<string>;

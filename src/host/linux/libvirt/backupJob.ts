@@ -12,6 +12,8 @@ const endMs = 30_000;
 /** QEMU usually ends a job within some milliseconds. Later looks are further apart. */
 const firstLookMs = 10;
 const lookEveryMs = 100;
+/** libvirt refuses a second request to end a job while QEMU ends it, and takes its time to say so. */
+const askAgainMs = 2000;
 
 /** XML of the VM's current backup job. Undefined if it has none. */
 export async function backupJobOf(virsh: Virsh, uuid: string): Promise<string | undefined> {
@@ -43,14 +45,17 @@ export async function endJobWith(
   uuid: string,
 ): Promise<string | undefined> {
   const deadline = clock.elapsed() + endMs;
+  let askedAt = Number.NEGATIVE_INFINITY;
   for (let waitMs = firstLookMs; ; waitMs = Math.min(2 * waitMs, lookEveryMs)) {
     const job = await backupJobOf(virsh, uuid);
     if (job?.includes(mark) !== true) return job;
     if (clock.elapsed() > deadline) throw notEnded(uuid);
-    // libvirt only asks QEMU to cancel, and refuses to ask twice.
-    await virsh.run(['domjobabort', uuid]).catch((error: unknown) => {
-      if (!(error instanceof MinimeError) || error.kind !== 'tool-failed') throw error;
-    });
+    if (clock.elapsed() - askedAt > askAgainMs) {
+      await virsh.run(['domjobabort', uuid]).catch((error: unknown) => {
+        if (!(error instanceof MinimeError) || error.kind !== 'tool-failed') throw error;
+      });
+      askedAt = clock.elapsed();
+    }
     await clock.sleep(waitMs);
   }
 }

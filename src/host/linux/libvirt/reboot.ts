@@ -2,10 +2,11 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
+import { pause, withTimeout } from '../../util/patience.ts';
 import type { Virsh } from './virsh.ts';
 
-/** Time until virsh listens for events. No guest reboots faster. */
-const listeningMs = 500;
+/** By then virsh is connected, also on a busy host. */
+const connectedMs = 20_000;
 const graceMs = 10_000;
 
 /** Asks a guest to reboot, and waits for libvirt's event that it has: the VM's state does not change. */
@@ -15,21 +16,27 @@ export async function rebootVm(
   { runner, virsh, clock }: { runner: Runner; virsh: Virsh; clock: Clock },
 ): Promise<void> {
   const id = vmUuidSchema.parse(uuid);
-  const end = new AbortController();
   const seconds = String(Math.ceil(withinMs / 1000));
-  const event = runner.run(virsh.argv(['event', id, 'reboot', '--timeout', seconds]), {
-    timeoutMs: withinMs + graceMs,
-    signal: end.signal,
+  let hasRebooted = false;
+  let follows = (): void => undefined;
+  const following = new Promise<void>((resolve) => {
+    follows = resolve;
   });
-  // If the request fails, nothing awaits this promise.
-  event.catch(() => undefined);
+  // The state shows that virsh is connected. A reboot before that would never be reported.
+  const commands = `domstate ${id}; event ${id} reboot --timeout ${seconds}`;
+  const events = runner.follow(virsh.argv([commands]), (line) => {
+    hasRebooted ||= line.includes("event 'reboot'");
+    follows();
+  });
+  // If virsh fails, the request fails too, and says why.
+  void events.ended.then(follows);
   try {
-    await clock.sleep(listeningMs);
+    await pause(clock, connectedMs, { woken: following });
     await virsh.run(['reboot', id]);
-    const { stdout } = await event;
-    if (stdout.includes("event 'reboot'")) return;
+    await withTimeout(clock, withinMs + graceMs, events.ended);
   } finally {
-    end.abort();
+    events.stop();
   }
+  if (hasRebooted) return;
   throw new MinimeError({ kind: 'timeout', message: `The guest has not rebooted within ${seconds} s.` });
 }

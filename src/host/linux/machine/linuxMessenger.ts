@@ -1,6 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Mail, Messenger } from '../../ports/messenger.ts';
 import type { Runner } from '../../ports/runner.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 
 const mailTimeoutMs = 20_000;
 const postTimeoutMs = 10_000;
@@ -19,6 +20,8 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
   },
   async post(url, body) {
     const { host } = new URL(url);
+    const late = new AbortController();
+    const limit = timeLimit(postTimeoutMs, () => late.abort(tooLate(host)));
     let answer: Response;
     try {
       answer = await fetch(url, {
@@ -26,11 +29,13 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(body),
         redirect: 'manual',
-        signal: AbortSignal.timeout(postTimeoutMs),
+        signal: late.signal,
       });
       await answer.body?.cancel();
     } catch (error) {
-      throw unreachable(host, error);
+      throw late.signal.aborted ? late.signal.reason : unreachable(host, error);
+    } finally {
+      limit.cancel();
     }
     if (!answer.ok) {
       throw new MinimeError({
@@ -41,14 +46,14 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
   },
 });
 
+const tooLate = (host: string): MinimeError =>
+  new MinimeError({
+    kind: 'timeout',
+    message: `${host} did not answer within ${postTimeoutMs / 1000} s.`,
+  });
+
 /** The reason is in `cause`. Names only the server, not the rest of the address. */
 function unreachable(host: string, error: unknown): MinimeError {
-  if (error instanceof Error && error.name === 'TimeoutError') {
-    return new MinimeError({
-      kind: 'timeout',
-      message: `${host} did not answer within ${postTimeoutMs / 1000} s.`,
-    });
-  }
   const { code } = ((error as Error).cause ?? {}) as { code?: unknown };
   return new MinimeError({
     kind: 'unreachable',

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Runner } from '../../ports/runner.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 import { asQemu } from '../libvirt/processes/asQemu.ts';
 
 /** Slower storage would be no use to a VM. */
@@ -54,13 +55,13 @@ export async function withMark<T>(
     });
     const shell = runner.follow(argv, () => settle('created'));
     void shell.ended.then(() => settle('refused'));
-    const timer = setTimeout(() => settle('silent'), answerMs);
+    const limit = timeLimit(answerMs, () => settle('silent'));
     try {
       const is = await answer;
       if (is === 'created') return await work(mark);
       if (is === 'silent') return undefined;
     } finally {
-      clearTimeout(timer);
+      limit.cancel();
       shell.stop();
     }
   }

@@ -110,6 +110,13 @@ function placementOf(resource: XmlNode, failures: readonly ResourceFailure[]): P
 
 const stateOfRole = (role: string): 'stopped' | 'unknown' => (role === 'Stopped' ? 'stopped' : 'unknown');
 
+/** Bytes that Pacemaker keeps of the reason that a resource agent gives. */
+const keptReason = 128;
+
+/** Replaces a last word that may be incomplete. */
+const unlessCut = (reason: string): string =>
+  Buffer.byteLength(reason) < keptReason ? reason : reason.replace(/\s\S*$/, ' …');
+
 /** `op_key` is RESOURCE_OPERATION_INTERVAL. */
 function failuresOf(result: XmlNode): ResourceFailure[] {
   return children(child(result, 'failures'), 'failure').map((failure) => {
@@ -118,7 +125,8 @@ function failuresOf(result: XmlNode): ResourceFailure[] {
       resource,
       operation: attribute(failure, 'task') || operation,
       node: attribute(failure, 'node'),
-      reason: attribute(failure, 'exitreason') || attribute(failure, 'exitstatus') || 'no reason given',
+      reason:
+        unlessCut(attribute(failure, 'exitreason')) || attribute(failure, 'exitstatus') || 'no reason given',
     };
   });
 }

@@ -20,9 +20,9 @@ export interface EngineWatcher {
   onFigures(): void;
 }
 
-/** The second time is for a daemon that was too busy to act on the last message before the first. */
-const atRestAfterMs = [1000, 10_000];
-const linksAtRestAfterMs = [2000];
+/** The second pause is for a daemon that was too busy to act on the last message during the first. */
+const restPausesMs = [1000, 9000];
+const linksRestPausesMs = [2000, 2000];
 /** A failover causes hundreds of messages, and each read starts several tools while VMs need the processor. */
 const burstMs = { members: 300, messages: 3000 };
 /** Pacemaker's daemons communicate through groups of Corosync. */
@@ -49,7 +49,7 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
   const runtime = keepFollowing(runner, tracking, (line) =>
     (line !== undefined && pacemakerMessage.test(line) ? messages : members).call(),
   );
-  const linksRest = afterLast(linksAtRestAfterMs, () => watcher.onLinks());
+  const linksRest = afterLast(linksRestPausesMs, () => watcher.onLinks());
   const journal = keepFollowing(
     runner,
     ['journalctl', '--follow', '--lines=0', '--output=cat', '--identifier=corosync'],
@@ -107,7 +107,7 @@ interface Echo {
 
 /** Acts at once, and again when there have been no calls for a while. */
 function nowAndAtRest(burst: number, act: () => void): Echo {
-  const both = [atMostEvery(burst, act), afterLast(atRestAfterMs, act)];
+  const both = [atMostEvery(burst, act), afterLast(restPausesMs, act)];
   return {
     call: () => {
       for (const each of both) each.call();
@@ -118,17 +118,27 @@ function nowAndAtRest(burst: number, act: () => void): Echo {
   };
 }
 
-/** Acts these times after the last call. */
-function afterLast(delaysMs: readonly number[], act: () => void): Echo {
-  let timers: NodeJS.Timeout[] = [];
-  const stop = (): void => {
-    for (const timer of timers) clearTimeout(timer);
+/**
+ * Acts after each of these pauses, once there are no more calls. A pause begins when the one before has ended: if the
+ * host stands still for a while, all timers that are due fire at once, before the daemons have done anything.
+ */
+function afterLast(pausesMs: readonly number[], act: () => void): Echo {
+  let timer: NodeJS.Timeout | undefined;
+  const pause = ([ms, ...more]: readonly number[]): void => {
+    if (ms === undefined) return;
+    timer = setTimeout(() => {
+      pause(more);
+      act();
+    }, ms);
   };
-  const call = (): void => {
-    stop();
-    timers = delaysMs.map((ms) => setTimeout(act, ms));
+  const stop = (): void => clearTimeout(timer);
+  return {
+    call: () => {
+      stop();
+      pause(pausesMs);
+    },
+    stop,
   };
-  return { call, stop };
 }
 
 /** The first call acts at once. Calls during the following pause act together when it ends. */

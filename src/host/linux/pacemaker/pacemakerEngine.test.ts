@@ -132,3 +132,13 @@ it('reports a message between the hosts at once, and again when the daemons have
   for (at = 500; at <= 12_000; at += 500) await vi.advanceTimersByTimeAsync(500);
   expect(told).toEqual([0, 1000, 10_000]);
 });
+
+it('looks at the links again after a change, twice: Corosync shows it late if the host stood still', async () => {
+  const told: number[] = [];
+  let at = 0;
+  watch(() => told.push(at));
+  const log = [...following].find(([tool]) => tool.startsWith('journalctl'))?.[1];
+  log?.('  [KNET  ] link: host: 2 link: 1 is down');
+  for (at = 500; at <= 12_000; at += 500) await vi.advanceTimersByTimeAsync(500);
+  expect(told).toEqual([0, 2000, 4000]);
+});

@@ -166,6 +166,11 @@ export class PacemakerEngine implements ClusterEngine {
     this.#parts.outdateAll();
   }
 
+  async retryStart(resource: string): Promise<void> {
+    await new Resources(this.#runner).forgetFailures(resource);
+    this.#parts.outdateAll();
+  }
+
   async documents(prefix: string): Promise<Map<string, string>> {
     if (this.#events === undefined) this.#parts.outdateCib();
     const { documents } = await this.#parts.configuration.get();

@@ -140,6 +140,15 @@ describe('crm_mon', () => {
     });
   });
 
+  it('marks a reason that Pacemaker has cut off', () => {
+    const said = 'The quorum disk of n3 cannot be read. No medium found.';
+    const cut = `${said} ${'long '.repeat(30)}`.slice(0, 128);
+    const output = (reason: string): string =>
+      fixture('crm-mon-failed.xml').replace(/exitreason="[^"]*"/, `exitreason="${reason}"`);
+    expect(parseCrmMon(output(said)).failures[0]?.reason).toBe(said);
+    expect(parseCrmMon(output(cut)).failures[0]?.reason).toMatch(/^The quorum disk .* long …$/);
+  });
+
   it('rejects output of anything else', () => {
     expect(() => parseCrmMon('<other/>')).toThrow(expect.objectContaining({ kind: 'invalid-input' }));
     expect(() => parseCrmMon('Error: cluster is not available')).toThrow(

@@ -20,6 +20,14 @@ export const unreadable = (home: string, device: string, stderr: string): Minime
     remedy: `Check that ${device} is there and holds the file system that deployment made.`,
   });
 
+export const unwritable = (home: string, device: string, stderr: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `The quorum disk of ${home} cannot be written to.`,
+    cause: lastLine(stderr),
+    remedy: `Check the storage, and look for ${device} in the kernel log of this host.`,
+  });
+
 export const notAQuorumDisk = (home: string, device: string, label: string): MinimeError =>
   new MinimeError({
     kind: 'conflict',

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MinimeError } from '../../../contract/errors.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import { knowsNosymfollow } from '../../../contract/host-api/mountVersion.ts';
 import type { Machine, Mount } from '../../ports/machine.ts';
@@ -104,6 +105,26 @@ export class Ext4QuorumDisks implements QuorumDisks {
     if (disk.kind === 'image') await this.#loops.detach(disk.source);
   }
 
+  async canUse(home: string): Promise<boolean> {
+    const { source } = (await this.#configured(home)).disk;
+    const run = (argv: string[]) =>
+      this.#options.runner.run(argv, { timeoutMs: answerTimeoutMs, onStorage: true });
+    try {
+      const { code, stdout } = await run(['dumpe2fs', '-h', source]);
+      if (code !== 0) return false;
+      // Nothing may be written to another disk.
+      if (parseDumpe2fs(stdout).label !== diskLabel) return true;
+      // ext4 leaves the first sector alone, so it can be written back even if another host mounts the disk meanwhile.
+      const flags = ['iflag=direct', 'oflag=direct', 'conv=notrunc,nocreat'];
+      const written = await run(['dd', `if=${source}`, `of=${source}`, 'bs=512', 'count=1', ...flags]);
+      // Disks with larger sectors refuse this. Only a mount can tell whether they can be written.
+      return written.code === 0 || written.stderr.includes('Invalid argument');
+    } catch (error) {
+      if (error instanceof MinimeError && error.info.kind === 'timeout') return false;
+      throw error;
+    }
+  }
+
   async check(home: string): Promise<void> {
     const folder = this.folderOf(home);
     const mount = await this.#mountAt(folder);
@@ -165,7 +186,9 @@ export class Ext4QuorumDisks implements QuorumDisks {
       `quorum disk of ${home}: ${mmp?.state ?? 'unprotected'}, last held by ${holder ?? 'nobody known'}: ${decision}`,
     );
     if (decision === 'clear') {
-      await runner.must(['tune2fs', '-f', '-E', 'clear_mmp', device], { timeoutMs: toolTimeoutMs });
+      const argv = ['tune2fs', '-f', '-E', 'clear_mmp', device];
+      const { code, stderr } = await runner.run(argv, { timeoutMs: toolTimeoutMs });
+      if (code !== 0) throw diskErrors.unwritable(home, device, stderr);
     }
     if (decision === 'watch' && mmp?.state === 'fsck') {
       throw diskErrors.beingChecked(home, source, holder ?? mmp.hostname);

@@ -8,6 +8,7 @@ import { changeMoved, readMoved } from '../../quorum-disk/movedVms.ts';
 import { readRunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
 import { DefinitionStore } from '../../quorum-disk/store.ts';
+import { diskSteps } from '../../util/atomicFile.ts';
 import type { Ext4QuorumDisks } from './ext4QuorumDisks.ts';
 import { makeImage, mayMount, realDisks } from './testing/realDisk.ts';
 
@@ -31,16 +32,18 @@ let disks: Ext4QuorumDisks;
 let disk: DiskKey;
 let store: DefinitionStore;
 
-/** Fills the disk to the last block. */
+/** Fills the disk to the last block. ext4 frees the blocks of a removed file only with its next commit. */
 async function fill(): Promise<void> {
   for (const size of [2 ** 20, 2 ** 12, 2 ** 10]) {
-    for (let count = 0; ; count++) {
+    for (let count = 0, failures = 0; failures < 2; count++) {
       const path = join(disk.folder, `filler-${size}-${count}`);
       try {
         await writeFile(path, Buffer.alloc(size, 1), { flush: true });
+        failures = 0;
       } catch {
         await rm(path, { force: true });
-        break;
+        await diskSteps.flushFolder(disk.folder);
+        failures++;
       }
     }
   }

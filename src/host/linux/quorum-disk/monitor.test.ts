@@ -48,7 +48,8 @@ describe.runIf(mayMount)('the monitor of a quorum disk', { timeout: 60_000 }, ()
   function monitor(folder = disks.folderOf('n1')): { status: number | null; reason: string } {
     const argv = ['--mount', 'sh', '-c', onHost, 'sh', folder, join(root, 'sbin'), agent];
     const env = { ...process.env, OCF_FUNCTIONS_DIR: root, OCF_RESKEY_host: 'n1' };
-    const { status, stderr } = spawnSync('unshare', argv, { env, encoding: 'utf8', timeout: 5000 });
+    // Less than the storage stalls: a monitor that waited for it would be killed.
+    const { status, stderr } = spawnSync('unshare', argv, { env, encoding: 'utf8', timeout: 20_000 });
     return { status, reason: stderr.trim() };
   }
 

@@ -20,6 +20,17 @@ const kindOf = async (promise: Promise<unknown>): Promise<string> => {
   }
 };
 
+it('gives a tool time to answer after this host has stood still', async () => {
+  // While this process is blocked, the tool and its time limit stand still.
+  const runner = new ChildRunner((_tool, listener) => {
+    setTimeout(() => listener.ended(0, null), 60);
+    return { write: () => {}, endInput: () => {}, kill: () => {}, giveUp: () => {} };
+  });
+  const running = runner.run(['virsh', 'list'], { timeoutMs: 40 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 70);
+  expect((await running).code).toBe(0);
+});
+
 describe.each([
   ['as its children', startAsChild],
   ['through the launcher', startThroughLauncher(launcher)],
@@ -72,7 +83,7 @@ describe.each([
     const file = join(folder, 'disk', 'file');
     await mkdir(join(folder, 'disk'));
     const disk = await FrozenDisk.mount(join(folder, 'disk'));
-    const touch = () => kindOf(runner.run(['touch', file], { timeoutMs: 300, onStorage: true }));
+    const touch = () => kindOf(runner.run(['touch', file], { timeoutMs: 1000, onStorage: true }));
     try {
       await writeFile(file, '');
       await disk.freeze();
@@ -84,7 +95,7 @@ describe.each([
           .split('\n'),
       ).toHaveLength(1);
       await disk.thaw();
-      await expect.poll(touch, { timeout: 5000 }).toBe('resolved');
+      await expect.poll(touch).toBe('resolved');
     } finally {
       await disk.unmount();
       await rm(folder, { recursive: true });

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Follow, Runner, RunOptions, RunResult } from '../../ports/runner.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 import { type StartTool, startAsChild, toolEnvironment } from './startTool.ts';
 
 const defaultTimeoutMs = 10_000;
@@ -32,7 +33,7 @@ export class ChildRunner implements Runner {
       }
       const written = { stdout: new Collector(), stderr: new Collector() };
       const settle = (act: () => void): void => {
-        clearTimeout(timer);
+        limit.cancel();
         signal?.removeEventListener('abort', onAbort);
         act();
       };
@@ -60,7 +61,7 @@ export class ChildRunner implements Runner {
           reject(error);
         });
       const onAbort = (): void => giveUp(cancelled(argv));
-      const timer = setTimeout(() => giveUp(timedOut(argv, timeoutMs)), timeoutMs);
+      const limit = timeLimit(timeoutMs, () => giveUp(timedOut(argv, timeoutMs)));
       signal?.addEventListener('abort', onAbort, { once: true });
     });
   }

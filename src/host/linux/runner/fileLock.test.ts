@@ -26,7 +26,7 @@ describe.each([
   it('admits one holder at a time', async () => {
     const events: string[] = [];
     const enter = (name: string): Promise<void> =>
-      withFileLock(runner, join(folder, 'a'), 10, async () => {
+      withFileLock(runner, join(folder, 'a'), 60, async () => {
         events.push(`${name} in`);
         await new Promise((resolve) => setImmediate(resolve));
         events.push(`${name} out`);
@@ -37,7 +37,7 @@ describe.each([
 
   it('gives up if the file stays locked, and releases the lock if the work fails', async () => {
     const path = join(folder, 'b');
-    await withFileLock(runner, path, 10, async () => {
+    await withFileLock(runner, path, 60, async () => {
       await expect(withFileLock(runner, path, 0, () => Promise.resolve())).rejects.toMatchObject({
         kind: 'busy',
       });

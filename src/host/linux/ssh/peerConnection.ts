@@ -51,11 +51,16 @@ export class PeerConnection {
   /** Resolves when the other host has answered `hello`. Rejects with `unreachable` or `protocol-mismatch`. */
   static async open(host: string, transport: Transport): Promise<PeerConnection> {
     try {
-      const noise = await Promise.race([
+      const isVmcl = await Promise.race([
         skipToPreamble(transport.output, DISPATCH_PREAMBLE),
-        transport.ended.then((said) => Promise.reject(noAnswer(host, said))),
+        transport.ended.then(() => false),
       ]);
-      if (!noise) throw noAnswer(host, 'What answers there is not vmcl.');
+      if (!isVmcl) {
+        transport.stop();
+        // The output of ssh ends before ssh does, and only then is its message complete.
+        const said = await transport.ended;
+        throw noAnswer(host, said === '' ? 'What answers there is not vmcl.' : said);
+      }
       const connection = new PeerConnection(host, transport);
       const { host: name } = await connection.request('hello', { protocol: DISPATCH_PROTOCOL });
       if (name !== host) throw noAnswer(host, `It is ${name} that answers at its address.`);

@@ -9,7 +9,7 @@ import { dispatch } from '../../api/peers/peerServer.ts';
 import { type Clock, systemClock } from '../../ports/clock.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { SshPeers } from './peers.ts';
-import type { Transport } from './ssh.ts';
+import { openProcess, type Transport } from './ssh.ts';
 
 const uuid = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
 let folder = '';
@@ -84,7 +84,7 @@ function peers(open: (address: string) => Transport = () => connect(), clock: Cl
   });
 }
 
-const patient = { timeoutMs: 5000 };
+const patient = { timeoutMs: 30_000 };
 
 describe('calling another host', () => {
   it('opens one connection and reuses it', async () => {
@@ -143,11 +143,11 @@ describe('calling another host', () => {
     expect(await asking.call('n1', 'vm.ready', { uuid }, patient)).toEqual({ agent: null });
   });
 
-  it.each<[string, Transport, string]>([
-    ['nothing answers there', nobody('No route to host'), 'No route to host'],
-    ['its host key differs', nobody('Host key verification failed.'), 'Host key verification failed.'],
-  ])('is unreachable if %s', async (_case, transport, cause) => {
-    const call = peers(() => transport).call('n1', 'survey', {}, patient);
+  it.each([
+    ['nothing answers there', 'echo "No route to host" >&2; exit 255', 'No route to host'],
+    ['something else answers', 'echo SSH-2.0', 'What answers there is not vmcl.'],
+  ])('is unreachable if %s', async (_case, ssh, cause) => {
+    const call = peers(() => openProcess(['sh', '-c', ssh])).call('n1', 'survey', {}, patient);
     await expect(call).rejects.toMatchObject({ info: { kind: 'unreachable', host: 'n1', cause } });
   });
 

@@ -2,8 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Host } from '../../host.ts';
 import type { CpuTicks } from '../../ports/machine.ts';
-import { writeAtomically } from '../../util/atomicFile.ts';
-import { mkdir } from '../../util/files.ts';
+import { writeUntilReboot } from '../../util/atomicFile.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { cpuPercent } from '../../util/proc.ts';
 
@@ -31,8 +30,7 @@ export async function noteCpu(host: Host): Promise<void> {
   const last = known.at(-1);
   if (last !== undefined && now - last.at < shortestMs) return;
   const { busy, total } = await host.machine.cpu();
-  await mkdir(host.paths.run, { recursive: true, mode: 0o755 });
-  await writeAtomically(pathOf(host), JSON.stringify([...known, { at: now, busy, total }]));
+  await writeUntilReboot(pathOf(host), JSON.stringify([...known, { at: now, busy, total }]));
 }
 
 /**

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { VmUsage } from '../../ports/hypervisor.ts';
-import { writeAtomically } from '../../util/atomicFile.ts';
-import { mkdir } from '../../util/files.ts';
+import { writeUntilReboot } from '../../util/atomicFile.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 
 /**
@@ -44,13 +43,11 @@ export function nextSample(
   return { at: young ? last.at : now, vms: Object.fromEntries(vms) };
 }
 
-const pathOf = (stateFolder: string): string => join(stateFolder, 'usage.json');
+const pathOf = (runFolder: string): string => join(runFolder, 'usage.json');
 
 /** Undefined if there is no valid reading. */
-export const readSample = (stateFolder: string): Promise<UsageSample | undefined> =>
-  readJsonIfExists(pathOf(stateFolder), sampleSchema);
+export const readSample = (runFolder: string): Promise<UsageSample | undefined> =>
+  readJsonIfExists(pathOf(runFolder), sampleSchema);
 
-export async function writeSample(stateFolder: string, sample: UsageSample): Promise<void> {
-  await mkdir(stateFolder, { recursive: true, mode: 0o755 });
-  await writeAtomically(pathOf(stateFolder), `${JSON.stringify(sample)}\n`);
-}
+export const writeSample = (runFolder: string, sample: UsageSample): Promise<void> =>
+  writeUntilReboot(pathOf(runFolder), `${JSON.stringify(sample)}\n`);

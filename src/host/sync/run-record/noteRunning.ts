@@ -46,9 +46,9 @@ export async function presentRecord(
   before: RunRecord | undefined,
 ): Promise<RunRecord> {
   const now = host.clock.now();
-  const usage = nextSample(await readSample(host.paths.state), await host.hypervisor.usage(), now);
+  const usage = nextSample(await readSample(host.paths.run), await host.hypervisor.usage(), now);
   // The record matters more than these figures, and this host may have no room for its own files.
-  await Promise.all([writeSample(host.paths.state, usage), noteCpu(host)]).catch((error: unknown) =>
+  await Promise.all([writeSample(host.paths.run, usage), noteCpu(host)]).catch((error: unknown) =>
     host.log.warn({ error }, 'the CPU use of this host and its VMs could not be noted'),
   );
   const { bootId } = await host.machine.identity();

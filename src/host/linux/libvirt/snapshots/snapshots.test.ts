@@ -35,11 +35,19 @@ describe('snapshots and checkpoints of a VM', () => {
   /** Error messages of libvirt by name of the snapshot that it refuses. */
   let refusals: Record<string, string>;
   let snapshots: Snapshots;
+  let hasBackup: boolean;
 
   /** Records the virsh commands, with the name from the XML file that they pass. */
   const run: Runner['run'] = async (argv, options) => {
     const [command = '', ...rest] = argv.slice(3);
     if (command === 'list') return { code: 0, stdout: `${uuid} web\n`, stderr: '' };
+    if (command === 'backup-dumpxml')
+      return hasBackup
+        ? { code: 0, stdout: "<domainbackup><server socket='/run/minime-backup-1'/>", stderr: '' }
+        : { code: 1, stdout: '', stderr: 'error: no domain backup job present' };
+    if (command === 'domjobabort') hasBackup = false;
+    if (command === 'domjobabort') return { code: 0, stdout: '', stderr: '' };
+    if (hasBackup) return answer('error: cannot acquire state change lock', options);
     if (command === 'snapshot-delete') {
       asked.push([command, ...rest.slice(1)].join(' '));
       const stderr = refusals['delete'] ?? '';
@@ -61,6 +69,7 @@ describe('snapshots and checkpoints of a VM', () => {
     folder = await mkdtemp(join(tmpdir(), 'minime-snapshots-'));
     asked = [];
     refusals = {};
+    hasBackup = false;
     const runner: Runner = {
       run,
       must: () => Promise.reject(new Error()),
@@ -122,6 +131,8 @@ describe('snapshots and checkpoints of a VM', () => {
     }
     expect(await snapshots.read(web)).toEqual([snapshot('a'), snapshot('b', 'a'), monday]);
     expect([...(await snapshots.owners())]).toEqual(['web']);
+    // A backup gives way.
+    hasBackup = true;
     await snapshots.setAside(uuid);
     expect(asked).toEqual(['snapshot-delete --snapshotname a --children --metadata']);
     expect(await readdir(join(folder, 'kept', uuid))).toHaveLength(2);

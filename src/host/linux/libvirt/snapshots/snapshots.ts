@@ -4,6 +4,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { hostPaths } from '../../../../contract/host-api/manifest.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import type { SnapshotChange, VmSnapshot } from '../../../../contract/vm/vmSnapshot.ts';
+import { systemClock } from '../../../ports/clock.ts';
 import type { RefusedSnapshot, Snapshot, VmSnapshots } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
@@ -11,6 +12,7 @@ import { mkdir, rename, rm, stat } from '../../../util/files.ts';
 import { namesIn, readIfExists } from '../../../util/filesIfThere.ts';
 import { child, parseXml, text } from '../../../util/xml.ts';
 import { toolFailed } from '../../runner/childRunner.ts';
+import { endBackupJob } from '../backupJob.ts';
 import { reasonOf } from '../failures.ts';
 import { libvirtPaths } from '../paths.ts';
 import type { Virsh } from '../virsh.ts';
@@ -115,6 +117,9 @@ export class Snapshots implements VmSnapshots {
     const vm = (await this.#virsh.list(['--all'])).get(uuid);
     if (vm === undefined) return;
     const own = (await snapshotsIn(join(this.#folders.libvirt, 'snapshot', vm), 'snapshot')).map(describe);
+    if (own.length === 0) return;
+    // libvirt changes no snapshot during a backup, which may take hours.
+    await endBackupJob(this.#virsh, systemClock, uuid);
     for (const snapshot of own) await add(this.#keptOf(uuid), snapshot);
     const names = new Set(own.map(({ name }) => name));
     for (const { name } of own.filter(({ parent }) => !names.has(parent))) {

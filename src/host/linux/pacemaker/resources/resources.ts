@@ -110,6 +110,11 @@ export class Resources {
     await this.#runner.must(cleanup, { timeoutMs: 30_000 });
   }
 
+  /** Pacemaker then starts the resource, if it failed to do so before. */
+  async forgetFailures(id: string): Promise<void> {
+    await this.#runner.must(['crm_resource', '--cleanup', '--resource', id], { timeoutMs: 30_000 });
+  }
+
   async setRole(id: string, role: 'Started' | 'Stopped'): Promise<void> {
     const parameter = ['--meta', '--set-parameter', 'target-role', '--parameter-value', role];
     await this.#runner.must(['crm_resource', '--resource', id, ...parameter], { timeoutMs });

@@ -46,7 +46,8 @@ export async function storageThatStalls(
       limit?.kill();
       spawnSync('fsfreeze', ['--unfreeze', path]);
     },
-    remove: () => void execFileSync('umount', [path]),
+    // The loop device of an image there may need a moment to close it.
+    remove: () => void execFileSync('umount', ['--lazy', path]),
   };
 }
 

@@ -1,0 +1,80 @@
+import { createInterface } from 'node:readline';
+import type { Command } from 'commander';
+import { MinimeError } from '../../../contract/errors.ts';
+import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
+import { allTold } from '../../history/note.ts';
+import type { Host } from '../../host.ts';
+import { adminHere } from './admin.ts';
+import { exitCodes } from './exitCodes.ts';
+import type { Terminal } from './program.ts';
+import { untilStopped } from './untilStopped.ts';
+
+/** Commands that do the same as the console's Overview, for when no console is available. */
+export function addFencing(
+  program: Command,
+  host: Host,
+  finish: (exitCode: number) => void,
+  { input, output }: Terminal,
+): void {
+  const mustBeTyped = async (target: string): Promise<void> => {
+    if ((await firstLine(input)).trim() !== target) throw notConfirmed(target);
+  };
+
+  program
+    .command('confirm-off <host>')
+    .description(
+      'confirm that a host is off that could not be fenced or does not come back: its VMs start elsewhere',
+    )
+    .action(async (target: string) => {
+      output.write(
+        `If ${target} still runs, its VMs run twice, and both write to the same disks. That destroys them.\n` +
+          `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
+      );
+      await mustBeTyped(target);
+      await confirmFence(host, target, await adminHere(host));
+      output.write(`${target} counts as fenced.\n`);
+      await allTold(host);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('fence <host>')
+    .description('reset another host that is up but does not answer; its protected VMs restart elsewhere')
+    .action(async (target: string) => {
+      output.write(
+        `The cluster resets ${target} at once, without a shutdown. All VMs on it go down, as in a power failure.\n` +
+          `Those that are protected restart on other hosts. Type ${target} to confirm: `,
+      );
+      await mustBeTyped(target);
+      const onProgress = (message: string): void => void output.write(`${message}\n`);
+      const by = await adminHere(host);
+      const { ok, problem } = await untilStopped((signal) =>
+        fenceTest(host, target, { signal, onProgress, by }),
+      );
+      output.write(
+        ok
+          ? `${target} was fenced.\n`
+          : `${target} was not fenced. ${[problem?.title, problem?.cause, problem?.remedy].filter((part) => part !== undefined).join(' ')}\n`,
+      );
+      await allTold(host);
+      finish(ok ? exitCodes.done : exitCodes.failed);
+    });
+}
+
+/** Empty if the input ends first. */
+async function firstLine(input: Terminal['input']): Promise<string> {
+  const lines = createInterface({ input });
+  try {
+    for await (const line of lines) return line;
+    return '';
+  } finally {
+    lines.close();
+  }
+}
+
+const notConfirmed = (target: string): MinimeError =>
+  new MinimeError({
+    kind: 'invalid-input',
+    message: 'Nothing was done.',
+    cause: `The name that was typed is not ${target}.`,
+  });

@@ -1,0 +1,21 @@
+import type { Host } from '../host.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
+import { readGuests, writeGuest } from '../quorum-disk/guests.ts';
+import type { DiskKey } from '../quorum-disk/signedFile.ts';
+import { rememberedHomes } from '../state/guestHome.ts';
+
+/**
+ * Completes the list of guests on this host's quorum disk. A VM can come while that disk is away or read-only. Call this
+ * before its definition is saved: whoever finds that on the disk without a home would take the VM for one of this host.
+ */
+export async function noteGuests(host: Host, disk: DiskKey, vms: readonly VmRecord[]): Promise<void> {
+  const homes = await rememberedHomes(host);
+  const guests = vms.flatMap(({ uuid }) => {
+    const home = homes.get(uuid);
+    return home === undefined ? [] : [{ uuid, home, at: Math.floor(host.clock.now()) }];
+  });
+  if (guests.length === 0) return;
+  const noted = await readGuests(disk);
+  for (const guest of guests.filter(({ uuid }) => !noted.has(uuid)))
+    await host.exclusively('guests', () => writeGuest(disk, guest));
+}

@@ -1,0 +1,25 @@
+import { existsSync } from 'node:fs';
+import { hostPaths } from '../contract/host-api/manifest.ts';
+import { ChildRunner } from './linux/runner/childRunner.ts';
+import { startThroughLauncher } from './linux/runner/launcher.ts';
+import { startInOpenVirsh } from './linux/runner/openVirsh.ts';
+import { startAsChild } from './linux/runner/startTool.ts';
+
+export const isAgent = process.argv[2] === 'agent';
+/** A backup of few changes takes about as long as loading this program, so it loads only what it needs. */
+export const isBackupRun = process.argv[2] === 'backup' && process.argv[3] === 'run';
+
+// On a host without perl, they start their tools themselves.
+const hasLauncher = (isAgent || isBackupRun) && existsSync('/usr/bin/perl') && existsSync(hostPaths.launcher);
+
+/**
+ * Starts the tools of this process. A backup asks libvirt a dozen things, one after the other: its virsh starts now, while
+ * the rest of the program loads. The agent also starts VMs, several at a time, and looks after all others meanwhile.
+ */
+export const runner = new ChildRunner(
+  startInOpenVirsh({
+    start: hasLauncher ? startThroughLauncher(hostPaths.launcher) : startAsChild,
+    most: isAgent ? 8 : 1,
+    isUrgent: isBackupRun,
+  }),
+);
