@@ -5,6 +5,7 @@ import { shutDownHost } from '../host/migration/shutdown.ts';
 import { routeFiles } from '../host/util/files.ts';
 import type { EmbeddedClusterOptions } from './clusterOptions.ts';
 import { EmbeddedEngine } from './engine/embeddedEngine.ts';
+import { patienceInShutdown, patienceOf } from './files/diskPatience.ts';
 import { HostFiles } from './files/hostFiles.ts';
 import { WorldFolders } from './files/worldFolders.ts';
 import { HostAgents } from './hostAgents.ts';
@@ -201,7 +202,7 @@ export class EmbeddedCluster {
     if (boot === undefined) return undefined;
     this.tell(name, how);
     await this.agents.of(boot)?.leave();
-    await shutDownHost(this.program(boot).host);
+    await shutDownHost(this.program(boot, patienceInShutdown(clock)).host);
     const power = this.powerOf(boot);
     for (const uuid of boot.instances.keys()) power.shutdown(uuid);
     if (boot.instances.size > 0) await sleepOn(clock, timing.guestShutdownMs + 1);
@@ -226,8 +227,8 @@ export class EmbeddedCluster {
   }
 
   /** Starts a program on a host, with its own life and view of the files. */
-  program(boot: Boot): Program {
-    return hostProgram(this, boot, `${boot.id}-${++this.#programs}`);
+  program(boot: Boot, patience = patienceOf(boot, this.options.clock)): Program {
+    return hostProgram(this, boot, `${boot.id}-${++this.#programs}`, patience);
   }
 
   powerOf(boot: Boot): Power {

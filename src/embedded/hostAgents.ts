@@ -16,6 +16,7 @@ export interface HostAgentsOptions {
 export class HostAgents {
   readonly #options: HostAgentsOptions;
   readonly #running = new Map<Boot, { agent: Agent; program: Program }>();
+  readonly #masked = new WeakSet<Boot>();
 
   constructor(options: HostAgentsOptions) {
     this.#options = options;
@@ -25,9 +26,9 @@ export class HostAgents {
     return boot === undefined ? undefined : this.#running.get(boot)?.agent;
   }
 
-  /** Does nothing if the agent is running. */
+  /** Does nothing if the agent is running, or masked. */
   start(boot: Boot): void {
-    if (boot.life.over || this.#running.has(boot)) return;
+    if (boot.life.over || this.#running.has(boot) || this.#masked.has(boot)) return;
     const program = this.#options.program(boot);
     const tell = (text: string): void => {
       if (!program.life.over) this.#options.tell(boot.host, text);
@@ -57,6 +58,12 @@ export class HostAgents {
     await running?.agent.end();
     this.#running.delete(boot);
     running?.program.life.end();
+  }
+
+  /** Kills the agent. Until the next boot nothing starts it again, like a masked unit. */
+  mask(boot: Boot): void {
+    this.#masked.add(boot);
+    this.kill(boot);
   }
 
   /** Kills the agent, like the kernel when memory runs out. */

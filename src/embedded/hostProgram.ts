@@ -3,6 +3,7 @@ import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
 import type { Host, Log } from '../host/host.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
+import type { DiskPatience } from './files/diskPatience.ts';
 import { embeddedBackupWork } from './ports/embeddedBackupWork.ts';
 import { EmbeddedClusterEngine } from './ports/embeddedClusterEngine.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
@@ -25,10 +26,15 @@ export interface Program {
 const lockWaitS = 60;
 
 /** Starts the host program on an embedded host. The counterpart of `linuxHost`. */
-export function hostProgram(cluster: EmbeddedCluster, boot: Boot, name: string): Program {
+export function hostProgram(
+  cluster: EmbeddedCluster,
+  boot: Boot,
+  name: string,
+  patience: DiskPatience,
+): Program {
   const { clock, timing, files, version, onLog } = cluster.options;
   const life = new Life(boot.life);
-  const view = cluster.hostFiles.show(name, { life, boot });
+  const view = cluster.hostFiles.show(name, { life, boot, patience });
   const config = cluster.configOf(boot.host);
   const embedded = cluster.host(boot.host);
   const log =

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import { heldHomesFolder, homeLock } from '../host/agent/heldHomes.ts';
 import type { Host } from '../host/host.ts';
+import { retryOnceUsable } from '../host/quorum-disk/retryMount.ts';
 import { mkdir, open, rm } from '../host/util/files.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 import type { Resources } from './engine/groups.ts';
@@ -24,7 +25,16 @@ export function resourceAgents(cluster: EmbeddedCluster): Resources {
     return host;
   };
   return {
-    mount: (boot, home) => hostOf(boot).quorumDisks.mount(home),
+    mount: async (boot, home) => {
+      const host = hostOf(boot);
+      try {
+        await host.quorumDisks.mount(home);
+      } catch (error) {
+        // As the agent of a real host does.
+        void retryOnceUsable(host, home);
+        throw error;
+      }
+    },
     // A stalled disk passes: the real monitor asks only the kernel, which tolerates storage that hangs.
     check: async (boot, home) =>
       cluster.disks.get(home)?.stall === undefined ? await hostOf(boot).quorumDisks.check(home) : undefined,

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { initialPolicy, type Policy } from '../contract/cluster/policy.ts';
 import { listRecords } from '../host/history/store.ts';
 import { beginMaintenance, endMaintenance } from '../host/migration/calls.ts';
@@ -32,6 +32,11 @@ async function lose(): Promise<string> {
   const { quorumDisks } = await site.outcome(site.host('n2').engine.state());
   return quorumDisks.find(({ home }) => home === 'n1')?.mountedOn ?? '';
 }
+async function shutDownDb(): Promise<string> {
+  await site.outcome(site.host('n1').hypervisor.shutdown(uuidOf('db')));
+  await site.clock.runUntil(site.clock.elapsed() + 150_000);
+  return 'n1';
+}
 const records = () => site.outcome(listRecords(site.host('n2').paths));
 const start = (holder: string, vm: string, to: string) =>
   site.outcome(startVmOn(site.host(holder), { uuid: uuidOf(vm), to, by: 'ann' }, waiting), 300_000);
@@ -62,6 +67,41 @@ it('starts a VM that fits on no host on the chosen one, as part of the failover'
   expect(site.cluster.guests.doubleStarts).toEqual([]);
 });
 
+it.each([1000, 2200])(
+  'reports a failure only if the VM stays down: its host is silent after %i ms',
+  async (ms) => {
+    await edit({ thresholds: thresholds(500 * GiB) });
+    const holder = await lose();
+    const web = startVmOn(site.host(holder), { uuid: uuidOf('web'), to: 'n3' }, waiting);
+    web.catch(() => undefined);
+    await site.clock.runUntil(site.clock.elapsed() + ms);
+    site.cluster.host('n3').hypervisorAnswers = false;
+    await site.clock.runUntil(site.clock.elapsed() + 2000);
+    site.cluster.host('n3').hypervisorAnswers = true;
+    const isDone = await site.outcome(web, 300_000).then(
+      () => true,
+      () => false,
+    );
+    await site.clock.runUntil(site.clock.elapsed() + 120_000);
+    expect(site.runsOn('web')).toBe(isDone ? 'n3' : undefined);
+  },
+);
+
+describe.each([
+  ['a failed host', lose],
+  ['a running host', shutDownDb],
+])('a second request to start a VM of %s', (_case, prepare) => {
+  it.each([500, 2200, 3000, 10_000])('succeeds with the first one, %i ms later', async (ms) => {
+    await edit({ thresholds: thresholds(500 * GiB) });
+    const holder = await prepare();
+    const first = startVmOn(site.host(holder), { uuid: uuidOf('db'), to: 'n3' }, waiting);
+    await site.clock.runUntil(site.clock.elapsed() + ms);
+    await start(holder, 'db', 'n3');
+    await site.outcome(first);
+    expect(site.runsOn('db')).toBe('n3');
+  });
+});
+
 it('starts a VM that a rule leaves down, after its failover has ended', async () => {
   await edit({ rules: { vms: { [uuidOf('db')]: { restart: 'leave-down' } }, groups: [] } });
   const holder = await lose();
@@ -72,8 +112,7 @@ it('starts a VM that a rule leaves down, after its failover has ended', async ()
 });
 
 it('starts a VM that was off before its host failed, and the cluster keeps it running from then on', async () => {
-  await site.outcome(site.host('n1').hypervisor.shutdown(uuidOf('db')));
-  await site.clock.runUntil(site.clock.elapsed() + 150_000);
+  await shutDownDb();
   const holder = await lose();
   await start(holder, 'db', 'n3');
   expect(site.runsOn('db')).toBe('n3');
@@ -85,9 +124,7 @@ it('starts a VM that was off before its host failed, and the cluster keeps it ru
 });
 
 it('starts a VM of a running host on another one, which owns it from then on', async () => {
-  await site.outcome(site.host('n1').hypervisor.shutdown(uuidOf('db')));
-  await site.clock.runUntil(site.clock.elapsed() + 150_000);
-  await start('n1', 'db', 'n3');
+  await start(await shutDownDb(), 'db', 'n3');
   expect(site.runsOn('db')).toBe('n3');
   expect(site.cluster.host('n1').domains.has(uuidOf('db'))).toBe(false);
   expect((await site.failover('n1')).movedAway).toMatchObject([{ name: 'db', to: 'n3' }]);

@@ -129,13 +129,27 @@ describe('deployment on bare embedded hosts', { timeout: 300_000 }, () => {
     expect(embedded?.vms).toHaveLength(12);
   });
 
-  it('can be removed and deployed again', async () => {
+  it('can be removed, also after a removal that was cancelled, and deployed again', async () => {
     expect((await run(await chosen())).done.error).toBeUndefined();
     const { hosts } = await site.until('the cluster to be seen', (now) =>
       now.hosts.every(({ sections }) => sections.cluster?.quorate === true),
     );
     const clusterId = hosts[0]?.sections.cluster?.id ?? '';
-    const removed = await operation(site.core.call('deploy.removeCluster', { clusterId, confirm: 'tried' }));
+    const remove = () => site.core.call('deploy.removeCluster', { clusterId, confirm: 'tried' });
+    const { operationId } = await remove();
+    await site.core.until(
+      () =>
+        site.core.events.some(
+          ({ name, data }) =>
+            name === 'operation.step' && /clean\/files$/.test(data.step.id) && data.step.state === 'done',
+        ),
+      () => 'the first files to be deleted',
+      patienceMs,
+    );
+    await site.core.call('operations.cancel', { operationId });
+    expect((await site.ended(operationId)).state).toBe('cancelled');
+
+    const removed = await operation(remove());
     expect(removed.error).toBeUndefined();
     expect(removed.findings).toEqual([]);
     const bare = await site.until('all hosts to be bare', (now) =>

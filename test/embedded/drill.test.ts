@@ -26,7 +26,15 @@ describe('a fire drill from the console', { timeout: 300_000 }, () => {
 
     const before = await snapshot();
     const onTarget = before.embedded?.vms.filter(({ host }) => host === target).map(({ name }) => name);
-    const { rehearsal, startedAtS } = await core.call('drill.rehearse', { clusterId, target });
+    const rehearse = (): ReturnType<typeof core.call<'drill.rehearse'>> =>
+      core.call('drill.rehearse', { clusterId, target });
+    // On a busy machine, one rehearsal is too short for the hosts to try all VMs. They keep their results for the next.
+    const untried = async (): Promise<string[]> =>
+      (await rehearse()).rehearsal.vms.flatMap(({ problems = [] }) =>
+        problems.filter((problem) => problem.includes('has not tried it yet')),
+      );
+    await expect.poll(untried).toEqual([]);
+    const { rehearsal, startedAtS } = await rehearse();
     expect(rehearsal.vms.map(({ name }) => name).sort()).toEqual(onTarget?.sort());
     for (const { uuid, outcome, problems } of rehearsal.vms) {
       if (outcome !== 'starts') continue;

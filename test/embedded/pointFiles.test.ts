@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readGuestDisk } from '../../src/embedded/world/guestDisks.ts';
 import { StartedSite } from './startedSite.ts';
 
 const folder = '/shared/backup';
@@ -52,7 +53,15 @@ describe('files in restore points of the embedded cluster', { timeout: 300_000, 
   };
 
   it('are those of that moment, and are saved on this computer without overwriting any', async () => {
-    const points = [await backUp(), await backUp()];
+    const points = [await backUp()];
+    const image = join(dirname(site.downloads), 'embedded/clusters/embedded/shared/images/erp.qcow2');
+    const written = async () => (await readGuestDisk(image))?.count ?? 0;
+    const before = await written();
+    await site.core.until(
+      async () => (await written()) > before,
+      () => 'the guest to continue writing',
+    );
+    points.push(await backUp());
     const counts: number[] = [];
     for (const point of points) {
       expect(await open(point)).toMatchObject({ volumes: [{ name: volume, canOpen: true }] });

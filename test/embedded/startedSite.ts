@@ -52,6 +52,8 @@ export class StartedSite {
             ? connection.state === 'bare'
             : connection.state === 'online' &&
               sections.cluster?.quorate === true &&
+              // Before that, a host takes no VMs of others.
+              sections.failover?.rejoined === true &&
               sections.policy?.policy != null,
         ),
     );

@@ -108,6 +108,15 @@ export class Groups {
     this.settle();
   }
 
+  /** Tries all hosts again that failed to mount this quorum disk. */
+  retryStart(resource: string): void {
+    const group = this.#groups.find(({ home }) => resource === diskOf(home));
+    if (group === undefined) return;
+    group.refusedBy.clear();
+    this.#forgetFailures(group);
+    this.settle();
+  }
+
   /** Marks a group as stopped after its stop had failed. */
   finishStop(resource: string): void {
     const group = this.#groups.find(({ home }) => resource === diskOf(home));
@@ -169,7 +178,9 @@ export class Groups {
       await this.#unlessOver(boot, resources.mount(boot, home));
       tell(`quorum disk of ${home} mounted on ${boot.host}`);
     } catch (error) {
-      this.#refused(group, boot, diskOf(home), error);
+      this.#refused(group, boot, error);
+      // The engine stops a resource that did not start. The disk may be mounted, and no longer answer.
+      if (await this.#unmount(group, boot)) this.#gone(group);
       return;
     }
     await this.#unlessOver(boot, resources.startAgent(boot, home));
@@ -183,24 +194,37 @@ export class Groups {
     if (on === undefined) return;
     group.state = 'stopping';
     await this.#unlessOver(on, resources.stopAgent(on, home));
-    try {
-      await this.#unlessOver(on, resources.unmount(on, home));
-    } catch (error) {
-      const reason = reasonOf(error);
-      tell(`quorum disk of ${home} not unmounted from ${on.host}: ${reason}`);
-      this.failures.push({ resource: diskOf(home), operation: 'stop', node: on.host, reason });
-      group.blocked = true;
-      return;
-    }
+    if (!(await this.#unmount(group, on))) return;
     tell(`quorum disk of ${home} unmounted from ${on.host}: ${why}`);
     group.state = 'stopped';
+  }
+
+  /** False if that failed. Then the engine leaves the group alone. */
+  async #unmount(group: Group, boot: Boot): Promise<boolean> {
+    const { resources, tell } = this.#options;
+    const { home } = group;
+    try {
+      await this.#unlessOver(boot, resources.unmount(boot, home));
+      return true;
+    } catch (error) {
+      const reason = reasonOf(error);
+      tell(`quorum disk of ${home} not unmounted from ${boot.host}: ${reason}`);
+      this.failures.push({ resource: diskOf(home), operation: 'stop', node: boot.host, reason });
+      group.state = 'stopping';
+      group.blocked = true;
+      return false;
+    }
   }
 
   /** With the failures, hosts also forget that they have to unmount this disk. */
   #unblock(group: Group): void {
     if (!group.blocked) return;
     group.blocked = false;
-    const others = this.failures.filter(({ resource }) => resource !== diskOf(group.home));
+    this.#forgetFailures(group);
+  }
+
+  #forgetFailures({ home }: Group): void {
+    const others = this.failures.filter(({ resource }) => resource !== diskOf(home));
     this.failures.splice(0, this.failures.length, ...others);
   }
 
@@ -210,12 +234,11 @@ export class Groups {
     group.state = 'stopped';
   }
 
-  #refused(group: Group, boot: Boot, resource: string, error: unknown): void {
+  #refused(group: Group, boot: Boot, error: unknown): void {
     const reason = reasonOf(error);
     this.#options.tell(`quorum disk of ${group.home} not mounted on ${boot.host}: ${reason}`);
-    this.failures.push({ resource, operation: 'start', node: boot.host, reason });
+    this.failures.push({ resource: diskOf(group.home), operation: 'start', node: boot.host, reason });
     group.refusedBy.add(boot);
-    this.#gone(group);
     this.#options.clock.after(failureTimeoutMs, () => {
       if (group.refusedBy.delete(boot)) this.settle();
     });

@@ -1,14 +1,18 @@
 import { dirname, join, sep } from 'node:path';
 import type { Files, OpenFile, RoutedFiles } from '../../host/util/files.ts';
+import { readBoundedFrom } from '../../host/util/readBounded.ts';
 import type { Boot } from '../world/boot.ts';
 import { type Life, never } from '../world/life.ts';
 import { quorumDiskBytes, type SharedDisk, usedBytes } from '../world/sharedStorage.ts';
+import { type Access, withDiskFault } from './diskFault.ts';
+import type { DiskPatience } from './diskPatience.ts';
 import { fileError } from './fileError.ts';
 
 /** A program on a host. Its view of the file system is in its own folder. */
 export interface Viewer {
   life: Life;
   boot: Boot;
+  patience: DiskPatience;
 }
 
 /** Gets data written to a file on a quorum disk. `path`: on that disk. */
@@ -24,7 +28,7 @@ export interface HostFilesOptions {
   onDiskWritten: DiskWritten;
 }
 
-interface Place {
+export interface Place {
   viewer: Viewer;
   /** The real path. */
   path: string;
@@ -90,6 +94,13 @@ export class HostFiles implements RoutedFiles {
       'open',
       (place): Promise<Buffer | string> =>
         encoding === undefined ? files.readFile(place.path) : files.readFile(place.path, encoding),
+    );
+  }
+
+  /** One call, as on real hosts. */
+  readBounded(path: string, largest: number): Promise<Buffer | undefined> {
+    return this.#at(path, 'read', 'open', (place) =>
+      readBoundedFrom(this.#options.files, place.path, largest),
     );
   }
 
@@ -195,13 +206,19 @@ export class HostFiles implements RoutedFiles {
   #openFile(place: Place, file: OpenFile): OpenFile {
     // Like a kernel, close the files of a program that has died.
     const keepsOpen = place.viewer.life.onEnd(() => void file.close().catch(() => undefined));
+    const mustBeOpen = place.disk === undefined ? () => undefined : place.viewer.patience.open(place.disk);
     const close = async (): Promise<void> => {
       keepsOpen();
       await file.close();
+      mustBeOpen();
     };
     const through = <T>(access: 'read' | 'change', call: string, work: () => Promise<T>): Promise<T> => {
       if (place.viewer.life.over) return never();
-      return place.viewer.life.receive(withDiskFault(place, access, call, work));
+      const done = async (): Promise<T> => {
+        mustBeOpen();
+        return await withDiskFault(place, access, call, work);
+      };
+      return place.viewer.life.receive(done());
     };
     const write = (data: string | Uint8Array, work: () => Promise<unknown>): Promise<void> =>
       through('change', 'write', async () => {
@@ -255,27 +272,5 @@ export class HostFiles implements RoutedFiles {
     } catch {
       return false;
     }
-  }
-}
-
-type Access = 'look' | 'read' | 'change';
-
-/** Waits while the disk is stalled, then fails if it has a fault. */
-function withDiskFault<T>(place: Place, access: Access, call: string, work: () => Promise<T>): Promise<T> {
-  const stall = place.disk?.stall;
-  if (stall !== undefined) return stall.over.then(() => withDiskFault(place, access, call, work));
-  const refused = place.disk?.fault === undefined ? undefined : refusalOf(place, access, call);
-  return refused === undefined ? work() : Promise.reject(refused);
-}
-
-function refusalOf({ disk, path }: Place, access: Access, call: string): Error | undefined {
-  switch (disk?.fault) {
-    case undefined:
-      return undefined;
-    case 'read-only':
-      return access === 'change' ? fileError('EROFS', call, path) : undefined;
-    case 'unreadable':
-    case 'gone':
-      return fileError('EIO', call, path);
   }
 }

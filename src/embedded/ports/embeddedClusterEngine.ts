@@ -118,6 +118,11 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     this.#options.engine.groups.finishStop(resource);
   }
 
+  async retryStart(resource: string): Promise<void> {
+    this.#mustRun();
+    this.#options.engine.groups.retryStart(resource);
+  }
+
   async documents(prefix: string): Promise<Map<string, string>> {
     this.#mustRun();
     const all = this.#options.engine.documents.of(this.#options.boot);

@@ -58,9 +58,16 @@ export class EmbeddedHypervisor implements Hypervisor {
 
   async vms(): Promise<VmRecord[]> {
     this.#mustAnswer();
-    return [...this.#options.host.domains.values()]
-      .map((domain) => this.#record(domain))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
+    const { host, boot } = this.#options;
+    const arriving = [...boot.arriving.values()].filter(({ uuid }) => !host.domains.has(uuid));
+    return [
+      ...[...host.domains.values()].map((domain) => this.#record(domain)),
+      ...arriving.map((domain) => ({
+        ...this.#record(domain),
+        ...{ state: 'paused' as const, persistent: false, incoming: true },
+        pause: { reason: 'busy' as const, disks: [] },
+      })),
+    ].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
   async content(uuid: string): Promise<VmContent> {
@@ -174,7 +181,15 @@ export class EmbeddedHypervisor implements Hypervisor {
 
   async destroy(uuid: string): Promise<void> {
     this.#mustAnswer();
-    await this.#options.power.off(uuid);
+    const { boot, tell, onChange, power } = this.#options;
+    const arriving = boot.arriving.get(uuid);
+    if (arriving === undefined) {
+      await power.off(uuid);
+      return;
+    }
+    boot.arriving.delete(uuid);
+    tell(`${arriving.name} is dropped while it arrives`);
+    onChange();
   }
 
   async shutdown(uuid: string): Promise<void> {
@@ -204,7 +219,8 @@ export class EmbeddedHypervisor implements Hypervisor {
   }
 
   async processes(): Promise<string[]> {
-    return [...this.#options.boot.instances.keys()].sort();
+    const { instances, arriving } = this.#options.boot;
+    return [...new Set([...instances.keys(), ...arriving.keys()])].sort();
   }
 
   async migrate(uuid: string, target: string, options: MigrationOptions = {}): Promise<void> {

@@ -22,6 +22,9 @@ export interface EmbeddedQuorumDisksOptions {
   wasFencedSince: (host: string, since: number) => boolean;
 }
 
+/** How long `Ext4QuorumDisks` waits for the tool that reads the superblock. */
+const toolTimeoutMs = 15_000;
+
 /**
  * Quorum disks as folders. A mount succeeds or fails as multi-mount protection and the engine would decide.
  */
@@ -58,9 +61,8 @@ export class EmbeddedQuorumDisks implements QuorumDisks {
       await checkOwner(this.folderOf(home), owner);
       return;
     }
-    if (disk.fault === 'unreadable') throw this.#unreadable(home, 'Input/output error');
-    if (disk.fault === 'gone' || disk.noPathFrom.has(boot.host))
-      throw this.#unreadable(home, 'No such file or directory');
+    const obstacle = await this.#readError(disk);
+    if (obstacle !== undefined) throw diskErrors.unreadable(home, this.#sourceOf(home), obstacle);
     const before = disk.holder;
     await sleepOn(clock, this.#isGone(before) ? timing.mountMs : timing.mountWatchMs);
     if (boot.life.over) return;
@@ -94,6 +96,11 @@ export class EmbeddedQuorumDisks implements QuorumDisks {
     if (disk.holder === this.#options.boot) disk.holder = undefined;
   }
 
+  async canUse(home: string): Promise<boolean> {
+    const disk = this.#disk(home);
+    return disk.fault !== 'read-only' && (await this.#readError(disk)) === undefined;
+  }
+
   async check(home: string): Promise<void> {
     if (!this.#options.boot.mounts.has(home)) throw diskErrors.notMounted(home);
     if (this.#disk(home).fault === 'read-only') throw diskErrors.readOnly(home);
@@ -122,7 +129,12 @@ export class EmbeddedQuorumDisks implements QuorumDisks {
     return this.#options.config.quorumDisks.find((disk) => disk.home === home)?.source ?? '';
   }
 
-  #unreadable(home: string, reason: string): Error {
-    return diskErrors.unreadable(home, this.#sourceOf(home), reason);
+  /** Undefined if this host can read the disk. */
+  async #readError({ fault, noPathFrom, stall }: SharedDisk): Promise<string | undefined> {
+    if (fault === 'unreadable') return 'Input/output error';
+    if (fault === 'gone' || noPathFrom.has(this.#options.boot.host)) return 'No such file or directory';
+    if (stall === undefined) return undefined;
+    await sleepOn(this.#options.clock, toolTimeoutMs);
+    return 'Its storage does not answer.';
   }
 }

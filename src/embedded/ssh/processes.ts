@@ -42,6 +42,7 @@ const vmclCommands = [
   'backup',
   'note',
   'confirm-off',
+  'fence',
 ];
 
 /** The programs of an embedded host. For all others, an error names the missing program. */

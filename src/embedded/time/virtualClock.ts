@@ -73,5 +73,18 @@ export class VirtualClock implements WorldClock {
   }
 }
 
-/** The event loop starts a new turn only when no microtasks are left. */
-const everythingDone = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const waiting: (() => void)[] = [];
+let immediates = 0;
+/** A turn of the event loop takes longer than most steps, so each turn has many. */
+const perTurn = 50;
+
+/** Node runs one immediate after the other, and each of them only when no microtasks are left. */
+function everythingDone(): Promise<void> {
+  if (immediates === 0) for (; immediates < perTurn; immediates++) setImmediate(next);
+  return new Promise((resolve) => waiting.push(resolve));
+}
+
+function next(): void {
+  immediates--;
+  waiting.shift()?.();
+}

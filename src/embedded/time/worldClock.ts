@@ -10,13 +10,18 @@ export interface WorldClock {
   after(ms: number, call: () => void): { cancel(): void };
 }
 
+/** Shared, since most timers are cancelled. */
+const abortError = Object.assign(
+  withoutStack(() => new Error('The operation was aborted')),
+  { name: 'AbortError', code: 'ABORT_ERR' },
+);
+
 /** Rejects with an `AbortError` when the signal is aborted. */
 export function sleepOn(clock: WorldClock, ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const aborted = (): void => {
       timer.cancel();
-      const error = withoutStack(() => new Error('The operation was aborted'));
-      reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
+      reject(abortError);
     };
     const timer = clock.after(ms, () => {
       signal?.removeEventListener('abort', aborted);

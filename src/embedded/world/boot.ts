@@ -1,4 +1,5 @@
 import type { HypervisorEvent } from '../../host/ports/hypervisor.ts';
+import type { Domain } from './domains.ts';
 import type { Instance } from './guests.ts';
 import { Life } from './life.ts';
 import { Locks } from './locks.ts';
@@ -20,6 +21,8 @@ export class Boot {
   engineSince = 0;
   /** By VM UUID. */
   readonly instances = new Map<string, Instance>();
+  /** VMs that are arriving here by live migration, by UUID. They still run on their senders. */
+  readonly arriving = new Map<string, Domain>();
   /** By UUID: VMs that were shut down, destroyed or migrated away, and those that crashed. */
   readonly off = new Map<string, 'by-will' | 'crashed'>();
   /** Home hosts of the quorum disks mounted here. */

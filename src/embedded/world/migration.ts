@@ -8,6 +8,8 @@ import { type Domain, domainOf } from './domains.ts';
 import type { Instance } from './guests.ts';
 
 const steps = 4;
+/** When libvirt notices that the sender of an arriving VM is dead. */
+const deadSenderMs = 15_000;
 
 /**
  * Migrates a running VM together with its definition, like libvirt with `--persistent`. The source keeps its
@@ -18,57 +20,101 @@ export async function migrate(
   source: Boot,
   uuid: string,
   target: string,
-  { signal, onProgress }: MigrationOptions,
+  options: MigrationOptions,
 ): Promise<void> {
-  const { clock, timing } = cluster.options;
-  const fail = (cause: string): MinimeError =>
-    new MinimeError({
+  const migration = new Migration(cluster, source, uuid, target);
+  const { domain, to } = migration.parts();
+  if (!(await isExpected(cluster, to, source.host, uuid)))
+    throw migration.failed(`${target} does not expect it`);
+  to.arriving.set(uuid, domain);
+  const end = (): void => {
+    if (to.arriving.delete(uuid)) cluster.vmsChanged(to);
+  };
+  try {
+    await migration.transfer(options);
+  } finally {
+    if (source.life.over) cluster.options.clock.after(deadSenderMs, end);
+    else end();
+  }
+}
+
+class Migration {
+  readonly #cluster: EmbeddedCluster;
+  readonly #source: Boot;
+  readonly #uuid: string;
+  readonly #target: string;
+
+  constructor(cluster: EmbeddedCluster, source: Boot, uuid: string, target: string) {
+    this.#cluster = cluster;
+    this.#source = source;
+    this.#uuid = uuid;
+    this.#target = target;
+  }
+
+  failed(cause: string): MinimeError {
+    return new MinimeError({
       kind: 'tool-failed',
-      message: `A VM was not moved from ${source.host} to ${target}.`,
-      host: source.host,
+      message: `A VM was not moved from ${this.#source.host} to ${this.#target}.`,
+      host: this.#source.host,
       cause,
     });
-  const parts = (): { vm: Instance; domain: Domain; to: Boot } => {
-    const vm = source.instances.get(uuid);
-    const domain = cluster.host(source.host).domains.get(uuid);
-    const { boot: to, hypervisorAnswers } = cluster.host(target);
-    if (vm?.state !== 'running' || domain === undefined) throw fail('domain is not running');
-    if (to === undefined || !cluster.reaches(source, target)) throw fail(`unable to connect to ${target}`);
-    const { length } = domain.content.snapshots?.filter(({ kind }) => kind === 'snapshot') ?? [];
-    if (length > 0) throw fail(`cannot migrate domain with ${length} snapshots`);
-    if (!hypervisorAnswers) throw fail(`the hypervisor of ${target} does not answer`);
-    return { vm, domain, to };
-  };
-  if (!(await isExpected(cluster, parts().to, source.host, uuid))) throw fail(`${target} does not expect it`);
-  for (let step = 1; step <= steps; step++) {
-    const { vm, to } = parts();
-    const taken = [...to.instances.values()].reduce(
-      (sum, one) => sum + one.memory,
-      cluster.host(target).ownMemory,
-    );
-    if (taken + vm.memory > cluster.host(target).memory) throw fail('Cannot allocate memory');
-    await sleepOn(clock, timing.migrationStepMs);
-    if (signal?.aborted === true) {
-      throw new MinimeError({ kind: 'cancelled', message: 'The move was cancelled; the VM runs on.' });
-    }
-    onProgress?.((step / steps) * 100);
   }
-  const { vm, domain, to } = parts();
-  const now = clock.now();
-  source.instances.delete(uuid);
-  source.off.set(uuid, 'by-will');
-  if (vm.run !== undefined) vm.run.to = now;
-  const run = { host: target, bootId: to.id, from: now, arrived: true as const };
-  const moved: Instance = { ...vm, boot: to, run };
-  vm.guest.runs.push(run);
-  vm.guest.holder = moved;
-  to.instances.set(uuid, moved);
-  to.off.delete(uuid);
-  const { snapshots: _, ...content } = domain.content;
-  cluster.host(target).domains.set(uuid, { ...domainOf(content), autostart: false });
-  cluster.tell(target, `${vm.guest.name} arrives from ${source.host}`);
-  cluster.vmsChanged(source);
-  cluster.vmsChanged(to);
+
+  /** Throws if the VM cannot be migrated, or no longer. */
+  parts(): { vm: Instance; domain: Domain; to: Boot } {
+    const vm = this.#source.instances.get(this.#uuid);
+    const domain = this.#cluster.host(this.#source.host).domains.get(this.#uuid);
+    const { boot: to, hypervisorAnswers } = this.#cluster.host(this.#target);
+    if (vm?.state !== 'running' || domain === undefined) throw this.failed('domain is not running');
+    if (to === undefined || !this.#cluster.reaches(this.#source, this.#target))
+      throw this.failed(`unable to connect to ${this.#target}`);
+    const { length } = domain.content.snapshots?.filter(({ kind }) => kind === 'snapshot') ?? [];
+    if (length > 0) throw this.failed(`cannot migrate domain with ${length} snapshots`);
+    if (!hypervisorAnswers) throw this.failed(`the hypervisor of ${this.#target} does not answer`);
+    return { vm, domain, to };
+  }
+
+  async transfer({ signal, onProgress }: MigrationOptions): Promise<void> {
+    const { clock, timing } = this.#cluster.options;
+    for (let step = 1; step <= steps; step++) {
+      const { vm, to } = this.#arriving();
+      const { memory, ownMemory } = this.#cluster.host(this.#target);
+      const taken = [...to.instances.values()].reduce((sum, one) => sum + one.memory, ownMemory);
+      if (taken + vm.memory > memory) throw this.failed('Cannot allocate memory');
+      await sleepOn(clock, timing.migrationStepMs);
+      if (signal?.aborted === true) {
+        throw new MinimeError({ kind: 'cancelled', message: 'The move was cancelled; the VM still runs.' });
+      }
+      onProgress?.((step / steps) * 100);
+    }
+    this.#arrive(this.#arriving());
+  }
+
+  #arriving(): ReturnType<Migration['parts']> {
+    const parts = this.parts();
+    if (!parts.to.arriving.has(this.#uuid)) throw this.failed('the domain was destroyed on the other host');
+    return parts;
+  }
+
+  #arrive({ vm, domain, to }: ReturnType<Migration['parts']>): void {
+    const now = this.#cluster.options.clock.now();
+    const source = this.#source;
+    source.instances.delete(vm.uuid);
+    source.off.set(vm.uuid, 'by-will');
+    if (vm.run !== undefined) vm.run.to = now;
+    const run = { host: to.host, bootId: to.id, from: now, arrived: true as const };
+    const moved: Instance = { ...vm, boot: to, run };
+    vm.guest.runs.push(run);
+    vm.guest.holder = moved;
+    to.arriving.delete(vm.uuid);
+    to.instances.set(vm.uuid, moved);
+    to.off.delete(vm.uuid);
+    const { snapshots: _, ...content } = domain.content;
+    this.#cluster.host(to.host).domains.set(vm.uuid, { ...domainOf(content), autostart: false });
+    this.#cluster.tell(to.host, `${vm.guest.name} arrives from ${source.host}`);
+    this.#cluster.vmsChanged(source);
+    this.#cluster.vmsChanged(to);
+  }
 }
 
 /** Asks the target, as its sshd would: see `answerOriginalCommand`. */

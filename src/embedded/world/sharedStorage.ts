@@ -12,6 +12,12 @@ export type DiskFault = 'read-only' | 'unreadable' | 'gone';
 
 export const quorumDiskBytes = 100 * 1024 ** 2;
 
+/** `over`: resolves when the storage answers again. */
+export interface Stall {
+  over: Promise<void>;
+  end: () => void;
+}
+
 /** A quorum disk: a folder on shared storage that only one host at a time can mount. */
 export interface SharedDisk {
   home: string;
@@ -22,7 +28,7 @@ export interface SharedDisk {
   /** Bytes taken by foreign data. */
   filler: number;
   /** Set while the storage is stalled: reads and writes wait for `over`, and the disk cannot be unmounted. */
-  stall: { over: Promise<void>; end: () => void } | undefined;
+  stall: Stall | undefined;
   /** The boot that mounted the disk last and has not unmounted it. */
   holder: Boot | undefined;
 }

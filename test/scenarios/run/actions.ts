@@ -139,6 +139,10 @@ const actions: Record<string, Doing> = {
   'kill-owner': (cluster, _given, owner = '') => cluster.kill(owner),
   'crash-owner': (cluster, _given, owner = '') => cluster.crash(owner),
   'boot-owner': (cluster, _given, owner = '') => cluster.powerOn(owner),
+  'mask-agent': eachHost((cluster, host) => {
+    const { boot } = cluster.host(host);
+    if (boot?.booted === true) cluster.agents.mask(boot);
+  }),
   'kill-agent': eachHost((cluster, host) => {
     const { boot } = cluster.host(host);
     if (boot?.booted === true) cluster.agents.kill(boot);

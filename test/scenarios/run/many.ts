@@ -8,8 +8,11 @@ import { type Disaster, disasters, survive } from './random.ts';
  * A fixed number instead of a time limit, so runs are the same on every machine.
  * `SCENARIO_RUNS` sets the number, `TEST_SEED` selects other cases (a failure prints it).
  */
-const runs = Number(process.env.SCENARIO_RUNS ?? 300);
-const parts = 2;
+const runs = Number(process.env.SCENARIO_RUNS ?? 2000);
+/** Each part is a test file of its own, so that all workers share the disasters. */
+const parts = 4;
+/** Between the seeds of two parts, so that runs with `TEST_SEED=1` and `TEST_SEED=2` have no case in common. */
+const seedStep = 100_000;
 
 /** Every scenario that once failed, shrunk as far as possible. Each run tries these first. */
 export const keptIn = join(import.meta.dirname, '..', 'kept');
@@ -44,6 +47,6 @@ export function surviveMany(part: number): void {
         throw error;
       }
     });
-    await fc.assert(property, { numRuns, seed: (fc.readConfigureGlobal().seed ?? 0) + part });
+    await fc.assert(property, { numRuns, seed: (fc.readConfigureGlobal().seed ?? 0) + part * seedStep });
   });
 }

@@ -70,11 +70,16 @@ function script([, text = '', name = '']: readonly string[]): Tool {
   if (name === 'minime-read') return readFile;
   if (name === 'minime-write') return writeFile;
   if (name === 'minime-lock') return lockHost;
+  if (name === 'minime-hold') return runHeld;
   return (
     scripts.find((one) => text.includes(one.says))?.run ??
     (({ boot }) => fails(`${boot.host} is an embedded host: it has no shell for this.`, notFound))
   );
 }
+
+/** Installed services start only when deployment starts them, so none has to be held back. */
+const runHeld: Tool = async ({ args: [, ...argv], ...run }) =>
+  (await runTool(argv, run)) ?? fails(`${argv[0] ?? ''}: not found`, notFound);
 
 const readFile: Tool = ({ args: [path = '', most = '0'], system }) => {
   const entry = system.at(path);

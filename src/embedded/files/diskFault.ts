@@ -1,0 +1,35 @@
+import { never } from '../world/life.ts';
+import { fileError } from './fileError.ts';
+import type { Place } from './hostFiles.ts';
+
+export type Access = 'look' | 'read' | 'change';
+
+/** Waits while the disk is stalled, but not for long. Then fails if it has a fault. */
+export function withDiskFault<T>(
+  place: Place,
+  access: Access,
+  call: string,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { disk, viewer } = place;
+  if (disk?.stall !== undefined) {
+    // Only the kernel of a host that is still up can complete the call.
+    const complete = (): Promise<T> =>
+      viewer.boot.life.over ? never() : withDiskFault(place, access, call, work);
+    return viewer.patience.wait(disk, disk.stall, complete);
+  }
+  const refused = place.disk?.fault === undefined ? undefined : refusalOf(place, access, call);
+  return refused === undefined ? work() : Promise.reject(refused);
+}
+
+function refusalOf({ disk, path }: Place, access: Access, call: string): Error | undefined {
+  switch (disk?.fault) {
+    case undefined:
+      return undefined;
+    case 'read-only':
+      return access === 'change' ? fileError('EROFS', call, path) : undefined;
+    case 'unreadable':
+    case 'gone':
+      return fileError('EIO', call, path);
+  }
+}

@@ -1,0 +1,3 @@
+import { surviveMany } from './run/many.ts';
+
+surviveMany(4);
