@@ -41,6 +41,7 @@ const dataFolder = defaultDataFolder();
 const devServer = __DEVELOPMENT__ ? process.env.ELECTRON_RENDERER_URL : undefined;
 const page = ownPage(devServer);
 const logger = pino({ name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn' }, pino.destination(2));
+let windowStateKept = Promise.resolve();
 
 start().catch(giveUp);
 
@@ -74,7 +75,12 @@ async function start(): Promise<void> {
     for (const window of BrowserWindow.getAllWindows()) window.webContents.send(EVENT_CHANNEL, event);
   });
   const preload = join(appFolder, 'out/preload/preload.cjs');
-  await openWindow({ url: page.url, preload, stateFolder: shellFolder, logger });
+  await openWindow({
+    ...{ url: page.url, preload, stateFolder: shellFolder, logger },
+    onClose: (kept) => {
+      windowStateKept = kept;
+    },
+  });
 }
 
 async function openCore(shellFolder: string): Promise<ConsoleCore> {
@@ -114,7 +120,7 @@ async function followTheme(core: ConsoleCore): Promise<void> {
   });
 }
 
-/** The core closes its connections before the process ends. */
+/** Before the process ends, the core closes its connections, and the position of the window is written. */
 function quitCleanly(core: ConsoleCore): void {
   let state: 'open' | 'closing' | 'closed' = 'open';
   app.on('will-quit', (event) => {
@@ -125,6 +131,7 @@ function quitCleanly(core: ConsoleCore): void {
     void core
       .dispose()
       .catch((error: unknown) => logger.error({ err: error }, 'core did not close cleanly'))
+      .then(() => windowStateKept)
       .then(() => {
         state = 'closed';
         app.quit();

@@ -191,9 +191,8 @@ describe.skipIf(!isRoot)('the core and a real sshd (needs root to create account
     const hostId = await addHost(core, false);
     await core.reached(hostId, 'bare');
     const before = core.events.length;
-    const sessions = sshd.sessions();
     await sshd.stopListening();
-    for (const pid of sessions) process.kill(pid, 'SIGKILL');
+    sshd.breakConnections();
     const { connection } = await core.reached(hostId, 'reconnecting');
     expect(connection.error?.kind).toBe('unreachable');
     expect(await core.try('deploy.facts', { hostIds: [hostId] })).toMatchObject({

@@ -14,6 +14,8 @@ export interface WindowOptions {
   preload: string;
   stateFolder: string;
   logger: Logger;
+  /** Called when the window closes. `kept` resolves once its position is written; the process must not end before. */
+  onClose: (kept: Promise<void>) => void;
 }
 
 /** Opens the window, and shows it once the page is ready to paint. */
@@ -22,6 +24,7 @@ export async function openWindow({
   preload,
   stateFolder,
   logger,
+  onClose,
 }: WindowOptions): Promise<BrowserWindow> {
   const remembered = await openJsonFile<WindowState | null>(join(stateFolder, 'window.json'), {
     schema: windowStateSchema.nullable(),
@@ -53,9 +56,8 @@ export async function openWindow({
   });
   window.on('close', () => {
     const state = { bounds: window.getNormalBounds(), maximized: window.isMaximized() };
-    remembered.file
-      .write(state)
-      .catch((error: unknown) => logger.warn({ err: error }, 'window state not kept'));
+    const written = remembered.file.write(state);
+    onClose(written.catch((error: unknown) => logger.warn({ err: error }, 'window state not kept')));
   });
   window.webContents.on('render-process-gone', (_event, { reason }) => {
     if (reason !== 'clean-exit') void offerReload(window, reason, logger);

@@ -104,6 +104,19 @@ describe('the bridge of a web page', () => {
     expect(sockets).toHaveLength(1);
   });
 
+  test('is let in although the answer to its key was lost with the link', async () => {
+    const shell = await testShell();
+    const { page, sockets } = testPage(shell.newAddress());
+    const connecting = connectWebBridge(page);
+    const [first] = sockets;
+    first?.once('message', () => {
+      first.removeAllListeners('message');
+      first.once('message', () => first.terminate());
+    });
+    const bridge = await connecting;
+    expect(await bridge.call('hosts.connect', { hostId: 'h1' })).toEqual({ ok: true, value: {} });
+  });
+
   test('is let in again after a reload', async () => {
     const shell = await testShell();
     const first = testPage(shell.newAddress());
@@ -148,6 +161,8 @@ describe('the bridge of a web page', () => {
     const shell = await testShell();
     const { page, sockets } = testPage(shell.newAddress());
     const bridge = await connectWebBridge(page);
+    const ends: unknown[] = [];
+    bridge.onLink((connected, end) => ends.push([connected, end?.kind]));
     for (const socket of sockets) socket.terminate();
     await shell.close();
     await testShell({ port: shell.port });
@@ -157,6 +172,10 @@ describe('the bridge of a web page', () => {
         error: { kind: 'not-permitted' },
       }),
     );
+    expect(ends).toEqual([
+      [false, undefined],
+      [false, 'not-permitted'],
+    ]);
   });
 
   test('reports that Minime was closed, and does not retry', async () => {

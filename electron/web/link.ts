@@ -84,6 +84,8 @@ export function serveLink(options: LinkOptions): () => void {
       authenticated.delete(socket);
     });
     socket.on('message', (data, isBinary) => {
+      // After this process was suspended, the time limit ends before the proof is read. That must not use up the key.
+      if (socket.readyState !== WebSocket.OPEN) return;
       const streams = authenticated.get(socket);
       if (isBinary && streams !== undefined) {
         streams.receive(unpackStreamData(data as Buffer));

@@ -51,7 +51,8 @@ export async function testShell(
     rendererFolder,
     logger: pino({ level: 'silent' }),
     now: () => test.now,
-    authenticationMs: options.authenticationMs ?? 5_000,
+    // Longer than a busy machine may need to log in.
+    authenticationMs: options.authenticationMs ?? 60_000,
     core: {
       call(name, input) {
         calls.push({ name, input });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WEB_LINK_MAX_MESSAGE, WEB_SESSION_TEXT } from '../../src/contract/console-api/webLink.ts';
 import { KEY_LIFETIME } from './keys.ts';
 import { breakOff, get, keyOf, logIn, openSocket, raw, signed, testShell } from './testShell.ts';
@@ -218,6 +218,22 @@ describe('the link of the web shell', () => {
     const shell = await testShell({ authenticationMs: 20 });
     const page = await openSocket(shell.port);
     expect(await page.closed).toEqual({ code: 1008, reason: 'not authenticated in time' });
+  });
+
+  test('leaves the key to a page whose proof arrived while this process was suspended', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const shell = await testShell({ authenticationMs: 5_000 });
+    const key = keyOf(shell.newAddress());
+    const late = await openSocket(shell.port);
+    const send = (message: unknown) => {
+      late.send(message);
+      // Timers come first when the process continues.
+      if ((message as { type: string }).type === 'auth') vi.advanceTimersByTime(10_000);
+    };
+    void logIn({ ...late, send }, key);
+    expect((await late.closed).reason).toBe('not authenticated in time');
+    expect(await logIn(await openSocket(shell.port), key)).toEqual({ type: 'welcome' });
   });
 
   test('sends no events to a page that has not been let in', async () => {

@@ -9,10 +9,10 @@ import { blockDevices } from '../../../src/provision/blockDevices.ts';
 import {
   type FormattingHost,
   findDisks,
-  mustBeUnused,
   notMounted,
   prepareDisk,
 } from '../../../src/provision/prepareDisk.ts';
+import { mustBeUnused } from '../../../src/provision/unused.ts';
 import { findCluster, type KnownCluster } from '../clusters/clusterRef.ts';
 import { probeOf } from '../deploy/facts/probe.ts';
 import { backupDiskUuid } from '../deploy/identity.ts';
@@ -68,7 +68,7 @@ export function createDiskCalls({ sessions, editor }: { sessions: Sessions; edit
       const holder = onlineMembers(sessions, cluster).find((member) => member.name === on);
       const survey = () =>
         ask(holder?.session ?? session, 'backup.survey', { folder }, { timeoutMs: removalMs });
-      if (on !== null) await mustBeUnused(name, survey);
+      if (on !== null) await mustBeUnused(folder, survey);
       await ask(session, 'backupDisk.remove', { name, by: editor }, { timeoutMs: removalMs });
       await pollFor(() => heldDisks(sessions, cluster).every((disk) => disk.name !== name) || undefined);
       return {};

@@ -1,13 +1,18 @@
+import type { BackupSettings } from '../../../src/contract/backups/backup.ts';
 import { formatMachinePlace, parseMachinePlace } from '../../../src/contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { leaveMachine, prepareMachine } from '../../../src/provision/prepareMachine.ts';
+import { mustBeUnused, mustHaveNoJobs } from '../../../src/provision/unused.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { ask, onlineMembers } from '../failover/ask.ts';
+import { ask, type MemberSession, onlineMembers, quorateMember } from '../failover/ask.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { SshLinks } from '../sessions/sshLink.ts';
 
 type MachineCalls = Pick<CallHandlers, 'backups.prepareMachine' | 'backups.leaveMachine'>;
+
+/** A repository can hold thousands of VMs. */
+const surveyMs = 120_000;
 
 interface MachineCallsOptions {
   sessions: Sessions;
@@ -51,12 +56,29 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
     async 'backups.leaveMachine'({ clusterId, folder }) {
       const place = parseMachinePlace(folder);
       if (place === undefined) return {};
+      const member = quorateMember(sessions, findCluster(sessions.views(), clusterId));
+      mustHaveNoJobs(settingsOf(member), folder);
+      const options = { timeoutMs: surveyMs };
+      await mustBeUnused(folder, () => ask(member.session, 'backup.survey', { folder }, options));
       const publicKey = await keyFor(clusterId, folder);
       const { machine: address, port, user } = place;
       await links.visit({ address, port, user }, ({ remote }) => leaveMachine(remote, publicKey));
       return {};
     },
   };
+}
+
+/** The backup settings of the cluster as this host reads them. Throws `unsupported` if it cannot. */
+function settingsOf({ name, session }: MemberSession): BackupSettings {
+  const { settings, problems } = session.view().sections.backups ?? {};
+  const isUnreadable = problems?.some(({ id }) => id === 'backup-settings-unreadable') === true;
+  if (settings !== undefined && !isUnreadable) return settings;
+  throw new MinimeError({
+    kind: 'unsupported',
+    host: name,
+    message: `${name} cannot read the backup settings, so a job may still use this repository.`,
+    remedy: `Look at the problems of ${name}, then try again.`,
+  });
 }
 
 const unusable = (user: string, machine: string, folder: string): MinimeError =>

@@ -7,7 +7,7 @@ import type { OperationContext, OperationRequest, Operations } from '../operatio
 import type { Sessions } from '../sessions/sessions.ts';
 import {
   findCluster,
-  findClusterToUpdate,
+  findRememberedCluster,
   type KnownCluster,
   requireConfirmation,
   requireMember,
@@ -65,9 +65,13 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
     operationId: operations.start({
       ...request,
       run: async (operation) => {
-        await deployment.whileLocked(lockOf(request, operation), async (locked) =>
-          run({ ...(await contextOf(operation)), ...locked }),
-        );
+        await deployment.whileLocked(lockOf(request, operation), async ({ areTaken, ...locked }) => {
+          const finding: typeof operation.finding = (found) => {
+            // It would tell the admin to stop what the other console has just set up.
+            if (!areTaken()) operation.finding(found);
+          };
+          await run({ ...(await contextOf({ ...operation, finding })), ...locked });
+        });
       },
     }),
   });
@@ -101,7 +105,7 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
   const changesOf = (cluster: KnownCluster) => [cluster.ref.clusterId, ...memberIds(cluster)];
 
   return {
-    ...createWizardCalls({ sessions, logger, requireDeployable }),
+    ...createWizardCalls({ sessions, logger, editor, requireDeployable }),
 
     // The spec names the hosts itself, so this does not need `findCluster`, and can repair clusters that
     // `findCluster` refuses.
@@ -168,7 +172,7 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
       const cluster = findCluster(sessions.views(), clusterId);
       requireMember(cluster, target);
       requireConfirmation(confirm, target);
-      const title = `Fence ${target} to test fencing`;
+      const title = `Fence ${target}`;
       const changes = changesOf(cluster);
       return {
         operationId: operations.start({
@@ -184,7 +188,7 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
       };
     },
     'deploy.removeCluster'({ clusterId, confirm }) {
-      const cluster = findCluster(sessions.views(), clusterId);
+      const cluster = findRememberedCluster(sessions.views(), clusterId);
       requireDeployable(memberIds(cluster));
       requireConfirmation(confirm, cluster.name);
       return startChange(
@@ -199,8 +203,8 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
             memberIds(cluster),
             deployment.removeCluster(cluster.ref, context, {}),
           );
-          const removed = cluster.ref.members.filter(({ nodeName }) => !unreachable.includes(nodeName));
-          await members.forget(removed.map(({ hostId }) => hostId));
+          // The next removal must still know which hosts are done: only then does it erase the disks.
+          if (unreachable.length === 0) await members.forget(memberIds(cluster));
         },
       );
     },
@@ -255,7 +259,7 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
       );
     },
     async 'deploy.reviewUpdate'({ clusterId }) {
-      const cluster = findClusterToUpdate(sessions.views(), clusterId);
+      const cluster = findRememberedCluster(sessions.views(), clusterId);
       refuseEmbedded(sessions, memberIds(cluster));
       const { signal } = new AbortController();
       return await deployment.reviewUpdate(cluster.ref, {
@@ -265,7 +269,7 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
       });
     },
     'deploy.updateHostProgram'({ clusterId, reviewed }) {
-      const cluster = findClusterToUpdate(sessions.views(), clusterId);
+      const cluster = findRememberedCluster(sessions.views(), clusterId);
       refuseEmbedded(sessions, memberIds(cluster));
       return startChange(
         {

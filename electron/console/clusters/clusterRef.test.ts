@@ -3,7 +3,7 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import type { Sections } from '../../../src/contract/host-api/hostState.ts';
 import {
   findCluster,
-  findClusterToUpdate,
+  findRememberedCluster,
   knownCluster,
   requireConfirmation,
   requireMember,
@@ -99,7 +99,7 @@ describe('a cluster', () => {
       };
     };
     const hosts = [outdated('h1', 'n1'), outdated('h2', 'n2')];
-    expect(findClusterToUpdate(hosts, 'c1')).toEqual({
+    expect(findRememberedCluster(hosts, 'c1')).toEqual({
       name: 'demo',
       ref: {
         clusterId: 'c1',
@@ -110,13 +110,13 @@ describe('a cluster', () => {
       },
     });
     expect(() => findCluster(hosts, 'c1')).toThrow('No host of this cluster is known');
-    expect(() => findClusterToUpdate(hosts, 'c2')).toThrow('No host of this cluster is known');
+    expect(() => findRememberedCluster(hosts, 'c2')).toThrow('No host of this cluster is known');
     const [first, second] = hosts.map((host) => {
       const { pinned: _, ...entry } = host.entry;
       return { ...host, entry };
     });
     if (first === undefined || second === undefined) throw new Error('there are two hosts');
-    expect(() => findClusterToUpdate([first, second], 'c1')).toThrow('not confirmed which hosts belong');
+    expect(() => findRememberedCluster([first, second], 'c1')).toThrow('not confirmed which hosts belong');
   });
 
   test('knows its members', () => {

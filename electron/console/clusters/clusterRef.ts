@@ -19,10 +19,10 @@ export function findCluster(views: readonly HostView[], clusterId: string): Know
 }
 
 /**
- * The same, for an update of the host program. If the programs of all hosts are too old or too new to report
- * anything to this console, its members are those that this console remembers.
+ * The same, for an update of the host program and for removal, which work without it. If the programs of all hosts are
+ * of another version or half removed, and report nothing, the members are those that this console remembers.
  */
-export function findClusterToUpdate(views: readonly HostView[], clusterId: string): KnownCluster {
+export function findRememberedCluster(views: readonly HostView[], clusterId: string): KnownCluster {
   const remembered = views.find(({ entry }) => entry.lastKnown?.cluster?.id === clusterId)?.entry.lastKnown;
   return withoutDoubt(knownCluster(views, clusterId, remembered?.cluster?.name), views);
 }

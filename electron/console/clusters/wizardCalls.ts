@@ -7,6 +7,8 @@ import type { Sessions } from '../sessions/sessions.ts';
 interface WizardCallsOptions {
   sessions: Sessions;
   logger: Logger;
+  /** The admin at this console. */
+  editor: string;
   /** Throws if one of these hosts cannot be deployed to. */
   requireDeployable: (hostIds: readonly string[]) => void;
 }
@@ -15,6 +17,7 @@ interface WizardCallsOptions {
 export const createWizardCalls = ({
   sessions,
   logger,
+  editor,
   requireDeployable,
 }: WizardCallsOptions): Pick<
   CallHandlers,
@@ -48,16 +51,19 @@ export const createWizardCalls = ({
   'deploy.fenceAgent': ({ hostId, agent }) => deployment.fenceAgentForm(sessions.get(hostId).remote(), agent),
   async 'deploy.installFenceAgent'({ hostIds, agent }) {
     requireDeployable(hostIds);
-    const nodes = hostIds.map((hostId) => {
-      const remote = sessions.get(hostId).remote();
-      return { name: remote.label, hostId, remote };
-    });
     // Never aborted: an installation that has begun must not be interrupted, and the wizard only shows its
     // outcome.
     const { signal } = new AbortController();
     const tell = (about: object) => logger.info({ agent, ...about }, 'installing a fence agent');
     const reporter = { step: (id: string, patch: object) => tell({ id, ...patch }), finding: tell };
-    await deployment.installFenceAgent(nodes, agent, { reporter, signal });
+    const request = { hosts: sessions.connected(), changes: hostIds, signal, by: editor };
+    await deployment.whileLocked({ ...request, work: `Install ${agent}` }, async (locked) => {
+      const nodes = hostIds.map((hostId) => {
+        const remote = locked.hosts.get(hostId) ?? sessions.get(hostId).remote();
+        return { name: remote.label, hostId, remote };
+      });
+      await deployment.installFenceAgent(nodes, agent, { reporter, signal: locked.signal });
+    });
     return {};
   },
 });

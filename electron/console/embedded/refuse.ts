@@ -35,7 +35,9 @@ export function refuseDeployedEmbedded(
   });
 }
 
+/** A member of a cluster need not be in the inventory. */
 function firstEmbedded(sessions: Sessions, hostIds: readonly string[]): string | undefined {
-  const entries = hostIds.map((hostId) => sessions.get(hostId).view().entry);
+  const known = hostIds.filter((hostId) => sessions.has(hostId));
+  const entries = known.map((hostId) => sessions.get(hostId).view().entry);
   return entries.find(({ embedded }) => embedded === true)?.address;
 }

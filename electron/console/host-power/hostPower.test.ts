@@ -5,10 +5,13 @@ import type { HostSession } from '../sessions/hostSession.ts';
 import { type HostPowerOrder, runHostPower } from './hostPower.ts';
 import { switchHost } from './switchHost.ts';
 
-/** A host with one VM that cannot be migrated. `leave` provides the answer to `maintenance.leave`. */
-const sessionWith = (leave: () => Promise<unknown>) => {
+/**
+ * A host with one VM that cannot be migrated. `leave` provides the answer to `maintenance.leave`. `underWay`: what is
+ * being migrated already.
+ */
+const sessionWith = (leave: () => Promise<unknown>, underWay: object = {}) => {
   const moves = { startedAt: 1, endedAt: 2, vms: [] };
-  const view = { sections: { vms: { vms: [{ name: 'db', state: 'running' }] }, failover: {} } };
+  const view = { sections: { vms: { vms: [{ name: 'db', state: 'running' }] }, failover: underWay } };
   const call = (name: string) => {
     if (name === 'maintenance.leave') return leave();
     view.sections.failover = { moves };
@@ -20,11 +23,17 @@ const sessionWith = (leave: () => Promise<unknown>) => {
 it.each([
   ['goes back into service if its VMs cannot leave it', () => Promise.resolve({}), []],
   [
+    'goes back into service if VMs were leaving it already, and this one cannot',
+    () => Promise.resolve({}),
+    [],
+    { moves: { startedAt: 1, vms: [] } },
+  ],
+  [
     'is reported if it cannot go back into service either',
     () => Promise.reject(new MinimeError({ kind: 'unreachable', message: 'n1 does not answer.' })),
     [{ id: 'host-left-in-maintenance', host: 'n1', cause: 'n1 does not answer.' }],
   ],
-])('a host %s', async (_, leave, expected) => {
+])('a host %s', async (_, leave, expected, underWay?: object) => {
   const findings: Finding[] = [];
   const order = { node: 'n1', action: 'reboot', withVms: false, by: 'admin' } as const;
   const switchHost = () => Promise.reject(new Error('it must stay up'));
@@ -35,7 +44,7 @@ it.each([
   };
   const hasLeft = () => false;
   await expect(
-    runHostPower({ ...order, session: sessionWith(leave), switchHost, hasLeft }, operation),
+    runHostPower({ ...order, session: sessionWith(leave, underWay), switchHost, hasLeft }, operation),
   ).rejects.toMatchObject({
     kind: 'conflict',
     info: { message: 'n1 was not rebooted: db still runs on it.' },

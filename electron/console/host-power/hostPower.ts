@@ -130,7 +130,9 @@ async function empty(
   { step, signal, finding }: OperationContext,
   wasInMaintenance: boolean,
 ): Promise<VmOnHost[]> {
-  const before = session.view().sections.failover?.moves?.startedAt;
+  const earlier = session.view().sections.failover?.moves;
+  // Migrations that are under way take the other VMs along.
+  const before = earlier?.endedAt === undefined ? undefined : earlier.startedAt;
   if (!wasInMaintenance || running(session.view()).length > 0) {
     await ask(session, 'maintenance.enter', { by });
   }
@@ -163,8 +165,8 @@ const running = ({ sections }: HostView): VmOnHost[] =>
   (sections.vms?.vms ?? []).filter(({ state }) => isActive(state));
 
 /**
- * True if the migrations caused by entering maintenance have ended. `before` is the start time of the
- * previous migrations.
+ * True if the migrations caused by entering maintenance have ended. `before` is the start time of
+ * migrations that had ended earlier.
  */
 function hasMoved({ sections }: HostView, before: number | undefined): boolean {
   const moves = sections.failover?.moves;

@@ -39,10 +39,17 @@ export const createHostPowerCalls = ({
         ...{ kind: 'host-power', title, changes, clusterName: cluster.name },
         run: async (operation) => {
           const { signal } = operation;
-          await requireUnlocked({ hosts: sessions.connected(), changes, signal, by: editor, work: title });
+          const mustBeUnlocked = () =>
+            requireUnlocked({ hosts: sessions.connected(), changes, signal, by: editor, work: title });
+          await mustBeUnlocked();
           await runHostPower(
             {
-              ...{ session, node, action, withVms, by: editor, switchHost: turn },
+              ...{ session, node, action, withVms, by: editor },
+              switchHost: async (...order) => {
+                // It may have taken hours to migrate its VMs.
+                await mustBeUnlocked();
+                await turn(...order);
+              },
               hasLeft: () => hasLeft(sessions, { clusterId, node, others }),
             },
             operation,

@@ -167,6 +167,21 @@ describe('an operation', () => {
     expect(seen.filter((event) => event.name === 'operation.removed')).toHaveLength(3);
   });
 
+  test('is not forgotten as soon as it ends because many others started later', async () => {
+    const { clock, operations, request, ended } = setUp();
+    let finish: () => void = () => undefined;
+    const running = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
+    const long = operations.start(request(() => running));
+    for (let count = 0; count < 30; count++) await ended(operations.start(request(() => Promise.resolve())));
+    clock.set(200);
+    finish();
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(operations.list().map((one) => one.id)).toContain(long);
+    expect(operations.list()).toHaveLength(30);
+  });
+
   test('is awaited when the core is closed', async () => {
     const { operations, request } = setUp();
     let cleanedUp = false;

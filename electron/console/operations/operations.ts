@@ -92,7 +92,10 @@ export function createOperations(options: {
   };
 
   const forgetOldest = () => {
-    const finished = [...entries.values()].filter(isFinished);
+    // A long operation started before others that have ended, and its result is the newest.
+    const finished = [...entries.values()]
+      .filter(isFinished)
+      .sort((a, b) => (a.operation.endedAt ?? 0) - (b.operation.endedAt ?? 0));
     for (const entry of finished.slice(0, Math.max(0, finished.length - MAX_FINISHED))) {
       remove(entry.operation.id);
     }

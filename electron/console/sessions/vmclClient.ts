@@ -17,6 +17,7 @@ import {
   hostCalls,
   hostEvents,
 } from '../../../src/contract/host-api/hostProtocol.ts';
+import { giveUpAfter } from '../ssh/giveUpAfter.ts';
 import { BoundedMessageReader } from './messageReader.ts';
 
 const progressSchema = z.object({ message: z.string() });
@@ -169,10 +170,10 @@ function endOf(options: HostCallOptions, label: string, name: string) {
           cause: `vmcl gave no answer to ${name} within ${options.timeoutMs} ms.`,
         }),
       );
-    const timer = options.timeoutMs === undefined ? undefined : setTimeout(expire, options.timeoutMs);
+    const stopTimer = options.timeoutMs === undefined ? undefined : giveUpAfter(options.timeoutMs, expire);
     options.signal?.addEventListener('abort', cancel, { once: true });
     clear = () => {
-      clearTimeout(timer);
+      stopTimer?.();
       options.signal?.removeEventListener('abort', cancel);
     };
   });

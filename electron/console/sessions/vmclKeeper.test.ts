@@ -6,6 +6,9 @@ import { loadSection, scriptedVmcl } from '../testing/scriptedVmcl.ts';
 
 afterEach(() => void vi.useRealTimers());
 
+/** The wait before a restart. The streams go on by themselves. */
+const onlyTimeouts: Parameters<typeof vi.useFakeTimers>[0] = { toFake: ['setTimeout', 'clearTimeout'] };
+
 describe('the vmcl of a session', () => {
   test('continues to answer calls while it restarts vmcl', async () => {
     const { link, session, serve, reached } = scriptedSession();
@@ -38,12 +41,14 @@ describe('the vmcl of a session', () => {
     await reached('online');
     const { serve: again } = link;
     link.serve = () => new Promise(() => undefined);
+    vi.useFakeTimers(onlyTimeouts);
     session.refresh();
     box.current.end(0);
     await reached('reconnecting');
     expect(() => session.vmcl()).toThrow('not connected');
     link.serve = again;
-    await vi.waitFor(() => expect(session.view().connection.state).toBe('online'));
+    await vi.advanceTimersByTimeAsync(1000);
+    await reached('online');
   });
 
   test('restarts vmcl when it ends, and shows its last output', async () => {
@@ -51,6 +56,7 @@ describe('the vmcl of a session', () => {
     const box = serve();
     link.set({ state: 'connected', privilege: 'root' });
     await reached('online');
+    vi.useFakeTimers(onlyTimeouts);
     box.current.end(3, 'warming up\nout of memory\n');
     const view = await reached('reconnecting');
     expect(view.connection).toMatchObject({
@@ -59,6 +65,7 @@ describe('the vmcl of a session', () => {
       error: { kind: 'tool-failed', cause: 'out of memory' },
     });
     expect(view.sections.load).toEqual(loadSection);
+    await vi.advanceTimersByTimeAsync(1000);
     await vi.waitFor(() => expect(connections.at(-1)?.state).toBe('online'));
     expect(box.starts).toBe(2);
   });
@@ -83,6 +90,20 @@ describe('the vmcl of a session', () => {
     await vi.advanceTimersByTimeAsync(100_000);
     expect(starts).toBe(7);
     expect(vi.getTimerCount()).toBe(0);
+  });
+
+  test.each([
+    ['bare', null],
+    ['version-mismatch', () => scriptedVmcl({ protocol: HOST_PROTOCOL - 1 }).remote],
+  ])('notices that another console has installed or updated vmcl on a host: %s', async (before, serves) => {
+    vi.useFakeTimers();
+    const { link, session, serve } = scriptedSession();
+    link.serve = serves;
+    link.set({ state: 'connected', privilege: 'root' });
+    await vi.waitFor(() => expect(session.view().connection.state).toBe(before));
+    serve();
+    await vi.advanceTimersByTimeAsync(60_000);
+    await vi.waitFor(() => expect(session.view().connection.state).toBe('online'));
   });
 
   test('tries an account that sudo refuses ever more rarely, but at once when the admin asks', async () => {

@@ -13,6 +13,8 @@ const RESTART_MS = [1_000, 2_000, 5_000, 10_000, 30_000];
  * can have the next one made at once.
  */
 const REFUSED_MS = [60_000, 5 * 60_000, 30 * 60_000, 2 * 3_600_000];
+/** Another console may install or update the host program. This one finds that out after so many milliseconds. */
+const LOOK_AGAIN_MS = 60_000;
 /** After vmcl has run for this many milliseconds, the next restart starts with a short wait again. */
 const SOUND_MS = 60_000;
 /**
@@ -110,7 +112,10 @@ export class VmclKeeper {
         return;
       }
       if (found.kind === 'serving') this.#serve(found.vmcl, attempt);
-      else this.stop();
+      else {
+        this.stop();
+        this.#startAfter(LOOK_AGAIN_MS);
+      }
       if (found.kind === 'absent') this.#lastHeardAt = null;
       onFound(found, pushed);
     } catch (thrown) {
@@ -153,7 +158,11 @@ export class VmclKeeper {
     const wait = waits[Math.min(this.#failures, waits.length - 1)] ?? 0;
     this.#failures += 1;
     onBroken(error, { attempt: this.#failures, nextAttemptAt: clock.now() + wait });
-    const timer = setTimeout(() => void this.#start(), wait);
+    this.#startAfter(wait);
+  }
+
+  #startAfter(milliseconds: number): void {
+    const timer = setTimeout(() => void this.#start(), milliseconds);
     this.#attempt.signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
   }
 

@@ -17,14 +17,21 @@ export interface SettingsStore {
 
 export function createSettings(initial: SettingsFile, file: JsonFile<SettingsFile>): SettingsStore {
   let settings = initial.settings;
+  let last: Promise<unknown> = Promise.resolve();
+  const save = async (change: SettingsChange): Promise<Settings> => {
+    const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+    const next = { ...settings, ...given };
+    await file.write({ format: 1, settings: next });
+    settings = next;
+    return next;
+  };
   return {
     get: () => settings,
-    async set(change) {
-      const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
-      const next = { ...settings, ...given };
-      await file.write({ format: 1, settings: next });
-      settings = next;
-      return next;
+    set(change) {
+      // Each change starts from the result of the one before.
+      const mine = last.then(() => save(change));
+      last = mine.catch(() => undefined);
+      return mine;
     },
   };
 }

@@ -118,7 +118,6 @@ describe('the host key', () => {
     const { publicKey } = other.newKey('stranger');
     other.remove();
     // The known key has a type that this host does not offer.
-    await sshd.stopListening();
     const onlyRsa = await TestSshd.start({ hostKeyTypes: ['rsa'] });
     appendFileSync(home.knownHosts, `[127.0.0.1]:${onlyRsa.port} ${publicKey}\n`);
     const admin = new ScriptedAdmin();
@@ -126,7 +125,6 @@ describe('the host key', () => {
     await expect(host.connect()).rejects.toMatchObject({ kind: 'host-key-changed' });
     expect(admin.hostKeys).toEqual([]);
     await onlyRsa.stop();
-    await sshd.start();
   });
 
   it('is refused if it is marked as revoked', async () => {

@@ -64,6 +64,7 @@ describe.skipIf(!isRoot)(`the life of a connection (${needsRoot})`, () => {
     const running = [host.exec(['sleep', '100']), host.exec(['cat', '/dev/zero'], { maxOutput: 1e12 })];
     await host.run(['true']);
     const reconnecting = becomes(host, 'reconnecting');
+    const lostAt = Date.now();
     t.sshd.breakConnections();
     for (const each of running) {
       await expect(each).rejects.toMatchObject({
@@ -72,7 +73,7 @@ describe.skipIf(!isRoot)(`the life of a connection (${needsRoot})`, () => {
       });
     }
     expect(await reconnecting).toMatchObject({ attempt: 1, error: { kind: 'unreachable' } });
-    expect((await reconnecting).nextAttemptAt).toBeGreaterThan(Date.now() - 10_000);
+    expect((await reconnecting).nextAttemptAt).toBeGreaterThan(lostAt);
     await becomes(host, 'connected');
     expect((await host.run(['echo', 'back'])).stdout).toBe('back\n');
     expect(admin.questions.map(({ purpose }) => purpose)).toEqual(['password']);

@@ -14,6 +14,9 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import { type ConsoleCore, type ConsoleCoreOptions, createConsoleCore } from '../core.ts';
 import { memorySecrets } from '../secrets/memorySecrets.ts';
 
+/** Less than a test may take, so that a failure says what was missing. */
+const patienceMs = 50_000;
+
 /** Answers for the next prompts, by kind or purpose. If none is left, the prompt stays open. */
 export type Answers = Partial<Record<'host-key' | 'password' | 'sudo' | 'passphrase', PromptAnswer[]>>;
 
@@ -85,7 +88,7 @@ export class TestCore {
   }
 
   /** Waits until the host has reached this state. A timeout reports the states it went through. */
-  async reached(hostId: string, state: ConnectionState, timeoutMs = 20_000): Promise<HostView> {
+  async reached(hostId: string, state: ConnectionState, timeoutMs = patienceMs): Promise<HostView> {
     let view = await this.host(hostId);
     await this.until(
       async () => {
@@ -103,7 +106,7 @@ export class TestCore {
   async until(
     condition: () => boolean | Promise<boolean>,
     what: () => string,
-    timeoutMs = 20_000,
+    timeoutMs = patienceMs,
   ): Promise<void> {
     const end = Date.now() + timeoutMs;
     while (!(await condition())) {

@@ -204,6 +204,8 @@ function fenceResources(spec: DeploymentSpec): XmlElement[] {
         stonith(SBD_RESOURCE, 'fence_sbd', {
           devices: fencing.devices.join(','),
           sbd_path: hostPaths.sbdReadBack,
+          // Pacemaker itself tries again. An admin who confirms that the host is off would wait for both.
+          retry_on: '0',
           ...fenceDelay(spec),
         }),
       ];

@@ -1,13 +1,17 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
 import { carryOut } from '../deploy.ts';
 import { applyStep } from '../execute/applyStep.ts';
 import { withNewSecrets } from '../plan/design.ts';
+import { COROSYNC_CONF, filesOf, manifestOf } from '../plan/files.ts';
 import { plan, prepare } from '../plan/plan.ts';
+import { inOrder } from '../plan/step.ts';
 import { deploymentSteps } from '../plan/steps.ts';
 import { checkExisting } from '../preflight/existing.ts';
+import { recordPath } from '../record.ts';
 import { survey } from '../removal/installed.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { specOf } from '../testing/specs.ts';
@@ -126,6 +130,21 @@ describe('a host', () => {
       'n1 belongs to this cluster already.',
     ],
     [
+      'with what a failed deployment to other hosts has left',
+      { manifest: 'other', conf: debian, units: running, cmap: example },
+      'n1 belongs to no cluster.',
+    ],
+    [
+      'with the same, and a corosync.conf that someone has written since',
+      { manifest: 'other', conf: without },
+      'n1 is in another cluster, “phones”.',
+    ],
+    [
+      'with the same, and resources',
+      { manifest: 'other', resources: true },
+      'Pacemaker on n1 still has the resources of an earlier cluster.',
+    ],
+    [
       'formerly ours, now in another cluster',
       { manifest: 'ours', conf: without, units: running, cmap: phones },
       'n1 is in another cluster, “phones”.',
@@ -161,6 +180,30 @@ describe('a host in another cluster', () => {
       info: { kind: 'conflict', message: 'n1 is in another cluster, “phones”.' },
     });
   });
+
+  it.each([COROSYNC_CONF, recordPath, hostPaths.hostConfig])(
+    'is none of Minime if its deployment was cut off after %s: it can go to other hosts, under another name',
+    async (last) => {
+      const remote = await inspectable({});
+      const contextOf = ({ hosts }: DeploymentSpec) => ({
+        ...{ hosts: new Map(hosts.map(({ hostId }) => [hostId, remote])), resources, signal },
+      });
+      const first = specOf(3);
+      const cutOff = withNewSecrets(await prepare(first, contextOf(first)));
+      const [host] = cutOff.hosts;
+      if (host === undefined) throw new Error('a deployment has hosts');
+      const files = filesOf(cutOff, host);
+      const written = files.slice(0, files.findIndex(({ path }) => path === last) + 1);
+      for (const { path, bytes, mode } of [manifestOf(cutOff, host, files), ...written])
+        await remote.writeFile(path, bytes ?? '', { mode });
+
+      const next = specOf(2, { clusterName: 'lab' });
+      const steps = deploymentSteps(withNewSecrets(await prepare(next, contextOf(next))), signal);
+      // If the old corosync.conf outlived the manifest that lists it, the attempt after this one would be refused.
+      const isFirst = inOrder(steps)[0]?.id === 'n1/packages/left-over';
+      expect(isFirst).toBe(last === COROSYNC_CONF);
+    },
+  );
 
   it('is left alone if it joined that cluster during a deployment', async () => {
     const remote = await inspectable({});

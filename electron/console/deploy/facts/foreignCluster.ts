@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { isLoopback } from '../corosync-conf/parse.ts';
 import type { ExistingCluster } from './existingCluster.ts';
@@ -33,11 +34,16 @@ export interface OwnCluster {
  * | a remote node of Pacemaker, or Proxmox VE     | foreign              | foreign                      |
  * | Pacemaker runs and has resources              | foreign              | ours                         |
  * | Corosync runs but does not answer             | foreign              | ours                         |
+ *
+ * A manifest of another cluster counts only if the host was configured for it. Without that, a deployment or a removal
+ * was interrupted there, and no console could take the host out of that cluster. The corosync.conf that it lists does
+ * not count either.
  */
 export function foreignCluster(existing: ExistingCluster, own: OwnCluster | null): ForeignCluster | null {
   const { manifest, hostConfig, record, corosyncConf, running } = existing;
   const isOurs = manifest !== undefined && manifest.clusterId === own?.clusterId;
-  if (manifest !== undefined && !isOurs) {
+  const isConfigured = hostConfig !== undefined || record !== undefined;
+  if (manifest !== undefined && !isOurs && isConfigured) {
     return another(hostConfig?.clusterName, 'It is configured for another cluster of Minime.');
   }
   const ownName = record?.spec.clusterName ?? hostConfig?.clusterName ?? own?.clusterName;
@@ -47,7 +53,7 @@ export function foreignCluster(existing: ExistingCluster, own: OwnCluster | null
   if (running !== undefined && peers.length > 0 && isOther(running.clusterName)) {
     return another(running.clusterName, `Corosync runs there, with ${listed(peers)}.`);
   }
-  if (corosyncConf !== undefined && isOther(corosyncConf.clusterName)) {
+  if (corosyncConf !== undefined && isOther(corosyncConf.clusterName) && !isListed(existing)) {
     const names = corosyncConf.nodes.map((node) => node.name);
     const hosts = names.length > 0 ? names : corosyncConf.bindAddresses;
     return another(
@@ -77,6 +83,12 @@ export function foreignCluster(existing: ExistingCluster, own: OwnCluster | null
     };
   }
   return null;
+}
+
+/** True if a deployment of Minime has written corosync.conf, and no one has changed it since. */
+function isListed({ manifest, corosyncConfText = '' }: ExistingCluster): boolean {
+  const checksum = createHash('sha256').update(corosyncConfText).digest('hex');
+  return manifest?.files.some(({ sha256 }) => sha256 === checksum) === true;
 }
 
 /** Throws `conflict` if the host is in another cluster. */

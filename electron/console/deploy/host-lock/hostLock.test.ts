@@ -35,7 +35,7 @@ describe('the lock of a host', () => {
     const refused = onHost(lockCommand('take', 'b', ben));
     expect(refused).toMatchObject({
       code: HELD,
-      stdout: expect.stringMatching(/^anna@desk\nDeploy lab\n\d\n$/),
+      stdout: expect.stringMatching(/^anna@desk\nDeploy lab\n\d+\n$/),
     });
     expect(onHost(lockCommand('release', 'b', ben)).code).toBe(0);
     expect(onHost(lockCommand('renew', 'a', anna)).code).toBe(0);
@@ -101,6 +101,7 @@ describe('changing hosts', () => {
     const work = whileLocked({ ...requestOf(host), ...anna }, async (locked) => {
       onHost(lockCommand('take', 'b', ben, 0));
       await new Promise((resolve) => locked.signal.addEventListener('abort', resolve));
+      expect(locked.areTaken()).toBe(true);
       await locked.hosts.get('n1')?.exec(['systemctl', 'stop', 'corosync']);
       tidied();
     });
@@ -127,6 +128,24 @@ describe('changing hosts', () => {
     expect(host.commands.filter((one) => one.includes('systemctl'))).toEqual([]);
   });
 
+  it('can still tidy up the other hosts if one has restarted', async () => {
+    vi.useFakeTimers();
+    const [host, restarted] = [hostNamed('n1'), hostNamed('n2')];
+    restarted.answer = (argv) => (argv.includes('renew') ? { code: HELD, stdout: '\n\n0\n' } : {});
+    const stop = ['systemctl', 'stop', 'corosync.service'];
+    const work = whileLocked({ ...requestOf(host, restarted), ...anna }, async ({ hosts, signal: ends }) => {
+      await new Promise((resolve) => ends.addEventListener('abort', resolve));
+      await Promise.allSettled([...hosts.values()].map((remote) => remote.exec(stop)));
+      ends.throwIfAborted();
+    });
+    await Promise.all([
+      expect(work).rejects.toMatchObject({ info: { kind: 'conflict', host: 'n2' } }),
+      vi.advanceTimersByTimeAsync(20_000),
+    ]);
+    const isStopped = ({ commands }: ScriptedHost) => commands.includes(stop.join(' '));
+    expect([host, restarted].map(isStopped)).toEqual([true, false]);
+  });
+
   it('does not keep an admin from fencing a host that hangs', async () => {
     const [hangs, host] = [hostNamed('n1'), hostNamed('n2')];
     hangs.answer = () => Promise.reject(new MinimeError({ kind: 'timeout', message: 'No answer.' }));
@@ -140,8 +159,8 @@ describe('changing hosts', () => {
   it('needs no lock where nothing can be changed', async () => {
     const host = hostNamed('n1');
     host.answer = () => Promise.reject(new MinimeError({ kind: 'unreachable', message: 'It is off.' }));
-    const work = vi.fn<() => Promise<void>>();
-    await whileLocked({ ...requestOf(host), ...anna }, work);
-    expect(work).toHaveBeenCalledOnce();
+    const usable = await whileLocked({ ...requestOf(host), ...anna }, async ({ hosts }) => [...hosts.keys()]);
+    // Once it is back, another console may have it.
+    expect(usable).toEqual([]);
   });
 });

@@ -15,12 +15,16 @@ export interface LockRequest extends LockHolder {
   signal: AbortSignal;
 }
 
-export type LockedHosts = Pick<LockRequest, 'hosts' | 'signal'>;
+export interface LockedHosts extends Pick<LockRequest, 'hosts' | 'signal'> {
+  /** True once another console has begun to change one of the hosts. */
+  areTaken: () => boolean;
+}
 
 /**
  * Runs work that changes hosts, while no other console can change them. Rejects with `busy`, before it begins,
  * if another console does. If this console was out of touch for so long that another one got a host, the work is
  * aborted, and can do nothing more on any host: not even tidy up, which would spoil the work of the other one.
+ * If a host has lost the lock by a restart, the work is aborted too, but can still tidy up the other hosts.
  */
 export async function whileLocked<T>(
   { hosts: connected, changes, signal, ...holder }: LockRequest,
@@ -29,6 +33,9 @@ export async function whileLocked<T>(
   const hosts = new Map([...connected].filter(([id]) => changes.includes(id)));
   const token = randomUUID();
   const lost = new AbortController();
+  let areTaken = false;
+  /** Hosts that no longer have our lock: it is gone, or that of another console. */
+  const without = new Set<RemoteHost>();
   const held: RemoteHost[] = [];
   /** By the clock of this computer, in milliseconds. */
   const renewedAt = new Map<RemoteHost, number>();
@@ -37,17 +44,24 @@ export async function whileLocked<T>(
   const renew = async (remote: RemoteHost) => {
     // If the host cannot be asked now, it is asked again soon.
     const answer = await ask(remote, 'renew').catch(() => undefined);
-    if (answer?.code === HELD) lost.abort(takenOver(remote.label, answer.stdout));
-    else if (answer?.code === 0) renewedAt.set(remote, Date.now());
+    if (answer?.code === HELD) {
+      areTaken ||= holderIn(answer.stdout).by !== '';
+      without.add(remote);
+      lost.abort(takenOver(remote.label, answer.stdout));
+    } else if (answer?.code === 0) renewedAt.set(remote, Date.now());
   };
   /** Timers stand still while this computer sleeps, and another console may have got the host by then. */
   const mustBeOurs = async (remote: RemoteHost): Promise<void> => {
     const at = renewedAt.get(remote);
     if (at !== undefined && Math.abs(Date.now() - at) > 2 * RENEW_MS) await renew(remote);
-    lost.signal.throwIfAborted();
+    if (areTaken || without.has(remote)) lost.signal.throwIfAborted();
   };
-  const take = async (remote: RemoteHost) => {
-    const answer = await ask(remote, 'take').catch(whereNothingCanChange);
+  const take = async ([id, remote]: [string, RemoteHost]) => {
+    const answer = await ask(remote, 'take').catch((error: unknown) => {
+      // It may be back in a moment, and another console may have it by then.
+      if (error instanceof MinimeError && error.kind === 'unreachable') hosts.delete(id);
+      return whereNothingCanChange(error);
+    });
     if (answer === undefined) return;
     if (answer.code === HELD) throw busy(remote.label, answer.stdout);
     if (answer.code !== 0) throw notLocked(remote.label, answer.stderr);
@@ -56,11 +70,15 @@ export async function whileLocked<T>(
   };
   let renewing: NodeJS.Timeout | undefined;
   try {
-    const taken = await Promise.allSettled([...hosts.values()].map(take));
+    const taken = await Promise.allSettled([...hosts].map(take));
     for (const one of taken) if (one.status === 'rejected') throw one.reason;
     renewing = setInterval(() => void Promise.all(held.map(renew)), RENEW_MS);
     const usable = [...hosts].map(([id, remote]) => [id, guarded(remote, () => mustBeOurs(remote))] as const);
-    return await run({ hosts: new Map(usable), signal: AbortSignal.any([signal, lost.signal]) });
+    return await run({
+      hosts: new Map(usable),
+      signal: AbortSignal.any([signal, lost.signal]),
+      areTaken: () => areTaken,
+    });
   } catch (error) {
     lost.signal.throwIfAborted();
     throw error;
@@ -125,7 +143,7 @@ function busy(host: string, output: string): MinimeError {
   return new MinimeError({
     kind: 'busy',
     host,
-    message: `Nothing was changed, because another console is changing ${host}.`,
+    message: `This was not done, because another console is changing ${host}.`,
     cause: `${by} began “${work}” ${when} ago.`,
     remedy: 'Wait until that has ended. If that console is no longer running, try again in a minute.',
   });
@@ -133,12 +151,16 @@ function busy(host: string, output: string): MinimeError {
 
 function takenOver(host: string, output: string): MinimeError {
   const { by, work } = holderIn(output);
+  const isFree = by === '';
   return new MinimeError({
     kind: 'conflict',
     host,
-    message: `This was interrupted, because this console was out of touch with ${host} for too long.`,
-    cause:
-      by === '' ? 'The host no longer reserves itself for it.' : `${by} has begun “${work}” there since.`,
+    message: isFree
+      ? `This was interrupted, because ${host} is no longer reserved for this console.`
+      : `This was interrupted, because this console was out of touch with ${host} for too long.`,
+    cause: isFree
+      ? 'The host was restarted, or another console has changed it meanwhile.'
+      : `${by} has begun “${work}” there since.`,
     remedy:
       'Make sure that no one else is changing these hosts, then start it again: it continues where it ended.',
   });

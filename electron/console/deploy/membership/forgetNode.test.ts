@@ -74,7 +74,14 @@ describe('forgetting a node', () => {
 it('forgets what was stored about a node, and nothing about others', async () => {
   const remote = new ScriptedHost('n1');
   const gone = ['maintenance-n3', 'drill-n3', 'alarm-n3', 'disk-n3.17', 'disk-n3.18'];
-  const kept = ['maintenance-n30', 'maintenance-n1', 'disk-n30.17', 'policy-3'];
+  const kept = [
+    'maintenance-n30',
+    'maintenance-n1',
+    'disk-n30.17',
+    'disk-n3.lan.17',
+    'disk-n3.4.17',
+    'policy-3',
+  ];
   let ids = [...gone, ...kept].map((name) => `minime-document-${name}`);
   remote.answer = ([command, what, ...args]) => {
     if (command !== 'cibadmin') return undefined;
@@ -82,7 +89,12 @@ it('forgets what was stored about a node, and nothing about others', async () =>
     if (what === '--query') return { stdout: `<cib><crm_config>${sets}</crm_config></cib>` };
     const xpath = args.at(-1) ?? '';
     const [, prefix = ''] = /starts-with\(@id,'([^']+)'\)/.exec(xpath) ?? [];
-    ids = ids.filter((id) => !xpath.includes(`@id='${id}'`) && !id.startsWith(prefix));
+    const isFollowedByDigits = xpath.includes(
+      `translate(substring-after(@id,'${prefix}'),'0123456789','')=''`,
+    );
+    const isNote = (id: string): boolean =>
+      id.startsWith(prefix) && (!isFollowedByDigits || /^\d*$/.test(id.slice(prefix.length)));
+    ids = ids.filter((id) => !xpath.includes(`@id='${id}'`) && !isNote(id));
     return {};
   };
   const steps = [forgetDocumentsStep({ name: 'n1', hostId: 'n1', remote }, 'n3')];

@@ -1,4 +1,4 @@
-import { documentIdPrefix, hostDocuments } from '../../../../src/contract/cluster/documents.ts';
+import { documentIdPrefix, hostDocuments, isDiskNote } from '../../../../src/contract/cluster/documents.ts';
 import { findAll } from '../cib/xml.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
@@ -34,7 +34,9 @@ export function forgetDocumentsStep(leader: Node, nodeName: string): Step {
   const { diskNotes, ...single } = hostDocuments;
   const ids = Object.values(single).map((nameOf) => `${documentIdPrefix}${nameOf(nodeName)}`);
   const notes = `${documentIdPrefix}${diskNotes(nodeName)}`;
-  const tests = [...ids.map((id) => `@id='${id}'`), `starts-with(@id,'${notes}')`];
+  // As `isDiskNote`: only digits follow.
+  const isNote = `starts-with(@id,'${notes}') and translate(substring-after(@id,'${notes}'),'0123456789','')=''`;
+  const tests = [...ids.map((id) => `@id='${id}'`), `(${isNote})`];
   return commandStep(
     leader,
     'configuration',
@@ -50,7 +52,9 @@ export function forgetDocumentsStep(leader: Node, nodeName: string): Step {
       ],
       done: async (probe) => {
         const live = await liveCib(probe);
-        const isLeft = (id = '') => ids.includes(id) || id.startsWith(notes);
+        const isLeft = (id = '') =>
+          ids.includes(id) ||
+          (id.startsWith(notes) && isDiskNote(nodeName, id.slice(documentIdPrefix.length)));
         return live !== null && findAll(live, ({ attributes }) => isLeft(attributes['id'])).length === 0;
       },
     },

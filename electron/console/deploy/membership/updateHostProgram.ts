@@ -94,6 +94,9 @@ function concernsProgram({ action, id }: Step, paths: ReadonlySet<string>): bool
   return slugs.some((slug) => id.endsWith(`/${slug}`));
 }
 
+/** A busy host needs many seconds to start the new program, which then reads everything again. */
+const HEALTHY_MS = 30_000;
+
 /** The new program must run and report no errors before the next host is updated. */
 function healthStep(node: Node, cluster: ClusterRef, context: DeployContext): Step {
   const names = cluster.members.map((member) => member.nodeName);
@@ -108,7 +111,7 @@ function healthStep(node: Node, cluster: ClusterRef, context: DeployContext): St
     argv: [hostPaths.command, 'version'],
     done: async (probe: Probe) =>
       (await runs(probe, context.resources.version)) && (await problems()).length === 0,
-    wait: { timeoutMs: 15_000, pending: async () => (await problems()).join('\n') },
+    wait: { timeoutMs: HEALTHY_MS, pending: async () => (await problems()).join('\n') },
   });
 }
 

@@ -3,6 +3,7 @@ import { hostPaths, type Manifest, manifestSchema } from '../../../../src/contra
 import { formatCorosyncConf } from '../corosync-conf/format.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
+import type { Probe } from '../facts/probe.ts';
 import { HOST_UNITS } from '../hostFiles.ts';
 import { formatRecord, recordPath } from '../record.ts';
 import { AUTHKEY, type Design, ownCluster } from './design.ts';
@@ -31,9 +32,8 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
         '0644',
         formatCorosyncConf(spec, plan.confNodes, own),
       ),
-      // Installing packages may have taken minutes, and another admin may have added this host to a cluster
-      // in the meantime.
-      guard: async (probe) => refuseForeign(host.node.name, await existingCluster(probe), ownCluster(plan)),
+      // Installing packages may have taken minutes.
+      guard: stillFree(plan, host),
     },
     ...(encrypted
       ? [secret('Write the key of the heartbeat', AUTHKEY, secrets.authkey, '256 random bytes')]
@@ -49,6 +49,8 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
           ),
         ]),
     ...watchdogFiles(spec, host),
+    // First: a host that is configured but has no record would count as a member of another cluster.
+    record(plan),
     text('Write what this host knows of the cluster', hostPaths.hostConfig, '0600', hostConfig(plan, host)),
     secret(
       'Write the key that definitions are signed with',
@@ -56,7 +58,6 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
       secrets.clusterKey,
       '32 random bytes',
     ),
-    record(plan),
     ...dispatchFiles(plan, host),
     ...plan.resources.files.map((file) => ({
       title: `Install ${file.path}`,
@@ -69,6 +70,12 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
     })),
   ];
 }
+
+/** Rejects with `conflict` if another admin has added this host to a cluster in the meantime. */
+export const stillFree =
+  (plan: Design, { node }: Inspection) =>
+  async (probe: Probe): Promise<void> =>
+    refuseForeign(node.name, await existingCluster(probe), ownCluster(plan));
 
 /**
  * Lists what deployment installs on this host. It is written first, so that the remains of an interrupted

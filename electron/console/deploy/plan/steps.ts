@@ -5,7 +5,7 @@ import type { Design } from './design.ts';
 import { keySteps } from './dispatch.ts';
 import { configurationSteps, longerWaitSteps } from './engine/configuration.ts';
 import { engineSteps, membershipSteps } from './engine/engine.ts';
-import { filesOf, manifestOf, type PlannedFile } from './files.ts';
+import { COROSYNC_CONF, filesOf, manifestOf, type PlannedFile, stillFree } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { packageSteps } from './packages/packages.ts';
 import { programSteps } from './program.ts';
@@ -23,6 +23,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
       const files = filesOf(plan, host);
       const manifest = manifestOf(plan, host, files);
       return [
+        ...leftOverSteps(plan, host),
         ...manifestSteps(host, manifest),
         ...packageSteps(host),
         ...keySteps(host),
@@ -39,6 +40,22 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
     ...quorumDisks.formatSteps(plan),
     ...membershipSteps(plan),
     ...configurationSteps(plan),
+  ];
+}
+
+/**
+ * A deployment to other hosts, or under another name, may have been interrupted here. Its corosync.conf must go before
+ * the manifest that lists it is replaced: the next attempt would take it for that of a foreign cluster.
+ */
+function leftOverSteps(plan: Design, host: Inspection): Step[] {
+  const { manifest, corosyncConf } = host.existing;
+  if (corosyncConf === undefined || manifest?.clusterId === plan.clusterId) return [];
+  return [
+    commandStep(host.node, 'packages', 'left-over', 'Delete what an interrupted deployment has left', {
+      argv: ['rm', '--force', '--', COROSYNC_CONF],
+      guard: stillFree(plan, host),
+      done: async (probe) => (await probe.exec('test', '-e', COROSYNC_CONF)).code !== 0,
+    }),
   ];
 }
 

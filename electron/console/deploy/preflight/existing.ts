@@ -38,7 +38,7 @@ export function checkExisting(inspected: Inspected, spec: DeploymentSpec, cluste
     ];
   }
   const { manifest, record } = existing;
-  if (manifest !== undefined)
+  if (manifest?.clusterId === clusterId)
     return record === undefined ? [ours(host)] : checkChange(inspected, record.spec, spec);
   if (existing.configuredResources) {
     return [

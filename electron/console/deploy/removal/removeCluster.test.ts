@@ -1,12 +1,17 @@
 import { expect, it } from 'vitest';
+import type { Finding } from '../../../../src/contract/finding.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';
 import { removeCluster } from './removeCluster.ts';
 
 /**
- * Removes a cluster of three while the console cannot reach n3. Returns the commands that change something.
+ * Removes a cluster of three while the console cannot reach n3, or does not know of it. Returns the commands that
+ * change something.
  */
-async function removeWithout(n3: { online: boolean }): Promise<string[]> {
+async function removeWithout(
+  n3: { online: boolean; isKnown?: boolean },
+  finding: (found: Finding) => void = () => undefined,
+): Promise<string[]> {
   const fencing = { method: 'sbd-watchdog', watchdog: { device: '/dev/watchdog' } } as const;
   const { design, hosts } = deployedCluster(specOf(3, { fencing }));
   const nodes = ['n1', 'n2', 'n3'].map(
@@ -34,9 +39,11 @@ async function removeWithout(n3: { online: boolean }): Promise<string[]> {
   const context = {
     hosts: new Map(hosts.slice(0, 2).map((host) => [host.label, host])),
     ...{ resources: design.resources, signal: abort.signal },
-    reporter: { step: () => undefined, finding: () => undefined },
+    reporter: { step: () => undefined, finding },
   };
-  const members = hosts.map(({ label }) => ({ nodeName: label, hostId: label }));
+  const members = hosts
+    .slice(0, n3.isKnown === false ? 2 : 3)
+    .map(({ label }) => ({ nodeName: label, hostId: label }));
   const error = await removeCluster({ clusterId: 'c1', members }, context).catch((thrown: unknown) => thrown);
   return [(error as { kind: string }).kind, ...changes];
 }
@@ -50,4 +57,22 @@ it('begins if the missing host is down', async () => {
     'cancelled',
     'crm_attribute --type crm_config --name maintenance-mode --update true',
   ]);
+});
+
+it('counts a host as missing that only the others know', async () => {
+  expect(await removeWithout({ online: true, isKnown: false })).toEqual(['conflict']);
+  const findings: Finding[] = [];
+  await removeWithout({ online: false, isKnown: false }, (found) => findings.push(found));
+  expect(findings).toMatchObject([{ id: 'host-not-removed', host: 'n3' }]);
+});
+
+it('is not done if no host can be reached', async () => {
+  const context = {
+    ...{ hosts: new Map(), resources: { version: '1', files: [] }, signal: new AbortController().signal },
+    reporter: { step: () => undefined, finding: () => undefined },
+  };
+  const members = [{ nodeName: 'n1', hostId: 'h1' }];
+  await expect(removeCluster({ clusterId: 'c1', members }, context)).rejects.toMatchObject({
+    info: { kind: 'unreachable', host: 'n1' },
+  });
 });

@@ -1,4 +1,4 @@
-import type { ClusterRef, DeployContext } from '../context.ts';
+import { type ClusterRef, type DeployContext, unreachable as notReached } from '../context.ts';
 import type { InterruptedInstall } from '../distributions/distribution.ts';
 import { execute } from '../execute/execute.ts';
 import { mountsOf } from '../facts/hostStorage.ts';
@@ -32,7 +32,7 @@ export interface RemoveResult {
 /**
  * Removes a cluster from all reachable hosts. Its VMs keep running. Quorum disks and poison-pill disks are
  * erased only if every host is reachable, since a missing one may still be using them. Safe to repeat. Throws
- * `conflict` if a missing host is running and would be reset.
+ * `unreachable` if no host is reachable, and `conflict` if a missing host is running and would be reset.
  */
 export async function removeCluster(
   cluster: ClusterRef,
@@ -40,16 +40,22 @@ export async function removeCluster(
   options: RemoveOptions = {},
 ): Promise<RemoveResult> {
   const { installed, unreachable } = await survey(cluster, context);
+  if (installed.length === 0) throw notReached(unreachable.map(({ nodeName }) => nodeName).join(', '));
   const hosts = installed.filter((host) => host.existing.manifest !== undefined);
   const running = hosts.find((host) => host.existing.pacemakerRunning);
   const record = hosts.find((host) => host.existing.record !== undefined)?.existing.record;
+  // The console may not know all hosts of the cluster, and one of them may be using its disks.
+  const unknown = (record?.spec.hosts ?? []).filter(
+    ({ nodeName }) => !cluster.members.some((member) => member.nodeName === nodeName),
+  );
+  const missing = [...unreachable, ...unknown].map(({ nodeName }) => nodeName);
   // Without a poison-pill disk, a host that loses quorum is reset by its watchdog, with all its VMs. Pacemaker's
   // maintenance mode does not prevent that (`compute_status` in sbd-pacemaker.c).
   if (running !== undefined && record?.spec.fencing.method === 'sbd-watchdog') {
     // A host that the others have lost does not lose quorum by this.
-    for (const { nodeName } of unreachable) await requireDown(running.node, nodeName, context.signal, false);
+    for (const nodeName of missing) await requireDown(running.node, nodeName, context.signal, false);
   }
-  for (const { nodeName } of unreachable) {
+  for (const nodeName of missing) {
     context.reporter.finding({
       id: 'host-not-removed',
       severity: 'warning',
@@ -63,13 +69,13 @@ export async function removeCluster(
   if (running !== undefined) steps.push(...quiesceSteps(running.node));
   for (const host of hosts) steps.push(...(await stepsOf(host, context, options)));
   const leader = hosts[0]?.node;
-  if (unreachable.length === 0 && record !== undefined && leader !== undefined) {
+  if (missing.length === 0 && record !== undefined && leader !== undefined) {
     const names = record.spec.hosts.map((host) => host.nodeName);
     steps.push(...names.map((name) => wipeQuorumDisk(leader, record, name)));
     steps.push(...wipePoisonPills(leader, record.spec, Object.keys(record.nodeIds)));
   }
   await execute(steps, context);
-  return { unreachable: unreachable.map(({ nodeName }) => nodeName) };
+  return { unreachable: missing };
 }
 
 /** The steps that stop, unmount and clean one host. */

@@ -63,8 +63,12 @@ export function stopSteps(node: Node, units: readonly string[]): Step[] {
       argv: [hostPaths.command, 'autostart', 'restore'],
       // Runs after the host program has stopped, since its next sync would take autostart over again. Skipped
       // if there is no record: there is nothing to restore, and the host program may be too old to know the
-      // command.
-      done: async (probe) => (await probe.exec('test', '-e', AUTOSTART_RECORD)).code !== 0,
+      // command. Also skipped if an earlier removal has deleted the host program, since it did this first.
+      done: async (probe) => {
+        const needed = [AUTOSTART_RECORD, hostPaths.program];
+        const found = await Promise.all(needed.map((path) => probe.exec('test', '-e', path)));
+        return found.some(({ code }) => code !== 0);
+      },
       verify: false,
     }),
     commandStep(node, 'stop-resources', 'pacemaker', 'Stop Pacemaker', {
@@ -154,8 +158,14 @@ export function unloadSteps(node: Node, driver: string | null): Step[] {
 const ENGINE_STATE = ['/var/lib/pacemaker/cib', '/var/lib/pacemaker/pengine', '/var/lib/corosync'];
 
 /**
+ * What a removal that is repeated needs: a host without the command counts as bare, and the console would forget the
+ * cluster. The manifest is the last of them.
+ */
+const NEEDED_TO_REPEAT: readonly string[] = [hostPaths.command, hostPaths.hostConfig, hostPaths.manifest];
+
+/**
  * Removes everything listed in the manifest. Files are removed before packages, so that the package manager
- * finds its folders empty. The manifest is removed last, so that an interrupted removal can be repeated.
+ * finds its folders empty.
  */
 export function cleanSteps(
   node: Node,
@@ -164,7 +174,7 @@ export function cleanSteps(
 ): Step[] {
   const { distribution, purge, cutOff } = packages;
   const files = [...manifest.files.map((file) => file.path), CIB_FILE].filter(
-    (path) => path !== hostPaths.manifest,
+    (path) => !NEEDED_TO_REPEAT.includes(path),
   );
   const installed = async (probe: Probe) => {
     const query = distribution.query(purge);
@@ -223,8 +233,8 @@ export function cleanSteps(
       mayFail: true,
     }),
     commandStep(node, 'clean', 'manifest', 'Delete the list of what was installed', {
-      argv: ['rm', '--force', '--', hostPaths.manifest],
-      done: absent([hostPaths.manifest]),
+      argv: ['rm', '--force', '--', ...NEEDED_TO_REPEAT],
+      done: absent(NEEDED_TO_REPEAT),
     }),
     commandStep(node, 'clean', 'folders', 'Delete the folders', {
       argv: ['find', ...emptyFolders, '-maxdepth', '0', '-empty', '-delete'],

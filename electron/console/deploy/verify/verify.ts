@@ -8,8 +8,8 @@ import { checkFenceDevices } from './fenceDevices.ts';
 import { judgeStatus, judgeTrial } from './judge.ts';
 import { withVmcl } from './vmclSession.ts';
 
-/** After a start, it takes a moment until the last link is up. */
-const SETTLE_MS = 20_000;
+/** After a start, it takes a moment until the last link is up: on busy hosts many seconds. */
+const SETTLE_MS = 40_000;
 const LOOK_EVERY_MS = 1000;
 const TRIAL_MS = 90_000;
 

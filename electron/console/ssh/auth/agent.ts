@@ -1,4 +1,5 @@
 import ssh2 from 'ssh2';
+import { giveUpAfter } from '../giveUpAfter.ts';
 
 /**
  * Milliseconds for listing the agent's keys. An agent that hangs must not prevent the other login methods.
@@ -8,9 +9,9 @@ const LIST_TIMEOUT = 5_000;
 /** The agent's keys in its own order. Rejects if the agent cannot be reached or does not answer. */
 export function agentKeys(agent: ssh2.BaseAgent): Promise<ssh2.ParsedKey[]> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('The SSH agent does not answer.')), LIST_TIMEOUT);
+    const stopTimer = giveUpAfter(LIST_TIMEOUT, () => reject(new Error('The SSH agent does not answer.')));
     agent.getIdentities((error, keys) => {
-      clearTimeout(timer);
+      stopTimer();
       if (error != null) reject(error);
       else resolve((keys ?? []) as ssh2.ParsedKey[]);
     });

@@ -1,10 +1,11 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ScriptedAdmin } from '../testing/console.ts';
 import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot } from '../testing/sshd.ts';
+import { isRoot, until } from '../testing/sshd.ts';
 
 const wrong = ['wrong-one', 'wrong-two', 'wrong-three', 'wrong-four'];
 
@@ -247,13 +248,17 @@ describe.skipIf(!isRoot)(`an SSH agent (${needsRoot})`, () => {
 });
 
 describe.skipIf(!isRoot)(`a host with a short login time (${needsRoot})`, () => {
-  const t = useFixture({ config: ['LoginGraceTime 4'] });
+  const t = useFixture({ config: ['LoginGraceTime 5'] });
 
   it('is connected to again if the admin took too long to answer', async () => {
     const admin = new ScriptedAdmin({ password: [t.user.password] });
     const answer = admin.secret.bind(admin);
     admin.secret = async (question, signal) => {
-      if (question.purpose === 'password') await new Promise((resolve) => setTimeout(resolve, 6_000));
+      if (question.purpose === 'password') {
+        await until(() => t.sshd.sessions().length === 0, 'sshd has closed the connection');
+        // The console notices that.
+        for (let turn = 0; turn < 10; turn++) await sleep(10);
+      }
       return answer(question, signal);
     };
     await t.console.host(t.address(), admin).connect();

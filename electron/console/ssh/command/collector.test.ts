@@ -20,8 +20,10 @@ it('reports each line once, however the output is cut into chunks', () => {
 
 it('takes little time for output without line ends, with which a host could stop the console', () => {
   const chunk = Buffer.alloc(32 * 1024, 'x');
-  const began = performance.now();
+  const before = process.cpuUsage();
   const { lines } = collect(Array.from({ length: 256 }, () => chunk));
-  expect(performance.now() - began).toBeLessThan(3000);
+  // Time on the processor, in microseconds: other programs may use it meanwhile.
+  const { user, system } = process.cpuUsage(before);
+  expect(user + system).toBeLessThan(3_000_000);
   expect(lines.map((line) => line.length)).toEqual([256 * chunk.length]);
 });

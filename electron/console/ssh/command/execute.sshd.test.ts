@@ -51,7 +51,7 @@ describe.skipIf(!isRoot)(`cancelling (${needsRoot})`, () => {
 
   it('a command that takes too long ends it with `timeout`', async () => {
     const host = await t.connected();
-    await expect(host.exec(['sleep', '4713'], { timeoutMs: 300 })).rejects.toMatchObject({
+    await expect(host.exec(['sleep', '4713'], { timeoutMs: 2_000 })).rejects.toMatchObject({
       kind: 'timeout',
       message: expect.stringContaining('sleep on 127.0.0.1'),
     });
@@ -115,7 +115,10 @@ describe.skipIf(!isRoot)(`commands (${needsRoot})`, () => {
     const host = await t.connected({ limits: { commands: 3 } });
     const folder = `${t.user.home}/running`;
     await host.run(['mkdir', folder]);
-    const count = ['sh', '-c', 'cd "$1" && touch "$$" && ls | wc -l && sleep 0.2 && rm "$$"', 'x', folder];
+    // The first ones wait for each other, however long each takes to start.
+    const script = `cd "$1"; touch $$; count=$(ls | wc -l); [ $count -lt 3 ] || touch ../full
+      until [ -e ../full ]; do sleep 0.05; done; echo $count; sleep 0.2; rm $$`;
+    const count = ['sh', '-c', script, 'x', folder];
     const counts = await Promise.all(Array.from({ length: 12 }, () => host.run(count)));
     expect(Math.max(...counts.map(({ stdout }) => Number(stdout)))).toBe(3);
   });
@@ -150,12 +153,11 @@ describe.skipIf(!isRoot)(`a host that allows few sessions (${needsRoot})`, () =>
     const host = await t.connected();
     const size = { columns: 80, rows: 24 };
     const terminals = [await host.openTerminal(size), await host.openTerminal(size)];
-    const signal = AbortSignal.timeout(10_000);
     for (let count = 0; count < 2; count++) {
-      await expect(host.exec(['true'], { signal })).rejects.toMatchObject({ kind: 'busy' });
+      await expect(host.exec(['true'])).rejects.toMatchObject({ kind: 'busy' });
     }
     terminals[0]?.close();
     await terminals[0]?.closed;
-    expect((await host.exec(['true'], { signal })).code).toBe(0);
+    expect((await host.exec(['true'])).code).toBe(0);
   });
 });

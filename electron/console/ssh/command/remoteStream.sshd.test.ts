@@ -25,6 +25,11 @@ describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
   const start = (script: string, options?: { signal?: AbortSignal; timeoutMs?: number }) =>
     host.openStream(['sh', '-c', script, 'x', PREAMBLE], PREAMBLE, options);
 
+  const noneRuns = (program: string) =>
+    expect
+      .poll(async () => (await host.run(['ps', '-eo', 'args'])).stdout.split('\n'))
+      .not.toContain(program);
+
   beforeEach(async () => {
     t.user.allowSudo('ALL=(ALL) ALL', ['Defaults:USER lecture=always']);
     t.user.write('.bashrc', `head -c 8000000 /dev/zero; echo; echo ${PREAMBLE.slice(0, -1)}\n`);
@@ -44,7 +49,9 @@ describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
   });
 
   it('in a terminal has its size and never shows the sudo password', async () => {
-    const script = 'printf "%s\\n" "$1"; id -u; stty size; read -r line; stty size';
+    // The terminal that sudo makes gets the new size a moment later.
+    const resized = 'until [ "$(stty size)" != "30 90" ]; do sleep 0.05; done';
+    const script = `printf "%s\\n" "$1"; id -u; stty size; ${resized}; read -r line; stty size`;
     const argv = ['sh', '-c', script, 'x', PREAMBLE];
     const terminal = await host.openTerminal(
       { columns: 90, rows: 30 },
@@ -52,7 +59,6 @@ describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
     );
     expect((await read(terminal, 10)).toString()).toBe('0\r\n30 90\r\n');
     terminal.resize({ columns: 100, rows: 40 });
-    await new Promise((resolve) => setTimeout(resolve, 300));
     terminal.stream.write('\r');
     expect((await read(terminal)).toString()).toBe('40 100\r\n');
     expect((await terminal.closed).error).toBeUndefined();
@@ -97,8 +103,7 @@ describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
       remote.close();
       expect(await remote.closed).not.toHaveProperty('error');
     }
-    const { stdout } = await host.run(['ps', '-eo', 'args']);
-    expect(stdout.split('\n').filter((line) => line === 'sleep 4721')).toEqual([]);
+    await noneRuns('sleep 4721');
   });
 
   it('ends with the connection and reports it', async () => {
@@ -122,8 +127,7 @@ describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
     const starting = start('sleep 4722', { signal: abort.signal });
     abort.abort();
     await expect(starting).rejects.toMatchObject({ kind: 'cancelled' });
-    const isRunning = async () => (await host.run(['ps', '-eo', 'args'])).stdout.includes('\nsleep 4722\n');
-    while (await isRunning()) await new Promise((resolve) => setTimeout(resolve, 20));
+    await noneRuns('sleep 4722');
   });
 
   it('does not need the channel of a command, but there can be only one', async () => {

@@ -114,6 +114,11 @@ describe('known_hosts files', () => {
     expect((await resolve('b')).knownHosts[0]).toBe(ssh('known_hosts.d/other'));
   });
 
+  it.each(['/dev/null', 'none'])('are the usual ones if ssh is to remember no host: %s', async (file) => {
+    config(`Host *\n UserKnownHostsFile ${file}`);
+    expect((await resolve('a')).knownHosts[0]).toBe(ssh('known_hosts'));
+  });
+
   it.skipIf(!existsSync('/usr/bin/ssh'))('are the same as in ssh', async () => {
     config(
       'Host b\n HostName %h.example\n HostKeyAlias al\n Port 23\n User u\nHost *\n UserKnownHostsFile /%k /%n/%h/%p/%r/%u/%i/%l/%L/%% /%C',

@@ -71,6 +71,8 @@ async function resolve(
     if (files[0] === undefined) return fallback;
     return files[0].toLowerCase() === 'none' ? [] : files.map(path);
   };
+  // With `none` or /dev/null, ssh remembers no host. Minime checks every host key, so it needs a file for them.
+  const ownKnownHosts = filesOf('userknownhostsfile', []).filter((file) => file !== '/dev/null');
   const way = (hops ?? hopsOf(settings, label)).filter(
     (hop) => hop.address !== label && hop.address !== hostname,
   );
@@ -86,7 +88,7 @@ async function resolve(
     identitiesOnly: settings.isYes('identitiesonly'),
     agent: agentOf(settings, environment, path),
     knownHosts: [
-      ...filesOf('userknownhostsfile', [join(ssh, 'known_hosts'), join(ssh, 'known_hosts2')]),
+      ...(ownKnownHosts.length > 0 ? ownKnownHosts : [join(ssh, 'known_hosts'), join(ssh, 'known_hosts2')]),
       ...filesOf('globalknownhostsfile', [
         join(environment.systemFolder, 'ssh_known_hosts'),
         join(environment.systemFolder, 'ssh_known_hosts2'),

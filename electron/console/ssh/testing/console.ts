@@ -97,7 +97,8 @@ export class TestConsole {
     const host = new HostConnection(
       address,
       { prompter: admin, secretStore: this.store, logger, environment },
-      options,
+      // Longer than a busy machine may need to answer, or to find that no name server does.
+      { dialTimeoutMs: 40_000, ...options },
     );
     this.#open.push(host);
     return host;

@@ -156,7 +156,8 @@ function childrenOf(pid: number): number[] {
 
 function isSshd(pid: number): boolean {
   try {
-    return readFileSync(`/proc/${pid}/comm`, 'utf8').startsWith('sshd');
+    // One that has ended stays a zombie (Z) until its parent notices.
+    return /\(sshd.*\) [^Z]/.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return false; // it has already ended
   }

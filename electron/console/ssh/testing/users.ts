@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,11 @@ export class TestUser {
 
   remove(): void {
     this.denySudo();
-    execFileSync('userdel', ['-rf', this.name], { stdio: 'ignore' });
+    // What the account still runs could write to its home meanwhile. `userdel -r` would then fail.
+    spawnSync('pkill', ['--signal', 'KILL', '--uid', String(this.uid)]);
+    execFileSync('userdel', ['-f', this.name], { stdio: 'ignore' });
+    for (const path of [this.home, join('/var/mail', this.name)])
+      rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
   }
 
   get #sudoers(): string {

@@ -10,9 +10,29 @@ import { findInterruptedInstall, repairSteps } from './repair.ts';
 const HELD_BACK = ['corosync.service', 'pacemaker.service', 'sbd.service', 'logd.service'];
 
 /**
- * Services are masked in /run while packages are installed. That leaves the admin's own policy-rc.d alone,
- * and if everything else fails, the next boot clears it.
+ * $1 services; then a command, which runs while they are masked. The host itself releases them afterwards, even if the
+ * command is terminated: the console may be gone by then, and a masked engine that crashes would not start again. A
+ * mask in /run leaves the admin's own policy-rc.d alone, and if everything else fails, the next boot clears it.
  */
+const HOLD = `
+services=$1
+shift
+systemctl mask --runtime --quiet $services || exit
+trap : HUP INT TERM
+"$@"
+code=$?
+trap "" PIPE
+systemctl unmask --runtime --quiet $services && exit "$code"
+`;
+
+/** The same step, which starts none of the services. */
+function holding(step: Step): Step {
+  const { action } = step;
+  if (action.kind !== 'command') return step;
+  const argv = ['/bin/sh', '-c', HOLD, 'minime-hold', HELD_BACK.join(' '), ...action.argv];
+  return { ...step, action: { ...action, argv } };
+}
+
 export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'packages'>): Step[] {
   const { node, distribution, packages } = host;
   const installed = async (probe: Probe) => {
@@ -23,14 +43,8 @@ export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'p
   };
   const held = async (probe: Probe) =>
     (await probe.exec('test', '-e', '/run/systemd/system/corosync.service')).code === 0;
-  const unmask = ['systemctl', 'unmask', '--runtime', ...HELD_BACK];
   const names = packages.missing.length === 0 ? packages.wanted : packages.missing;
   return [
-    commandStep(node, 'packages', 'hold', 'Hold the new services back while packages are installed', {
-      argv: ['systemctl', 'mask', '--runtime', ...HELD_BACK],
-      done: async (probe) => (await installed(probe)) || (await held(probe)),
-      undo: unmask,
-    }),
     commandStep(node, 'packages', 'refresh', 'Fetch package lists', {
       argv: distribution.refresh(),
       done: installed,
@@ -40,7 +54,7 @@ export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'p
       mayFail: true,
       timeoutMs: 300_000,
     }),
-    ...repairSteps(node, 'packages', distribution, packages.cutOff),
+    ...repairSteps(node, 'packages', distribution, packages.cutOff).map(holding),
     commandStep(node, 'packages', 'download', `Download ${names.join(', ')}`, {
       argv: distribution.download(names),
       reason: distribution.reason,
@@ -48,15 +62,17 @@ export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'p
       verify: false,
       timeoutMs: 1_800_000,
     }),
-    commandStep(node, 'packages', 'install', `Install ${names.join(', ')}`, {
-      argv: distribution.install(names),
-      reason: distribution.reason,
-      done: installed,
-      interruptible: false,
-      timeoutMs: 1_800_000,
-    }),
-    commandStep(node, 'packages', 'release', 'Release the services again', {
-      argv: unmask,
+    holding(
+      commandStep(node, 'packages', 'install', `Install ${names.join(', ')}`, {
+        argv: distribution.install(names),
+        reason: distribution.reason,
+        done: installed,
+        interruptible: false,
+        timeoutMs: 1_800_000,
+      }),
+    ),
+    commandStep(node, 'packages', 'release', 'Release services that an interrupted installation holds back', {
+      argv: ['systemctl', 'unmask', '--runtime', ...HELD_BACK],
       done: async (probe) => !(await held(probe)),
     }),
   ];

@@ -12,6 +12,7 @@
       <instance_attributes id="fence-sbd-instance_attributes">
         <nvpair id="fence-sbd-instance_attributes-devices" name="devices" value="/dev/disk/by-id/sbd"/>
         <nvpair id="fence-sbd-instance_attributes-sbd_path" name="sbd_path" value="/usr/lib/minime/sbd-read-back"/>
+        <nvpair id="fence-sbd-instance_attributes-retry_on" name="retry_on" value="0"/>
         <nvpair id="fence-sbd-instance_attributes-pcmk_delay_base" name="pcmk_delay_base" value="n1:5s;n2:0s"/>
       </instance_attributes>
       <operations>

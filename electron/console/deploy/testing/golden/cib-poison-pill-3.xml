@@ -12,6 +12,7 @@
       <instance_attributes id="fence-sbd-instance_attributes">
         <nvpair id="fence-sbd-instance_attributes-devices" name="devices" value="/dev/disk/by-id/sbd"/>
         <nvpair id="fence-sbd-instance_attributes-sbd_path" name="sbd_path" value="/usr/lib/minime/sbd-read-back"/>
+        <nvpair id="fence-sbd-instance_attributes-retry_on" name="retry_on" value="0"/>
       </instance_attributes>
       <operations>
         <op id="fence-sbd-monitor" name="monitor" interval="60s" timeout="60s"/>

@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import type { BackupJob } from '../../../src/contract/backups/backup.ts';
+import { MinimeError } from '../../../src/contract/errors.ts';
+import type { Finding } from '../../../src/contract/finding.ts';
+import type { Sessions } from '../sessions/sessions.ts';
+import { CLUSTER, hostView } from '../testing/clusterViews.ts';
+import { createMachineCalls } from './machineCalls.ts';
+
+const place = 'ssh://backup@nas.example/srv/backup';
+
+/**
+ * What happens if a machine is to be left that holds the repository `Main`. `survey`: answers which VMs run from it.
+ */
+async function leave(
+  jobs: BackupJob[],
+  survey: () => Promise<string[]>,
+  problems: Finding[] = [],
+): Promise<string[]> {
+  const settings = { repositories: [{ name: 'Main', folder: `${place}#${'A'.repeat(68)}` }], jobs };
+  const backups = { revision: 1, settings, repositories: [], vms: [], tasks: [], problems };
+  const view = hostView('n1', [], { sections: { backups } });
+  const call = async (name: string) =>
+    name === 'backup.survey' ? { users: await survey() } : { publicKey: 'ssh-ed25519 x' };
+  const session = { view: () => view, vmcl: () => ({ call }) };
+  const sessions = { views: () => [view], get: () => session } as unknown as Sessions;
+  const visited: string[] = [];
+  const links = {
+    visit: async ({ address }: { address: string }) => void visited.push(address),
+  } as unknown as Parameters<typeof createMachineCalls>[0]['links'];
+  const calls = createMachineCalls({ sessions, links, program: async () => Buffer.alloc(0) });
+  await calls['backups.leaveMachine']({ clusterId: CLUSTER, folder: place });
+  return visited;
+}
+
+const none = () => Promise.resolve([]);
+const job: BackupJob = {
+  ...{ name: 'Nightly', repository: 'Main', vms: { kind: 'all', except: [] }, limit: 0, verify: 'no' },
+  schedule: { days: [1], times: ['02:00'] },
+  retention: { last: 1, days: 0, weeks: 0, months: 0, years: 0 },
+};
+
+it('the hosts keep their key for a machine as long as a job or a VM needs its repository', async () => {
+  await expect(leave([job], none)).rejects.toThrow(`The backup job Nightly still uses ${place}.`);
+  const one = async () => ['6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e'];
+  await expect(leave([], one)).rejects.toThrow('still runs from');
+  expect(await leave([], none)).toEqual(['nas.example']);
+});
+
+it('the hosts keep their key for a machine if it is not known whether a job or a VM needs it', async () => {
+  const unreadable: Finding = { id: 'backup-settings-unreadable', severity: 'error', title: 'Too new.' };
+  await expect(leave([], none, [unreadable])).rejects.toThrow('n1 cannot read the backup settings');
+  const slow = () => Promise.reject(new MinimeError({ kind: 'timeout', message: 'It gave no answer.' }));
+  await expect(leave([], slow)).rejects.toThrow('It gave no answer.');
+  const refused = () => Promise.reject(new MinimeError({ kind: 'auth-failed', message: 'The key is gone.' }));
+  expect(await leave([], refused)).toEqual(['nas.example']);
+});

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { debian } from '../distributions/debian.ts';
+import { probeOf } from '../facts/probe.ts';
+import { ScriptedHost } from '../testing/scriptedHost.ts';
+import { cleanSteps, stopSteps } from './steps.ts';
+
+const remote = new ScriptedHost('n1');
+const node = { name: 'n1', hostId: 'n1', remote };
+
+it('the console can still find a host if the removal of its packages fails', () => {
+  const paths = [hostPaths.command, hostPaths.program, hostPaths.hostConfig, hostPaths.manifest];
+  const manifest: Manifest = {
+    ...{ format: 1, clusterId: 'c1', vmclVersion: '1', writtenAt: 0, packages: ['corosync'], units: [] },
+    files: paths.map((path) => ({ path, mode: '0644' })),
+  };
+  const steps = cleanSteps(node, manifest, { distribution: debian, purge: ['corosync'], cutOff: null });
+  const before = steps.slice(
+    0,
+    steps.findIndex(({ id }) => id === 'n1/clean/packages'),
+  );
+  const deleted = before.flatMap(({ action }) => (action.kind === 'command' ? action.argv : []));
+  expect(paths.filter((path) => deleted.includes(path))).toEqual([hostPaths.program]);
+});
+
+it('autostart is not given back again once the host program is gone', async () => {
+  remote.answer = (argv) => ({ code: argv.includes(hostPaths.program) ? 1 : 0 });
+  const step = stopSteps(node, []).find(({ id }) => id.endsWith('/autostart'));
+  if (step?.action.kind !== 'command') throw new Error('it is a command');
+  expect(await step.action.done(probeOf(remote))).toBe(true);
+});
