@@ -1,8 +1,4 @@
-import {
-  type CallResult,
-  type ConsoleBridge,
-  type ConsoleEvent,
-} from '../../contract/console-api/consoleApi.ts';
+import type { CallResult, ConsoleBridge, ConsoleEvent } from '../../contract/console-api/consoleApi.ts';
 import type { StreamReply } from '../../contract/console-api/stream.ts';
 import {
   packStreamData,
@@ -223,18 +219,21 @@ class WebLink {
   }
 
   async #letIn(socket: PageSocket, proving: Proving, message: WebServerMessage): Promise<void> {
+    const { sessionStorage: session } = this.#page;
     if (message.type === 'proof') {
       const answer = await proving.answer(message);
-      if (answer === null) this.#refuse(socket, impostor);
-      else this.#send(socket, answer);
+      if (answer === null) return this.#refuse(socket, impostor);
+      if (this.#key !== null) session.setItem(SESSION_ITEM, await sign(this.#key, WEB_SESSION_TEXT));
+      this.#send(socket, answer);
     } else if (message.type === 'welcome' && proving.serverIsGenuine) {
-      if (this.#key !== null) {
-        this.#page.sessionStorage.setItem(SESSION_ITEM, await sign(this.#key, WEB_SESSION_TEXT));
-      }
       this.#key = null;
       this.#attempt = 0;
       this.#setConnected(true);
       this.#first.ready();
+    } else if (message.type === 'denied' && this.#key !== null && session.getItem(SESSION_ITEM) !== null) {
+      // This page may have used the key itself, and lost the link before the welcome. Its session works then.
+      this.#key = null;
+      socket.close();
     } else {
       this.#refuse(socket, message.type === 'denied' ? notLetIn : impostor);
     }
@@ -260,7 +259,8 @@ class WebLink {
   }
 
   #setConnected(connected: boolean): void {
-    if (connected === this.#connected) return;
+    // Reports a refusal even if the link was down already: the page waits for it to come back.
+    if (connected === this.#connected && this.#refusal === null) return;
     this.#connected = connected;
     for (const listener of this.#linkListeners) listener(connected, this.#refusal ?? undefined);
   }

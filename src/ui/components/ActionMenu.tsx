@@ -22,7 +22,10 @@ interface ActionMenuProps {
 
 /** A button that opens a menu of actions. */
 export function ActionMenu({ items, text, label, size = 'default', isDisabled = false }: ActionMenuProps) {
-  const [open, setOpen] = useState(false);
+  /** Stays as it was opened: an entry must not move while the admin clicks on it. Null while closed. */
+  const [opened, setOpened] = useState<readonly ActionMenuItem[] | null>(null);
+  const setOpen = (isOpen: boolean) => setOpened(isOpen ? items : null);
+  const open = opened !== null;
   return (
     <Dropdown
       isOpen={open}
@@ -48,7 +51,7 @@ export function ActionMenu({ items, text, label, size = 'default', isDisabled = 
       )}
     >
       <DropdownList>
-        {items.map(({ label: name, ...item }) => (
+        {(opened ?? items).map(({ label: name, ...item }) => (
           <DropdownItem key={name} {...item}>
             {name}
           </DropdownItem>

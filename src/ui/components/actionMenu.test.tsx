@@ -16,3 +16,14 @@ it('leaves the focus on its button after an entry was chosen, so that a dialog c
   expect(onClick).toHaveBeenCalledOnce();
   expect(document.activeElement).toBe(button);
 });
+
+it('keeps its entries in place while it is open', async () => {
+  const [shutDown, start] = ['Shut down', 'Start'].map((label) => ({ label, onClick: () => undefined }));
+  const menu = (...items: (typeof start)[]) => (
+    <ActionMenu text="Host" items={items.flatMap((item) => item ?? [])} />
+  );
+  const { rerender } = render(menu(start));
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Host' })));
+  rerender(menu(shutDown));
+  expect(screen.getByRole('menuitem').textContent).toBe('Start');
+});

@@ -8,6 +8,7 @@ import {
   formatPart,
   formatPercent,
   formatSpan,
+  shortenMiddle,
 } from './format.ts';
 
 describe('numbers for people', () => {
@@ -55,5 +56,9 @@ describe('numbers for people', () => {
 
   it('never shows an age in the future', () => expect(formatAge(2000, 1000)).toBe('0 s ago'));
   it('rounds percent', () => expect(formatPercent(33.4)).toBe('33 %'));
+  it('shortens a text in the middle', () => {
+    expect(shortenMiddle('kvm12.example.net', 17)).toBe('kvm12.example.net');
+    expect(shortenMiddle('kvm12.rack-4.example.net', 13)).toBe('kvm12.ra….net');
+  });
   it('counts', () => expect([count(1, 'host'), count(2, 'host')]).toEqual(['1 host', '2 hosts']));
 });

@@ -50,7 +50,7 @@ export const texts = {
   more: (field: string) => `${field}: more`,
   forSpan: (span: string) => `for ${span}`,
   since: (moment: string) => `since ${moment}`,
-  lastContact: (age: string) => `last contact ${age}`,
+  lastContact: (age: string) => `seen ${age}`,
   notUpToDate: 'not up to date',
   wayOut: 'Press Ctrl+Alt+Shift to get back to the buttons.',
   health: {

@@ -66,7 +66,7 @@ describe('the console', () => {
       name: /kvm3/,
     });
     expect(within(row).getByText('Down')).toBeTruthy();
-    expect(within(row).getByText(/^last contact .* ago$/)).toBeTruthy();
+    expect(within(row).getByText(/^seen .* ago$/)).toBeTruthy();
     expect(within(row).queryByText('Online')).toBeNull();
   });
 
@@ -154,7 +154,35 @@ describe('questions from a connection', () => {
   });
 });
 
+it('does not accept the keys of two hosts with a double click', async () => {
+  const snapshot = prompting();
+  const [first] = snapshot.prompts;
+  if (first === undefined) throw new Error('no prompt');
+  snapshot.prompts = [first, { ...first, id: 'p3', host: 'kvm8' }];
+  const bridge = await open(snapshot, '#/hosts', {
+    'prompts.answer': ({ promptId }, core) => {
+      core.emit('prompt.closed', { promptId });
+      return {};
+    },
+  });
+  const accept = () => screen.getByRole('button', { name: 'Accept and connect' });
+  for (let click = 0; click < 2; click++) await act(async () => fireEvent.click(accept()));
+  expect(bridge.calls.filter(({ name }) => name === 'prompts.answer')).toHaveLength(1);
+});
+
 describe('adding a host', () => {
+  it('keeps the input if a first cluster appears meanwhile', async () => {
+    const bridge = await open(empty(), '#/');
+    fireEvent.click(screen.getByRole('button', { name: 'Add your first host' }));
+    const address = () => within(screen.getByRole('dialog')).getByLabelText<HTMLInputElement>(/^Address/);
+    fireEvent.change(address(), { target: { value: 'kvm7' } });
+    const [first] = healthy().hosts;
+    if (first === undefined) throw new Error('no host');
+    await act(async () => bridge.emit('host.added', first));
+    await act(async () => void window.dispatchEvent(new Event('hashchange')));
+    expect(address().value).toBe('kvm7');
+  });
+
   it('keeps the input and shows why the core refused it', async () => {
     await open(bare(), '#/hosts', {
       'hosts.add': () => {
@@ -168,6 +196,19 @@ describe('adding a host', () => {
     await act(async () => fireEvent.click(within(dialog).getByRole('button', { name: 'Add host' })));
     expect(within(dialog).getByText('kvm7 is in the inventory already.')).toBeTruthy();
     expect((address as HTMLInputElement).value).toBe('kvm7');
+  });
+});
+
+describe('a deployment', () => {
+  const link = () => screen.queryByRole('link', { name: 'Deploy' });
+
+  it('that failed stays within reach although all its hosts have joined the cluster', async () => {
+    await open(healthy(), overview);
+    expect(link()).toBeNull();
+    cleanup();
+    window.sessionStorage.setItem('minime-deploy', JSON.stringify({ step: 'run', draft: {}, runId: 'o1' }));
+    await open(healthy(), overview);
+    expect(link()?.getAttribute('href')).toBe('#/deploy');
   });
 });
 

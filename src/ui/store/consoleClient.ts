@@ -51,9 +51,17 @@ export function createConsoleClient(bridge: ConsoleBridge, now: () => number = D
       store.setState((state) => ({
         ...{ linkUp, linkEnd: end ?? null },
         linkLostAt: linkUp ? null : (state.linkLostAt ?? now()),
+        // Without a snapshot, there is no screen that could say so.
+        ...(end === undefined || state.phase === 'ready'
+          ? {}
+          : { phase: 'failed' as const, startError: end }),
       }));
     },
-    onError: (startError) => store.setState({ phase: 'failed', startError }),
+    onError: (startError) =>
+      store.setState((state) =>
+        // The link was lost again at once. The screen stays as it is: the admin may be typing there.
+        state.phase === 'ready' && !state.linkUp ? {} : { phase: 'failed', startError },
+      ),
   });
   const dispose = () => {
     endFollowing();

@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from '../../contract/console-api/consoleApi.ts';
 import type { StreamReply, StreamRequest } from '../../contract/console-api/stream.ts';
-import { toErrorInfo } from '../../contract/errors.ts';
+import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 
 export type Handlers = {
   [K in ConsoleCallName]?: (
@@ -29,7 +29,7 @@ export class ScriptedBridge implements ConsoleBridge {
   readonly #events = new Set<(event: ConsoleEvent) => void>();
   readonly streamRequests: StreamRequest[] = [];
   readonly #streams = new Set<(reply: StreamReply) => void>();
-  readonly #links = new Set<(connected: boolean) => void>();
+  readonly #links = new Set<(connected: boolean, end?: ErrorInfo) => void>();
   #sequence: number;
 
   constructor(snapshot: Snapshot, handlers: Handlers = {}) {
@@ -86,7 +86,8 @@ export class ScriptedBridge implements ConsoleBridge {
     for (const listener of this.#events) listener(event);
   }
 
-  setLink(connected: boolean): void {
-    for (const listener of this.#links) listener(connected);
+  /** `end`: why the link never comes back. */
+  setLink(connected: boolean, end?: ErrorInfo): void {
+    for (const listener of this.#links) listener(connected, end);
   }
 }

@@ -13,11 +13,13 @@ interface HostSelectProps {
 /** Selects one host of a cluster. Empty for none. */
 export function HostSelect({ label, value, hosts, none, onChange }: HostSelectProps) {
   const id = useId();
+  // Otherwise the field would show another host than the selected one once that is no longer offered.
+  const all = value === '' || hosts.includes(value) ? hosts : [...hosts, value];
   return (
     <FormGroup label={label} fieldId={id}>
       <FormSelect id={id} value={value} onChange={(_event, host) => onChange(host)}>
         {none === undefined ? null : <FormSelectOption value="" label={none} />}
-        {hosts.map((host) => (
+        {all.map((host) => (
           <FormSelectOption key={host} value={host} label={host} />
         ))}
       </FormSelect>

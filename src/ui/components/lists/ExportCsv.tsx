@@ -17,7 +17,7 @@ export function ExportCsv({ name, lines }: ExportCsvProps) {
     download({ name: file, type: 'text/csv', text: csvText(lines()) });
   };
   return (
-    <Button variant="secondary" size="sm" onClick={save}>
+    <Button variant="secondary" onClick={save}>
       {texts.exportCsv}
     </Button>
   );

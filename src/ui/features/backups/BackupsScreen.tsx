@@ -50,19 +50,9 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
       <Nothing title={words.notConnected}>{words.notConnectedHint}</Nothing>
     );
   }
-  const dialog = isSettingUp ? (
-    <RepositoryDialog
-      clusterId={id}
-      backups={backups}
-      hosts={cluster.hosts.filter(({ member }) => member !== null).map(({ name }) => name)}
-      isEmbedded={cluster.viewFrom.embedded}
-      vms={vms}
-      close={() => setSettingUp(false)}
-    />
-  ) : null;
-  if (backups.settings.repositories.length === 0) {
-    return (
-      <>
+  return (
+    <>
+      {backups.settings.repositories.length === 0 ? (
         <Nothing
           title={words.none}
           actions={
@@ -73,20 +63,28 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
         >
           {words.why}
         </Nothing>
-        {dialog}
-      </>
-    );
-  }
-  return (
-    <>
-      <TasksPanel clusterId={id} tasks={backups.tasks} />
-      <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
-      <LostVmsPanel cluster={cluster} vms={vms} stored={stored} />
-      <div className="mm-halves">
-        <JobsPanel clusterId={id} backups={backups} vms={vms} />
-        <RepositoriesPanel clusterId={id} backups={backups} add={() => setSettingUp(true)} />
-      </div>
-      {dialog}
+      ) : (
+        <>
+          <TasksPanel clusterId={id} tasks={backups.tasks} />
+          <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
+          <LostVmsPanel cluster={cluster} vms={vms} stored={stored} />
+          <div className="mm-halves">
+            <JobsPanel clusterId={id} backups={backups} vms={vms} />
+            <RepositoriesPanel clusterId={id} backups={backups} add={() => setSettingUp(true)} />
+          </div>
+        </>
+      )}
+      {/* Stays open if another admin creates the first repository meanwhile. */}
+      {isSettingUp ? (
+        <RepositoryDialog
+          clusterId={id}
+          backups={backups}
+          hosts={cluster.hosts.filter(({ member }) => member !== null).map(({ name }) => name)}
+          isEmbedded={cluster.viewFrom.embedded}
+          vms={vms}
+          close={() => setSettingUp(false)}
+        />
+      ) : null}
     </>
   );
 }

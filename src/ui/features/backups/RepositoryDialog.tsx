@@ -42,7 +42,8 @@ interface RepositoryDialogProps {
 export function RepositoryDialog(props: RepositoryDialogProps) {
   const { clusterId, backups, hosts, isEmbedded, vms, close } = props;
   const { repositories } = backups.settings;
-  const isFirst = repositories.length === 0;
+  // Stays as it was opened: another admin may create the first repository meanwhile.
+  const [isFirst] = useState(repositories.length === 0);
   const call = useCall();
   const set = useSettings(clusterId, backups);
   const [name, setName] = useState(isFirst ? words.nameOfFirst : '');
@@ -58,6 +59,8 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   /** What the hosts see in that folder. */
   const [seen, setSeen] = useState<readonly SeenPlace[] | null>(null);
   const [trusts, setTrusts] = useState(false);
+  // The disks of embedded VMs are tiny, and this computer may be busy.
+  const slowRate = (found: readonly SeenPlace[]) => (isEmbedded ? undefined : littleRate(found));
   /**
    * Returns the folder of the repository. In a folder that the hosts have mounted, `backups.look` creates the
    * repository later.
@@ -80,7 +83,10 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       ...(repositories.some((other) => other.name === trimmed) ? { name: words.nameTaken } : {}),
     };
     setProblems(wrong);
-    const read = isFirst ? readJob({ ...job, repository: trimmed }, []) : null;
+    // The dialog has no field for the name of the job.
+    const isJobTaken = backups.settings.jobs.some((other) => other.name === job.name);
+    const jobName = isJobTaken ? trimmed : job.name;
+    const read = isFirst ? readJob({ ...job, name: jobName, repository: trimmed }, []) : null;
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
     const folder = made ?? (await prepare(place.value));
@@ -147,7 +153,8 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
           }}
           vms={vms}
         />
-      ) : (
+      ) : null}
+      {isFirst && repositories.length === 0 ? null : (
         <TextField
           label={words.name}
           isRequired
@@ -172,7 +179,7 @@ const slowest = 20 * 2 ** 20;
 const sampleBytes = 100 * 2 ** 30;
 
 /** What all hosts together can write per second, if that is little. They tried it at the same time. */
-function slowRate(seen: readonly SeenPlace[]): number | undefined {
+function littleRate(seen: readonly SeenPlace[]): number | undefined {
   const rates = seen.flatMap(({ place }) => place?.rate ?? []);
   const all = rates.reduce((sum, rate) => sum + rate, 0);
   return rates.length > 0 && all < slowest ? Math.max(1, all) : undefined;

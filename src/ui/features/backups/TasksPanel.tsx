@@ -3,6 +3,7 @@ import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { formatBytes, formatSpan } from '../../components/format.ts';
+import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Meter } from '../../components/Meter.tsx';
@@ -84,7 +85,9 @@ function TaskLine({ clusterId, task }: { clusterId: string; task: TaskRow }) {
         {words.task(taskTitles[kind], vm.name)}
         {by === undefined || by === '' ? null : <div className="mm-dim">{words.requestedBy(by)}</div>}
       </Td>
-      <Td dataLabel={columns.host}>{host.name}</Td>
+      <Td dataLabel={columns.host}>
+        <HostName name={host.name} />
+      </Td>
       <Td dataLabel={columns.state}>
         <Status tone={tone}>{word}</Status>
         <span className="mm-after">

@@ -20,7 +20,10 @@ type Dialog = 'add-host' | 'fence-test' | 'remove' | null;
 
 /** Actions on a whole cluster. Minime does not change a cluster that it did not deploy. */
 export function ClusterActions({ cluster }: { cluster: Cluster }) {
-  const isReadOnly = useConsole(({ entries }) => entries[cluster.viewFrom.id]?.readOnly === true);
+  // If only some hosts are read-only, Minime asks the others.
+  const isReadOnly = useConsole(({ entries }) =>
+    cluster.hosts.every(({ host }) => host === null || entries[host.id]?.readOnly === true),
+  );
   if (cluster.id === null || isReadOnly)
     return <span className="mm-dim">{isReadOnly ? words.readOnly : words.notManaged}</span>;
   return <ManagedActions cluster={cluster} clusterId={cluster.id} />;

@@ -21,6 +21,12 @@ export function useDeploy<T>(selector: (state: DeployState) => T): T {
   return useStore(useDeployStore(), selector);
 }
 
+/**
+ * True from the start of a deployment until the admin opens the new cluster or starts over. Its hosts may all
+ * be in the cluster before the deployment is complete.
+ */
+export const useHasDeployment = (): boolean => useDeploy(({ runId }) => runId !== null);
+
 export type EditDraft = (change: (draft: DeployDraft) => DeployDraft) => void;
 
 export function useEditDraft(): EditDraft {

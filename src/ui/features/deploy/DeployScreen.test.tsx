@@ -1,12 +1,14 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { useState } from 'react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { deviceInUse, ipmi, operation, plan, preflightFindings } from '../../testing/fixtures/deployment.ts';
 import { EMBEDDED_NAMES, embeddedBare } from '../../testing/fixtures/embedded.ts';
 import { sharedFolders, threeFacts } from '../../testing/fixtures/facts.ts';
 import { bare, NAMES } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
-import type { Handlers } from '../../testing/scriptedBridge.ts';
+import type { Handlers, ScriptedBridge } from '../../testing/scriptedBridge.ts';
+import { DeployProvider } from './DeployContext.tsx';
 import { DeployScreen } from './DeployScreen.tsx';
 
 // Finding elements by role is slow on a busy machine.
@@ -39,7 +41,69 @@ const line = (title: string) => {
   return within(item);
 };
 
+/** Reads the saved state of the page again, as a reload does. */
+function Reloadable() {
+  const [reloads, setReloads] = useState(0);
+  return (
+    <>
+      <button onClick={() => setReloads(reloads + 1)}>Reload</button>
+      <DeployProvider key={reloads}>
+        <DeployScreen />
+      </DeployProvider>
+    </>
+  );
+}
+
+const lose = (bridge: ScriptedBridge, hostId: string) =>
+  act(async () =>
+    bridge.emit('host.connection', {
+      hostId,
+      connection: { state: 'reconnecting', since: 0 },
+      lastHeardAt: null,
+    }),
+  );
+
 describe('the deployment page', () => {
+  it('does not deploy without a selected host that is only out of reach for the moment', async () => {
+    const { bridge } = await open();
+    fireEvent.click(screen.getByLabelText('Erase these 4 devices'));
+    await lose(bridge, 'kvm3');
+    expect(line('Hosts').getByText('kvm1, kvm2, kvm3')).toBeTruthy();
+    expect(button('Deploy now').disabled).toBe(true);
+  });
+
+  it('keeps a plan while it is read, also if a host comes or goes', async () => {
+    const { bridge } = await open();
+    await click('Every file and command');
+    await screen.findByText('Steps');
+    await act(async () => bridge.emit('host.removed', { hostId: 'kvm3' }));
+    expect(screen.getByText('Steps')).toBeTruthy();
+  });
+
+  it('still shows what a failed check has found after the window is reloaded', async () => {
+    await renderConsole(
+      <Reloadable />,
+      bare(),
+      core({
+        'deploy.run': (_input, bridge) => {
+          const steps = [
+            { id: 'preflight/cluster/devices', host: null, title: '', state: 'failed' as const },
+          ];
+          bridge.emit(
+            'operation.changed',
+            operation({ id: 'run', state: 'failed', steps, findings: [deviceInUse] }),
+          );
+          return { operationId: 'run' };
+        },
+      }),
+    );
+    await screen.findByText('Shared folder');
+    fireEvent.click(screen.getByLabelText('Erase these 4 devices'));
+    await click('Deploy now');
+    await click('Reload');
+    expect(screen.getByText(new RegExp(`${deviceInUse.title}`))).toBeTruthy();
+  });
+
   it('proposes everything with its reason, and deploys it after one consent', async () => {
     const { bridge } = await open();
     expect(line('Hosts').getByText('kvm1, kvm2, kvm3')).toBeTruthy();

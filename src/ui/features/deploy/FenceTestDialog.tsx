@@ -21,7 +21,8 @@ export function FenceTestDialog({ cluster, clusterId, close }: FenceTestDialogPr
   const id = useId();
   const call = useCall();
   const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
-  const members = cluster.view.members.filter((member) => member.online);
+  // Stay as the dialog was opened: the field would show another host than the selected one if that went down.
+  const [members] = useState(() => cluster.view.members.filter((member) => member.online));
   const running = (name: string) =>
     rows.filter((row) => isActive(row.state) && row.runningOn.some((host) => host.name === name)).length;
   // Proposes the host that runs the fewest VMs.

@@ -21,8 +21,6 @@ export function DrillScreen({ cluster }: { cluster: Cluster }) {
     <Screen title={texts.title(cluster.name)} context={texts.context}>
       {cluster.id === null ? (
         <Nothing title={texts.notManaged}>{texts.notManagedHint}</Nothing>
-      ) : cluster.viewFrom.freshness !== 'live' || !cluster.view.quorate ? (
-        <Nothing title={texts.noQuorum}>{texts.noQuorumHint}</Nothing>
       ) : (
         <Drill cluster={cluster} clusterId={cluster.id} />
       )}
@@ -34,53 +32,68 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
   const id = useId();
   const call = useCall();
   const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
-  const members = cluster.view.members.filter((member) => member.online);
+  const online = cluster.view.members.filter((member) => member.online).map(({ name }) => name);
   const running = (name: string) =>
     rows.filter((row) => isActive(row.state) && row.runningOn.some((host) => host.name === name)).length;
   const [chosen, setChosen] = useState<string | null>(null);
-  const target = members.some(({ name }) => name === chosen) ? (chosen ?? '') : (members[0]?.name ?? '');
+  // A host stays selected if it goes down: the result and the open dialog are about this one.
+  const target = chosen ?? online[0] ?? '';
+  const isOnline = online.includes(target);
+  const hosts = isOnline || target === '' ? online : [...online, target];
   const [result, setResult] = useState<RehearsedFailure | null>(null);
   const [confirming, setConfirming] = useState(false);
   const { run, pending, error, clear } = useAction(async () => {
+    setChosen(target);
     setResult(null);
     setResult(await call('drill.rehearse', { clusterId, target }));
   });
   const shown = result?.rehearsal.target === target ? result : null;
   return (
     <>
-      <Panel title={texts.choice}>
-        <div className="mm-stack">
-          <div className="mm-bar mm-bar-fields">
-            <FormGroup label={texts.host} fieldId={id}>
-              <FormSelect
-                id={id}
-                className="mm-filter"
-                value={target}
-                isDisabled={pending}
-                onChange={(_event, value) => {
-                  setChosen(value);
-                  clear();
+      {cluster.viewFrom.freshness === 'live' && cluster.view.quorate ? (
+        <Panel title={texts.choice}>
+          <div className="mm-stack">
+            <div className="mm-bar mm-bar-fields">
+              <FormGroup label={texts.host} fieldId={id}>
+                <FormSelect
+                  id={id}
+                  className="mm-filter"
+                  value={target}
+                  isDisabled={pending}
+                  onChange={(_event, value) => {
+                    setChosen(value);
+                    clear();
+                  }}
+                >
+                  {hosts.map((name) => (
+                    <FormSelectOption
+                      key={name}
+                      value={name}
+                      label={online.includes(name) ? texts.option(name, running(name)) : texts.offline(name)}
+                    />
+                  ))}
+                </FormSelect>
+              </FormGroup>
+              <Button isDisabled={pending || !isOnline} isLoading={pending} onClick={() => void run()}>
+                {texts.dryRun}
+              </Button>
+              <Button
+                variant="danger"
+                isDisabled={pending || !isOnline || online.length < 2}
+                onClick={() => {
+                  setChosen(target);
+                  setConfirming(true);
                 }}
               >
-                {members.map(({ name }) => (
-                  <FormSelectOption key={name} value={name} label={texts.option(name, running(name))} />
-                ))}
-              </FormSelect>
-            </FormGroup>
-            <Button isDisabled={pending || target === ''} isLoading={pending} onClick={() => void run()}>
-              {texts.dryRun}
-            </Button>
-            <Button
-              variant="danger"
-              isDisabled={pending || target === '' || members.length < 2}
-              onClick={() => setConfirming(true)}
-            >
-              {texts.real}
-            </Button>
+                {texts.real}
+              </Button>
+            </div>
+            <p className="mm-dim">{texts.difference}</p>
           </div>
-          <p className="mm-dim">{texts.difference}</p>
-        </div>
-      </Panel>
+        </Panel>
+      ) : (
+        <Nothing title={texts.noQuorum}>{texts.noQuorumHint}</Nothing>
+      )}
       {error === null ? null : <ErrorNotice error={error} />}
       <div role="status" className="mm-stack">
         {pending ? texts.underWay : shown === null ? null : <RehearsalResult result={shown} />}

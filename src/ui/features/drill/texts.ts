@@ -10,6 +10,7 @@ export const texts = {
   choice: 'Host that fails',
   host: 'Host',
   option: (host: string, vms: number) => `${host} (${count(vms, 'running VM')})`,
+  offline: (host: string) => `${host} (offline)`,
   dryRun: 'Dry run',
   real: 'Real drill…',
   difference:

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, configure, fireEvent, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../contract/errors.ts';
@@ -20,7 +20,6 @@ import type { Handlers } from '../../testing/scriptedBridge.ts';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
-configure({ asyncUtilTimeout: 20_000 });
 
 beforeEach(() => {
   window.location.hash = '';

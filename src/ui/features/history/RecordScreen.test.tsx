@@ -54,7 +54,7 @@ describe('the record of a failover', () => {
       await new Promise((resolve) => setTimeout(resolve, 2_300));
       return runningRecord();
     });
-    expect(await screen.findByText('starting on kvm2', {}, { timeout: 20_000 })).toBeTruthy();
+    expect(await screen.findByText('starting on kvm2')).toBeTruthy();
   });
 
   it('follows a failover in progress to its end', async () => {

@@ -22,13 +22,15 @@ import { texts } from './texts.ts';
 interface IncidentCardProps {
   cluster: Cluster;
   shown: ShownIncident;
+  /** Hides the card, but not the dialogs that are open in it. */
+  isHidden: boolean;
 }
 
 /**
  * Failed hosts: what happened, what runs again, what is down, and the button that helps. The first thing an
  * admin reads at night.
  */
-export function IncidentCard({ cluster, shown }: IncidentCardProps) {
+export function IncidentCard({ cluster, shown, isHidden }: IncidentCardProps) {
   const { problem, consequences } = shown;
   const now = useNow();
   const incident = incidentNow(shown.incident, cluster, now);
@@ -37,9 +39,7 @@ export function IncidentCard({ cluster, shown }: IncidentCardProps) {
   );
   const { unfenced, failover, stage } = incident;
   if (unfenced !== null) {
-    return (
-      <Waiting cluster={cluster} unfenced={unfenced} vms={incident.vms.length} consequences={consequences} />
-    );
+    return <Waiting {...{ cluster, unfenced, consequences, isHidden }} vms={incident.vms.length} />;
   }
   const facts = incidentFacts(incident, now);
   const places = placesText(incident);
@@ -48,6 +48,7 @@ export function IncidentCard({ cluster, shown }: IncidentCardProps) {
     <Card
       severity={problem.finding.severity}
       title={incidentTitle(incident, now)}
+      isHidden={isHidden}
       actions={stage === 'restarting' ? null : <AcknowledgeButton cluster={cluster} problem={problem} />}
     >
       {failover === null ? null : (
@@ -77,10 +78,11 @@ interface WaitingProps {
   /** Number of VMs that ran on the host. */
   vms: number;
   consequences: Problem[];
+  isHidden: boolean;
 }
 
 /** A countdown while the cluster fences the host. Asks the admin only if fencing fails or takes too long. */
-function Waiting({ cluster, unfenced, vms, consequences }: WaitingProps) {
+function Waiting({ cluster, unfenced, vms, consequences, isHidden }: WaitingProps) {
   const now = useNow();
   const [seenAt] = useState(() => Date.now());
   const [confirming, setConfirming] = useState(false);
@@ -89,7 +91,7 @@ function Waiting({ cluster, unfenced, vms, consequences }: WaitingProps) {
   const { elapsedS, isOverdue } = fencingProgress(unfenced, { expectedS, seenAt, now });
   const { title, body } = waitingWords(unfenced, isOverdue);
   return (
-    <Card severity="error" title={title}>
+    <Card severity="error" title={title} isHidden={isHidden}>
       {fencing === 'under-way' ? (
         <Status tone="working">
           {[
@@ -123,14 +125,19 @@ function Waiting({ cluster, unfenced, vms, consequences }: WaitingProps) {
 interface CardProps {
   severity: Problem['finding']['severity'];
   title: string;
+  isHidden: boolean;
   actions?: ReactNode;
   children: ReactNode;
 }
 
-function Card({ severity, title, actions, children }: CardProps) {
+function Card({ severity, title, isHidden, actions, children }: CardProps) {
   const id = useId();
   return (
-    <section className={`mm-panel mm-incident mm-incident-${severity}`} aria-labelledby={id}>
+    <section
+      className={`mm-panel mm-incident mm-incident-${severity}`}
+      aria-labelledby={id}
+      hidden={isHidden}
+    >
       <div className="mm-panel-head">
         <Title headingLevel="h2" size="md" id={id}>
           {title}

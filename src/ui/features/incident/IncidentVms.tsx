@@ -55,37 +55,42 @@ function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
     .filter(
       ({ state }) => state === 'down' || state === 'ruled' || (state === 'starting' && stage === 'over'),
     );
-  if (left.length === 0 || cluster.id === null) return null;
+  if (cluster.id === null) return null;
   const missed = left.filter(({ state }) => state === 'down');
   const uuids = new Set(left.map(({ uuid }) => uuid));
   return (
     <>
-      <Bounded rows={left.length} label={words.title}>
-        <ul className="mm-incident-vms" aria-label={words.title}>
-          {left.map((vm) => (
-            <li key={vm.uuid}>
-              <strong>
-                <VmName clusterKey={cluster.key} vm={vm} />
-              </strong>
-              <Standing vm={vm} />
-              {vm.holder === null || vm.state === 'starting' ? null : (
-                <Button
-                  variant="secondary"
-                  size="sm"
-                  aria-label={words.startOnOf(vm.name)}
-                  onClick={() => start(vm)}
-                >
-                  {words.startOn}
-                </Button>
-              )}
-            </li>
-          ))}
-        </ul>
-      </Bounded>
-      <VmProblems rows={all.filter(({ uuid }) => uuids.has(uuid))} />
-      {stage !== 'over' || missed.length === 0 ? null : (
-        <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={missed} />
+      {left.length === 0 ? null : (
+        <Bounded rows={left.length} label={words.title}>
+          <ul className="mm-incident-vms" aria-label={words.title}>
+            {left.map((vm) => (
+              <li key={vm.uuid}>
+                <strong>
+                  <VmName clusterKey={cluster.key} vm={vm} />
+                </strong>
+                <Standing vm={vm} />
+                {vm.holder === null || vm.state === 'starting' ? null : (
+                  <Button
+                    variant="secondary"
+                    size="sm"
+                    aria-label={words.startOnOf(vm.name)}
+                    onClick={() => start(vm)}
+                  >
+                    {words.startOn}
+                  </Button>
+                )}
+              </li>
+            ))}
+          </ul>
+        </Bounded>
       )}
+      <VmProblems rows={all.filter(({ uuid }) => uuids.has(uuid))} />
+      <DownVms
+        clusterId={cluster.id}
+        clusterKey={cluster.key}
+        vms={missed}
+        isOffered={stage === 'over' && missed.length > 0}
+      />
     </>
   );
 }

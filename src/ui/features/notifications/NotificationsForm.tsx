@@ -18,18 +18,35 @@ interface NotificationsFormProps {
   live: boolean;
 }
 
-export function NotificationsForm({ clusterId, view, live }: NotificationsFormProps) {
+export function NotificationsForm({ clusterId, view: told, live }: NotificationsFormProps) {
+  /**
+   * The settings that the fields were filled from. Saved as a change of these, so that the host refuses if
+   * another admin has changed them since.
+   */
+  const [view, setView] = useState(told);
+  // Some hosts report the latest settings later than others.
+  const now = told.revision < view.revision ? view : told;
   const [form, setForm] = useState<NotificationForm>(() => formOf(view));
   const [problems, setProblems] = useState<FormProblems>({});
+  /** What was saved last from here. */
+  const [saved, setSaved] = useState<{ revision: number; form: NotificationForm } | null>(null);
   const call = useCall();
-  const { run, pending, error } = useAction(async () => {
+  const { run, pending, error, clear } = useAction(async () => {
     const parsed = parseForm(form, view);
     setProblems('problems' in parsed ? parsed.problems : {});
     if ('problems' in parsed) return;
-    await call('notifications.set', { clusterId, settings: parsed.settings, revision: view.revision });
+    const { settings } = parsed;
+    const { revision } = await call('notifications.set', { clusterId, settings, revision: view.revision });
+    setSaved({ revision, form });
   });
-  const set = (part: Partial<NotificationForm>) => setForm((now) => ({ ...now, ...part }));
+  const set = (part: Partial<NotificationForm>) => setForm((before) => ({ ...before, ...part }));
   const edited = isEdited(form, view);
+  const isOwn = now.revision === saved?.revision;
+  if (now.revision !== view.revision && (isOwn || !edited)) {
+    setView(now);
+    // What was typed since it was saved stays.
+    if (!isOwn || form === saved.form) setForm(formOf(now));
+  }
   return (
     <>
       <p>{words.intro}</p>
@@ -102,8 +119,10 @@ export function NotificationsForm({ clusterId, view, live }: NotificationsFormPr
             variant="link"
             isDisabled={!edited || pending}
             onClick={() => {
-              setForm(formOf(view));
+              setView(now);
+              setForm(formOf(now));
               setProblems({});
+              clear();
             }}
           >
             {words.undo}
@@ -111,13 +130,15 @@ export function NotificationsForm({ clusterId, view, live }: NotificationsFormPr
         </div>
       </Form>
       <TestPanel
+        // Results of earlier settings would mislead.
+        key={saved?.revision}
         clusterId={clusterId}
         why={
           !live
             ? texts.test.notConnected
             : edited
               ? texts.test.saveFirst
-              : view.email === null && view.webhook === null
+              : now.email === null && now.webhook === null
                 ? texts.test.nothingSet
                 : null
         }

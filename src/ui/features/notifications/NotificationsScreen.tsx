@@ -40,9 +40,7 @@ function Body({ cluster, inForce }: { cluster: Cluster; inForce: PolicyInForce |
   if (view === undefined) {
     return <Nothing title={texts.outdated}>{texts.outdatedHint}</Nothing>;
   }
-  // A new revision resets the form, so that the admin does not unknowingly overwrite what another admin has
-  // saved.
-  return <NotificationsForm key={view.revision} clusterId={cluster.id} view={view} live={inForce.live} />;
+  return <NotificationsForm clusterId={cluster.id} view={view} live={inForce.live} />;
 }
 
 function Edited({ inForce: { section, live, from } }: { inForce: PolicyInForce }) {

@@ -11,19 +11,22 @@ const words = texts.progress;
 interface HostProgressCardProps {
   progress: HostProgress;
   ended: boolean;
+  /** True if more steps will follow. */
+  planning: boolean;
   /** Message of an error that is already shown above. */
   shownError: string | undefined;
 }
 
-export function HostProgressCard({ progress, ended, shownError }: HostProgressCardProps) {
+export function HostProgressCard({ progress, ended, planning, shownError }: HostProgressCardProps) {
   const id = useId();
   const { host, steps, settled, running, failed } = progress;
   const name = host ?? words.cluster;
+  const isDone = settled === steps.length && !planning;
   return (
     <section className="mm-host-card" aria-labelledby={id}>
       <div className="mm-host-card-head">
         <h3 id={id}>{name}</h3>
-        <Status tone={cardTone(progress, ended)}>{cardWord(progress, ended)}</Status>
+        <Status tone={cardTone(progress, isDone, ended)}>{cardWord(progress, isDone, ended)}</Status>
       </div>
       <Progress
         aria-label={words.of(name)}
@@ -67,14 +70,14 @@ function Step({ step }: { step: OperationStep }) {
   );
 }
 
-function cardTone({ failed, settled, steps }: HostProgress, ended: boolean): Tone {
+function cardTone({ failed }: HostProgress, isDone: boolean, ended: boolean): Tone {
   if (failed.length > 0) return 'error';
-  if (settled === steps.length) return 'ok';
+  if (isDone) return 'ok';
   return ended ? 'refused' : 'working';
 }
 
-function cardWord({ failed, settled, steps }: HostProgress, ended: boolean): string {
+function cardWord({ failed, settled, steps }: HostProgress, isDone: boolean, ended: boolean): string {
   if (failed.length > 0) return words.failed;
-  if (settled === steps.length) return words.done;
+  if (isDone) return words.done;
   return ended ? words.stoppedAt(settled, steps.length) : words.steps(settled, steps.length);
 }

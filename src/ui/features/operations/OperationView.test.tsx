@@ -45,3 +45,16 @@ describe('an operation with passed checks', () => {
     expect(folded()).toBeNull();
   });
 });
+
+describe('an operation that plans its next steps', () => {
+  it('does not call any host done', async () => {
+    const steps = ['n1', 'n2'].map((host) => ({
+      ...{ id: `preflight/${host}`, title: 'Check', host },
+      state: 'done' as const,
+    }));
+    const running = operation({ id: 'run', state: 'running', steps });
+    await renderConsole(<OperationView operation={running} />, bare());
+    expect(screen.getAllByText('1 of 1')).toHaveLength(2);
+    expect(screen.queryByText('Done')).toBeNull();
+  });
+});

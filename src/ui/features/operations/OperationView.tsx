@@ -11,7 +11,7 @@ import { useNow } from '../../components/time/clock.ts';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { HostProgressCard } from './HostProgressCard.tsx';
-import { isEnded, operationTone, overallProgress, progressByHost } from './progress.ts';
+import { isEnded, isPlanning, operationTone, overallProgress, progressByHost } from './progress.ts';
 import { texts } from './texts.ts';
 
 interface OperationViewProps {
@@ -42,6 +42,7 @@ export function OperationView({ operation, hideFindings = false, next }: Operati
             key={progress.host ?? ''}
             progress={progress}
             ended={isEnded(operation)}
+            planning={isPlanning(operation)}
             shownError={operation.error?.message}
           />
         ))}

@@ -58,3 +58,9 @@ export function overallProgress(operation: Operation): { settled: number; total:
     total: operation.steps.length,
   };
 }
+
+/** True between two parts of a running operation: all known steps are done, and the next ones are being planned. */
+export function isPlanning(operation: Operation): boolean {
+  const { settled: done, total } = overallProgress(operation);
+  return !isEnded(operation) && done === total;
+}

@@ -1,7 +1,9 @@
+import { useState } from 'react';
 import { identityChanges, identityOf, type KnownHost } from '../../../contract/console-api/membership.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { Status } from '../../components/status/Status.tsx';
-import { useCall } from '../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { selectKnownHosts } from '../../store/selectors/membership.ts';
 import { texts } from './texts.ts';
 
 const words = texts.membership;
@@ -15,10 +17,14 @@ interface ConfirmMembersDialogProps {
 /** Shows what hosts report about themselves beside what was confirmed before, for the admin to compare. */
 export function ConfirmMembersDialog({ clusterName, hosts, close }: ConfirmMembersDialogProps) {
   const call = useCall();
-  const members = hosts.flatMap((host) => {
-    const identity = identityOf(host);
-    return identity === null ? [] : [{ host, hostId: host.entry.id, identity }];
-  });
+  const known = useConsole(selectKnownHosts);
+  // Only what the admin has compared is confirmed, also if other hosts report something meanwhile.
+  const [members] = useState(() =>
+    hosts.flatMap((host) => {
+      const identity = identityOf(host);
+      return identity === null ? [] : [{ host, hostId: host.entry.id, identity }];
+    }),
+  );
   return (
     <ActionDialog
       title={words.confirmTitle(clusterName)}
@@ -41,7 +47,7 @@ export function ConfirmMembersDialog({ clusterName, hosts, close }: ConfirmMembe
             <dd className="mm-code">{identity.hostKey ?? words.hostKeyUnknown}</dd>
             <dt>{words.clusterKey}</dt>
             <dd>
-              <Proof host={host} />
+              <Proof host={known.find(({ entry }) => entry.id === hostId) ?? host} />
             </dd>
           </dl>
           {host.entry.pinned === undefined

@@ -1,4 +1,5 @@
 import { formatLatency } from '../../components/format.ts';
+import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, StatusIcon } from '../../components/status/Status.tsx';
@@ -39,7 +40,7 @@ function Matrix({ cluster }: { cluster: Cluster }) {
             <th scope="col">{words.corner}</th>
             {cluster.hosts.map(({ name }) => (
               <th key={name} scope="col">
-                {name}
+                <HostName name={name} width="half" />
               </th>
             ))}
           </tr>
@@ -58,7 +59,7 @@ function MatrixRow({ row, width }: { row: HeartbeatRow; width: number }) {
   return (
     <tr className={row.live ? '' : 'mm-stale'}>
       <th scope="row">
-        {row.from}
+        <HostName name={row.from} width="half" />
         {row.live || row.cells === null ? null : (
           <div>
             <StaleBadge since={row.staleSince} />

@@ -1,6 +1,7 @@
 import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { isRunning } from '../../../contract/vm/vm.ts';
+import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
@@ -47,11 +48,22 @@ function HostRow({ row, clusterKey }: { row: ClusterHost; clusterKey: string }) 
   return (
     <Tr className={stale ? 'mm-stale' : ''}>
       <Td dataLabel={words.host} modifier="breakWord">
-        {host === null ? name : <a href={routeHref({ screen: 'host', hostId: host.id })}>{name}</a>}
+        {host === null ? (
+          <HostName name={name} width="half" />
+        ) : (
+          <a href={routeHref({ screen: 'host', hostId: host.id })}>
+            <HostName name={name} width="half" />
+          </a>
+        )}
         {member?.pacemaker?.dc === true ? (
           <Label isCompact className="mm-after" title={words.dcMeaning}>
             {words.dc}
           </Label>
+        ) : null}
+        {stale ? (
+          <div>
+            <StaleBadge since={host.staleSince} />
+          </div>
         ) : null}
       </Td>
       <Td dataLabel={words.state}>
@@ -59,11 +71,6 @@ function HostRow({ row, clusterKey }: { row: ClusterHost; clusterKey: string }) 
         <div>
           <MaintenanceLabel clusterKey={clusterKey} name={name} />
         </div>
-        {stale ? (
-          <div>
-            <StaleBadge since={host.staleSince} />
-          </div>
-        ) : null}
       </Td>
       <Td dataLabel={words.cpu}>{host === null ? null : <HostCpu hostId={host.id} name={name} />}</Td>
       <Td dataLabel={words.memory}>{host === null ? null : <HostMemory hostId={host.id} name={name} />}</Td>

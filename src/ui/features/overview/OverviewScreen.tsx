@@ -1,7 +1,8 @@
+import { useState } from 'react';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectConcerns } from '../../store/selectors/problems/concerns.ts';
+import { type ShownIncident, selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
@@ -17,9 +18,16 @@ import { ReadinessPanel } from './ReadinessPanel.tsx';
 import { texts } from './texts.ts';
 import { VmStoragePanel } from './VmStoragePanel.tsx';
 
+const none: readonly ShownIncident[] = [];
+
 export function OverviewScreen({ cluster }: { cluster: Cluster }) {
-  const { incidents } = useConsole(selectConcerns);
-  const failed = (incidents[cluster.key] ?? []).filter(({ word }) => word === null);
+  const isLive = cluster.viewFrom.freshness === 'live';
+  const incidents = useConsole(selectConcerns).incidents[cluster.key] ?? none;
+  // Without a live view, there are no incidents. The cards stay out of sight until there is one again, with the
+  // dialogs that are open in them.
+  const [lastKnown, setLastKnown] = useState(incidents);
+  if (isLive && incidents !== lastKnown) setLastKnown(incidents);
+  const failed = lastKnown.filter(({ word }) => word === null);
   return (
     <Screen
       title={cluster.name}
@@ -29,7 +37,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
     >
       <ClusterFacts cluster={cluster} />
       {failed.map((shown) => (
-        <IncidentCard key={shown.incident.key} cluster={cluster} shown={shown} />
+        <IncidentCard key={shown.incident.key} cluster={cluster} shown={shown} isHidden={!isLive} />
       ))}
       <MembershipBanner cluster={cluster} />
       <ProblemsPanel cluster={cluster} />

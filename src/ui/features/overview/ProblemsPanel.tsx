@@ -1,7 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
-
 import { Panel } from '../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -33,13 +32,17 @@ export function ProblemsPanel({ cluster }: { cluster: Cluster }) {
   const known = acknowledged.filter(({ problem }) => problem.clusterKey === cluster.key);
   const nothing = mine.length > 0 ? words.noneBeside : known.length > 0 ? words.noneNew : words.none;
   const [open, setOpen] = useState(false);
-  const shown = open ? problems : problems.slice(0, SHOWN);
+  // An admin may be typing in the dialog of a problem when worse ones push it out of sight.
+  const [shownBefore, setShownBefore] = useState<ReadonlySet<string>>(new Set());
+  const listed = problems.filter(({ key }, index) => open || index < SHOWN || shownBefore.has(key));
+  if (listed.some(({ key }) => !shownBefore.has(key)))
+    setShownBefore(new Set([...shownBefore, ...listed.map(({ key }) => key)]));
   return (
     <Panel title={words.title} tour="problems" summary={<Summary problems={problems} />}>
       {problems.length === 0 ? <NothingWrong cluster={cluster} text={nothing} /> : null}
       <ul className="mm-findings">
-        {shown.map((problem) => (
-          <li key={problem.key}>
+        {listed.map((problem, index) => (
+          <li key={problem.key} hidden={!open && index >= SHOWN}>
             <FindingLine
               finding={problem.finding}
               aside={<Aside cluster={cluster} problem={problem} />}

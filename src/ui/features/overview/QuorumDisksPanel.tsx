@@ -1,5 +1,6 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { formatPart } from '../../components/format.ts';
+import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Meter } from '../../components/Meter.tsx';
@@ -52,7 +53,7 @@ function DiskRow({ row, live }: { row: QuorumDiskRow; live: boolean }) {
   return (
     <Tr className={told ? '' : 'mm-stale'}>
       <Td dataLabel={words.home} title={row.disk?.source ?? ''} modifier="breakWord">
-        {row.home}
+        <HostName name={row.home} width="half" />
       </Td>
       <Td dataLabel={words.mounted}>
         <Status tone={status.tone}>{status.word}</Status>

@@ -2,6 +2,7 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import type { HostEntry } from '../../../contract/console-api/inventory.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -14,6 +15,7 @@ import {
   failedOver,
   failoverSection,
   recovered,
+  silentHost,
   takingOver,
   unfenced,
   vmsDown,
@@ -37,6 +39,48 @@ function Shown() {
 
 const open = async (snapshot: Snapshot, handlers: Handlers = {}) =>
   await act(async () => renderConsole(<Shown />, snapshot, handlers));
+
+it('keeps what was entered for a problem while the link to the hosts drops', async () => {
+  const { bridge } = await open(troubled());
+  const [acknowledge] = screen.getAllByRole('button', { name: /^Acknowledge: .*read-only/ });
+  if (acknowledge === undefined) throw new Error('no disk is read-only');
+  fireEvent.click(acknowledge);
+  const note = () => within(screen.getByRole('dialog')).getByRole<HTMLInputElement>('textbox');
+  fireEvent.change(note(), { target: { value: 'ticket 7' } });
+  await act(async () => bridge.setLink(false));
+  expect(note().value).toBe('ticket 7');
+});
+
+it('keeps what was entered for a problem that worse ones push out of sight', async () => {
+  const snapshot = healthy();
+  const mild = { id: 'mild', severity: 'warning' as const, title: 'Something is odd.' };
+  const [first] = snapshot.hosts;
+  if (first !== undefined) first.sections.failover = failoverSection({ problems: [mild] });
+  const { bridge } = await open(snapshot);
+  fireEvent.click(screen.getByRole('button', { name: /^Acknowledge: Something is odd/ }));
+  const note = () => within(screen.getByRole('dialog')).getByRole<HTMLInputElement>('textbox');
+  fireEvent.change(note(), { target: { value: 'ticket 7' } });
+  const worse = Array.from({ length: 8 }, (_, index) => ({
+    ...{ id: 'worse', severity: 'error' as const, subject: `${index}`, title: `Problem ${index}.` },
+  }));
+  const data = failoverSection({ problems: [mild, ...worse] });
+  await act(async () =>
+    bridge.emit('host.section', { hostId: 'kvm1', section: 'failover', at: Date.now(), data }),
+  );
+  expect(note().value).toBe('ticket 7');
+});
+
+describe('the dialogs of a failed host', () => {
+  it('keep what was entered while the link to the hosts drops, although the card is not shown', async () => {
+    const { bridge } = await open(unfenced());
+    fireEvent.click(screen.getByRole('button', { name: /^Confirm that kvm3 is off/ }));
+    const name = () => within(screen.getByRole('dialog')).getByLabelText<HTMLInputElement>(/^To confirm/);
+    fireEvent.change(name(), { target: { value: 'kvm3' } });
+    await act(async () => bridge.setLink(false));
+    expect(name().value).toBe('kvm3');
+    expect(screen.queryByRole('button', { name: /^Confirm that kvm3 is off/, hidden: false })).toBeNull();
+  });
+});
 
 describe('while VMs wait for fencing', () => {
   it('says so above everything else, and lets the admin confirm that the host is off only after typing its name', async () => {
@@ -123,6 +167,16 @@ describe('a cluster whose hosts are not confirmed', () => {
     });
   });
 
+  it('confirms only the hosts that the admin has seen, although one more is not confirmed by then', async () => {
+    const snapshot = healthy();
+    for (const { entry } of snapshot.hosts) if (entry.id !== 'kvm3') delete entry.pinned;
+    const { bridge } = await open(snapshot);
+    fireEvent.click(screen.getByRole('button', { name: 'Review hosts…' }));
+    const { pinned: _, ...entry } = snapshot.hosts[2]?.entry ?? {};
+    await act(async () => bridge.emit('host.entry', entry as HostEntry));
+    expect(screen.getByRole('button', { name: 'Confirm 2 hosts' })).toBeTruthy();
+  });
+
   it('names an impostor, and offers no way to confirm it', async () => {
     const snapshot = healthy();
     const [first] = snapshot.hosts;
@@ -174,6 +228,18 @@ describe('VMs that should run and are down', () => {
     const asked = bridge.calls.filter(({ name }) => name === 'vm.decide').map(({ input }) => input);
     const [, files] = vmsDown().hosts[0]?.sections.failover?.problems[0]?.down ?? [];
     expect(asked).toMatchObject([{ what: 'try-again' }, { uuids: [files?.uuid], what: 'leave-off' }]);
+  });
+});
+
+it('offers to fence a host that does not answer and may be running a VM that is down', async () => {
+  const { bridge } = await open(silentHost(), { 'deploy.fenceTest': () => ({ operationId: 'o1' }) });
+  fireEvent.click(screen.getByRole('button', { name: 'Fence kvm2…' }));
+  const dialog = within(screen.getByRole('dialog'));
+  fireEvent.change(dialog.getByLabelText(/^To confirm/), { target: { value: 'kvm2' } });
+  await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Fence kvm2' })));
+  expect(bridge.calls).toContainEqual({
+    name: 'deploy.fenceTest',
+    input: { clusterId: CLUSTER_ID, target: 'kvm2', confirm: 'kvm2' },
   });
 });
 

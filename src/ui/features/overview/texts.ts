@@ -1,5 +1,5 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
-import { count } from '../../components/format.ts';
+import { count, shortenMiddle } from '../../components/format.ts';
 import type { QuorumDiskRow } from '../../store/selectors/quorumDisks.ts';
 
 const methods: Record<Fencing['method'], string> = {
@@ -34,13 +34,14 @@ const facts = {
   votesUnknown: 'votes unknown',
   hosts: 'Hosts',
   online: (online: number, all: number) => `${online} of ${all} online`,
-  allConnected: 'all connected',
-  connected: (connected: number, all: number) => `${connected} of ${all} connected`,
+  allConnected: 'all connected to Minime',
+  connected: (connected: number, all: number) => `${connected} of ${all} connected to Minime`,
   links: 'Heartbeat links',
   linksUnknown: 'Unknown',
   linksUp: (up: number, all: number) => `${up} of ${all} up`,
   onLinks: (links: number) => `on ${count(links, 'link')}`,
-  linksTo: (hosts: readonly string[]) => `links to ${hosts.join(', ')} down`,
+  linksTo: (hosts: readonly string[]) =>
+    `links to ${hosts.map((host) => shortenMiddle(host, 20)).join(', ')} down`,
   degraded: (links: readonly number[]) => `${links.map((link) => `link ${link}`).join(', ')} degraded`,
   disks: 'Quorum disks',
   noDisks: 'None',

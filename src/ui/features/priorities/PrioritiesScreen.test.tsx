@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, configure, fireEvent, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Policy, policySchema } from '../../../contract/cluster/policy.ts';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
@@ -16,7 +16,6 @@ import { PrioritiesScreen } from './PrioritiesScreen.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
-configure({ asyncUtilTimeout: 20_000 });
 
 beforeEach(() => {
   // Without a layout, everything has a height of 0, and lists that draw only visible rows would be empty.
@@ -113,6 +112,18 @@ describe('the list of priorities', () => {
     expect(order().slice(0, 3)).toEqual(['First', 'dc01', 'erp-db']);
     await click('Redo');
     expect(order().slice(0, 2)).toEqual(['First', 'web-1']);
+  });
+
+  it('moves VMs to the tier that was selected, although another admin has removed it meanwhile', async () => {
+    const { bridge } = await open(prioritized());
+    fireEvent.click(row('web-1'));
+    await click('Move to…');
+    fireEvent.change(screen.getByLabelText('Tier'), { target: { value: '2' } });
+    await tell(bridge, editedElsewhere());
+    await click('Move');
+    expect(order().slice(order().indexOf('Last'))[1]).toBe('web-1');
+    // The admin compares the two before anything is overwritten.
+    expect(screen.getByRole('button', { name: 'Compare and decide' })).toBeTruthy();
   });
 
   it('supports moving VMs by keyboard: pick up, carry, put back', async () => {
@@ -268,10 +279,21 @@ describe('a cluster that cannot be changed', () => {
     }
     await open(snapshot);
     expect(screen.getByText('The priorities are read-only')).toBeTruthy();
-    expect(screen.getByText(/^last contact 1 min ago$/)).toBeTruthy();
+    expect(screen.getByText(/^seen 1 min ago$/)).toBeTruthy();
     await press('web-1', 'ArrowUp', { altKey: true });
     expect(order().slice(3, 6)).toEqual(['Normal', 'mail', 'web-1']);
     expect(screen.queryByRole('button', { name: 'Move to…' })).toBeNull();
+  });
+
+  it('does not include one with a single host that is read-only here', async () => {
+    const snapshot = prioritized();
+    const [first] = snapshot.hosts;
+    if (first !== undefined) {
+      first.connection = connection({ privilege: 'none' });
+      first.lastHeardAt = T0 + 1;
+    }
+    await open(snapshot);
+    expect(screen.queryByText('The priorities are read-only')).toBeNull();
   });
 
   it('says that the policy is being read until a host reports it', async () => {

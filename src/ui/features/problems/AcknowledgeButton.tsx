@@ -16,7 +16,8 @@ const words = texts.acknowledge;
  */
 export function AcknowledgeButton({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
   const [open, setOpen] = useState(false);
-  if (cluster.id === null || cluster.viewFrom.freshness !== 'live') return null;
+  // An open dialog keeps what the admin has entered, also if the link to the hosts drops for a moment.
+  if (cluster.id === null || (cluster.viewFrom.freshness !== 'live' && !open)) return null;
   return (
     <>
       <Button

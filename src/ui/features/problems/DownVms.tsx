@@ -15,16 +15,33 @@ interface DownVmsProps {
   clusterId: string;
   clusterKey: string;
   vms: NonNullable<Finding['down']>;
+  /** False hides the buttons. An open dialog stays. */
+  isOffered: boolean;
 }
 
 /**
  * For VMs that should run and are down: the admin starts them now, or leaves them off. The problem then
  * changes or goes away.
  */
-export function DownVms({ clusterId, clusterKey, vms }: DownVmsProps) {
-  const call = useCall();
+export function DownVms({ isOffered, ...props }: DownVmsProps) {
   /** The VMs to choose from, as they were when the dialog was opened. */
   const [leaving, setLeaving] = useState<DownVmsProps['vms'] | null>(null);
+  return (
+    <>
+      {isOffered ? <Decisions {...props} leaveOff={() => setLeaving(props.vms)} /> : null}
+      {leaving === null ? null : (
+        <LeaveOffDialog clusterId={props.clusterId} vms={leaving} close={() => setLeaving(null)} />
+      )}
+    </>
+  );
+}
+
+interface DecisionsProps extends Omit<DownVmsProps, 'isOffered'> {
+  leaveOff: () => void;
+}
+
+function Decisions({ clusterId, clusterKey, vms, leaveOff }: DecisionsProps) {
+  const call = useCall();
   const uuids = vms.map(({ uuid }) => uuid);
   const [isRequested, setRequested] = useState(false);
   const start = useAction(async () => {
@@ -43,7 +60,7 @@ export function DownVms({ clusterId, clusterKey, vms }: DownVmsProps) {
         >
           {words.start(vms.length)}
         </Button>
-        <Button variant="secondary" size="sm" onClick={() => setLeaving(vms)}>
+        <Button variant="secondary" size="sm" onClick={leaveOff}>
           {words.leaveOff}
         </Button>
         <RestoreLinks clusterKey={clusterKey} vms={vms} />
@@ -52,9 +69,6 @@ export function DownVms({ clusterId, clusterKey, vms }: DownVmsProps) {
         {isRequested && !start.pending && start.error === null ? words.requested : null}
       </div>
       {start.error === null ? null : <ErrorNotice error={start.error} />}
-      {leaving === null ? null : (
-        <LeaveOffDialog clusterId={clusterId} vms={leaving} close={() => setLeaving(null)} />
-      )}
     </div>
   );
 }
@@ -81,7 +95,11 @@ function RestoreLinks({ clusterKey, vms }: Pick<DownVmsProps, 'clusterKey' | 'vm
   ));
 }
 
-function LeaveOffDialog({ clusterId, vms, close }: Omit<DownVmsProps, 'clusterKey'> & { close: () => void }) {
+interface LeaveOffDialogProps extends Pick<DownVmsProps, 'clusterId' | 'vms'> {
+  close: () => void;
+}
+
+function LeaveOffDialog({ clusterId, vms, close }: LeaveOffDialogProps) {
   const call = useCall();
   const [chosen, setChosen] = useState<ReadonlySet<string>>(
     () => new Set(vms.length === 1 ? vms.map(({ uuid }) => uuid) : []),

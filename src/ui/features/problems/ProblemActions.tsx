@@ -6,6 +6,7 @@ import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
+import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
@@ -19,17 +20,23 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
   const { resume, finding, staleSince } = problem;
   if (cluster.id === null) return null;
   if (resume !== undefined) return <ResumeVms clusterId={cluster.id} paused={resume} />;
+  const down = finding.down ?? [];
   // A host that is out of touch reports an old state.
-  if (finding.down !== undefined && finding.down.length > 0 && staleSince === null)
-    return <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={finding.down} />;
-  const actions = actionsOf(problem, cluster);
-  if (actions.length === 0) return null;
+  const isDecidable = down.length > 0 && staleSince === null;
+  const actions = isDecidable ? [] : actionsOf(problem, cluster);
   return (
-    <div className="mm-finding-action">
-      {actions.map((action) => (
-        <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
-      ))}
-    </div>
+    <>
+      {down.length === 0 ? null : (
+        <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={down} isOffered={isDecidable} />
+      )}
+      {actions.length === 0 ? null : (
+        <div className="mm-finding-action">
+          {actions.map((action) => (
+            <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
+          ))}
+        </div>
+      )}
+    </>
   );
 }
 
@@ -41,7 +48,7 @@ interface ActionProps {
 
 function Action({ cluster, clusterId, action }: ActionProps) {
   const call = useCall();
-  const [testing, setTesting] = useState(false);
+  const [isFencing, setFencing] = useState(false);
   const { run, pending, error } = useAction(async () => {
     if (action.kind === 'sync') await call('hosts.sync', { hostId: action.hostId });
     if (action.kind === 'connect') await call('hosts.connect', { hostId: action.hostId });
@@ -54,11 +61,22 @@ function Action({ cluster, clusterId, action }: ActionProps) {
     case 'test-fencing':
       return (
         <>
-          <Button variant="secondary" size="sm" onClick={() => setTesting(true)}>
+          <Button variant="secondary" size="sm" onClick={() => setFencing(true)}>
             {words.testFencing}
           </Button>
-          {testing ? (
-            <FenceTestDialog cluster={cluster} clusterId={clusterId} close={() => setTesting(false)} />
+          {isFencing ? (
+            <FenceTestDialog cluster={cluster} clusterId={clusterId} close={() => setFencing(false)} />
+          ) : null}
+        </>
+      );
+    case 'fence':
+      return (
+        <>
+          <Button variant="danger" size="sm" onClick={() => setFencing(true)}>
+            {words.fence(action.host)}
+          </Button>
+          {isFencing ? (
+            <FenceHostDialog clusterId={clusterId} host={action.host} close={() => setFencing(false)} />
           ) : null}
         </>
       );

@@ -8,6 +8,7 @@ const words = texts.actions;
 /** An action offered right beside a problem. */
 export type ProblemAction =
   | { kind: 'test-fencing' }
+  | { kind: 'fence'; host: string }
   | { kind: 'sync'; hostId: string; host: string }
   | { kind: 'connect'; hostId: string }
   | { kind: 'open'; text: string; href: string }
@@ -44,11 +45,14 @@ const places: readonly { ids: RegExp; text: string; tab: Extract<Route, { screen
 ];
 
 /** The best action first. Empty if the admin has to go to the host. Pure. */
-export function actionsOf({ finding, hostId }: Problem, cluster: Cluster): ProblemAction[] {
+export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Cluster): ProblemAction[] {
   const { id, host: name, command } = finding;
   const actions: ProblemAction[] = [];
   const host = cluster.hosts.find((one) => one.name === name)?.host;
   if (id === 'fencing-never-tested') actions.push({ kind: 'test-fencing' });
+  // By now the host may answer again, and fencing it would end its VMs for nothing.
+  if (id === 'silent-host-may-run-vms' && name !== undefined && staleSince === null)
+    actions.push({ kind: 'fence', host: name });
   if (fixedBySync.has(id) && host?.freshness === 'live')
     actions.push({ kind: 'sync', hostId: host.id, host: host.name });
   if (id === 'host-disconnected' && hostId !== null) actions.push({ kind: 'connect', hostId });

@@ -19,6 +19,7 @@ const actions = {
   openPriorities: 'Open priorities',
   showLog: 'Show log',
   testFencing: 'Test fencing…',
+  fence: (host: string) => `Fence ${host}…`,
   connect: 'Connect',
   sync: (host: string) => `Sync ${host} now`,
   resume: (vms: number) => (vms === 1 ? 'Resume' : `Resume ${count(vms, 'VM')}`),

@@ -11,8 +11,15 @@ const words = texts.hostKey;
 
 type HostKey = Extract<Prompt, { kind: 'host-key' }>;
 
+interface HostKeyPromptProps {
+  prompt: HostKey;
+  waiting: number;
+  /** False while the key can only be read, not accepted. */
+  isSettled: boolean;
+}
+
 /** First contact with a host: the admin confirms its key once. */
-export function HostKeyPrompt({ prompt, waiting }: { prompt: HostKey; waiting: number }) {
+export function HostKeyPrompt({ prompt, waiting, isSettled }: HostKeyPromptProps) {
   const titleId = useId();
   const { run, pending, error } = usePromptAnswer(prompt.id);
   const refuse = () => void run({ kind: 'host-key', accept: false });
@@ -41,7 +48,7 @@ export function HostKeyPrompt({ prompt, waiting }: { prompt: HostKey; waiting: n
       <ModalFooter>
         <Button
           variant="primary"
-          isDisabled={pending}
+          isDisabled={pending || !isSettled}
           isLoading={pending}
           onClick={() => void run({ kind: 'host-key', accept: true })}
         >

@@ -10,7 +10,7 @@ import type { ConsoleState, HostSections } from '../../store/state.ts';
 import { taskTitles, taskWords } from '../backups/backupWords.ts';
 import { countsText, statusOf, titleOf } from '../history/failoverWords.ts';
 import { movesSummary, movesTitle } from '../hosts/moveWords.ts';
-import { isEnded, operationTone, overallProgress } from '../operations/progress.ts';
+import { isEnded, isPlanning, operationTone, overallProgress } from '../operations/progress.ts';
 import { texts as operationTexts } from '../operations/texts.ts';
 import { texts } from './texts.ts';
 
@@ -61,7 +61,7 @@ function operationTask(operation: Operation): Task {
     title: operation.title,
     tone: operationTone[operation.state],
     word: operationTexts.states[operation.state],
-    percent: isEnded(operation) ? null : share(settled, total),
+    percent: isEnded(operation) || isPlanning(operation) ? null : share(settled, total),
     startedAt: operation.startedAt,
     endedAt: operation.endedAt ?? null,
     route: { screen: 'activity', operationId: operation.id },

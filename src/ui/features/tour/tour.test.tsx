@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, configure, fireEvent, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ScreenHead } from '../../shell/frame/ScreenHead.tsx';
 import { ScreenSwitch } from '../../shell/routes/ScreenSwitch.tsx';
@@ -11,7 +11,6 @@ import { TourCard } from './TourCard.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
-configure({ asyncUtilTimeout: 20_000 });
 afterEach(cleanup);
 
 async function open(hash: string, tourSeen?: boolean) {

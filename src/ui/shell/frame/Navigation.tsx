@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import { healthTone, healthWord } from '../../components/status/health.ts';
 import { StatusIcon } from '../../components/status/Status.tsx';
+import { useHasDeployment } from '../../features/deploy/DeployContext.tsx';
 import { EmbeddedClusterLabel } from '../../features/embedded/EmbeddedLabel.tsx';
 import { useHasDraft } from '../../features/priorities/PrioritiesContext.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -36,8 +37,9 @@ export function Navigation() {
   );
   const route = useRoute();
   const here = useConsole((state) => currentCluster(route, selectClusters(state)));
+  const hasDeployment = useHasDeployment();
   // Deployed once, a cluster runs for years. The search always offers it.
-  const canDeploy = freeHosts > 0 || keys.length === 0;
+  const canDeploy = freeHosts > 0 || keys.length === 0 || hasDeployment;
   const onFreeHosts = route.screen === 'hosts' || ('hostId' in route && here === null);
   return (
     <Nav aria-label={words.label} className="mm-nav">

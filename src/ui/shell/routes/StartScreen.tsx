@@ -22,12 +22,13 @@ export function StartScreen() {
   const embedded = useConsole((state) => state.embedded !== null);
   const [adding, setAdding] = useState(false);
   useEffect(() => {
-    if (several) return;
+    // The dialog would close, with what was entered.
+    if (several || adding) return;
     if (onlyCluster !== null) navigate({ screen: 'cluster', key: onlyCluster, tab: 'overview' });
     else if (embedded) navigate({ screen: 'embedded' });
-    else if (hosts > 0 && !adding) navigate({ screen: 'hosts' });
+    else if (hosts > 0) navigate({ screen: 'hosts' });
   }, [several, onlyCluster, embedded, hosts, adding]);
-  if (several) return <ClustersScreen />;
+  if (several && !adding) return <ClustersScreen />;
   return (
     <Screen title={words.title}>
       <Nothing

@@ -34,7 +34,8 @@ export const selectPolicies = memoize(
 
 /**
  * Revisions only grow. Among online, quorate hosts the latest revision is right, because the others have not
- * read it yet. If there are none, the host heard last is trusted.
+ * read it yet; one that may be changed is preferred, because the core asks that one. If there are none, the host
+ * heard last is trusted.
  */
 function mostTrusted(
   cluster: Cluster,
@@ -52,7 +53,9 @@ function mostTrusted(
   const [best] = told.sort(
     (a, b) =>
       Number(b.live) - Number(a.live) ||
-      (a.live ? b.revision - a.revision || b.heard - a.heard : b.heard - a.heard || b.revision - a.revision),
+      (a.live
+        ? b.revision - a.revision || Number(isChangeable(b)) - Number(isChangeable(a)) || b.heard - a.heard
+        : b.heard - a.heard || b.revision - a.revision),
   );
   if (best === undefined) return null;
   return {
@@ -63,3 +66,5 @@ function mostTrusted(
     live: best.live,
   };
 }
+
+const isChangeable = ({ host }: { host: HostIdentity }): boolean => host.connection.privilege !== 'none';

@@ -66,7 +66,7 @@ function silenceOf({ folder, source, silentOn, shared }: VmStorageRow): VmProble
     ...(shared ? {} : { host: host.name }),
     title: `${listed(names)} ${names.length === 1 ? 'gets' : 'get'} no answer from ${folder}, which holds disks of VMs`,
     cause: `${source} did not answer in time.`,
-    remedy: `Check the storage and the way to it. On ${host.name}: df ${folder}.`,
+    remedy: `Check the storage and the path to it. On ${host.name}: df ${folder}.`,
   };
   return [{ host, finding }];
 }

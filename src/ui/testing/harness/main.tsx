@@ -25,6 +25,7 @@ const known: Record<string, () => Snapshot> = {
   unconfirmed: scenarios.unconfirmed,
   storageFull: scenarios.storageFull,
   vmsDown: failovers.vmsDown,
+  silentHost: failovers.silentHost,
   backedUp: backups.backedUp,
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,

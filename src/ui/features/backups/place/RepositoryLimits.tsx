@@ -29,7 +29,9 @@ export function RepositoryLimits(props: Omit<OfRepositoryProps, 'close'>) {
   );
 }
 
-function LimitsDialog({ clusterId, backups, repository: { name }, close }: OfRepositoryProps) {
+function LimitsDialog({ clusterId, backups: now, repository: { name }, close }: OfRepositoryProps) {
+  // Saved as a change of these settings, so that the host refuses if another admin has changed them since.
+  const [backups] = useState(now);
   const set = useSettings(clusterId, backups);
   const before = backups.settings.repositories.find((each) => each.name === name);
   const [atOnce, setAtOnce] = useState(before?.atOnce ?? defaultAtOnce);

@@ -4,9 +4,12 @@ import type { ReactNode } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { type ClusterBackups, selectBackups } from '../../../store/selectors/backups.ts';
+import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { backedUp } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
+import type { ScriptedBridge } from '../../../testing/scriptedBridge.ts';
+import { BackupsScreen } from '../BackupsScreen.tsx';
 import { RepositoriesPanel } from '../RepositoriesPanel.tsx';
 import { RepositoryDialog } from '../RepositoryDialog.tsx';
 
@@ -18,32 +21,96 @@ function WithBackups({ show }: { show: (backups: ClusterBackups) => ReactNode })
   return backups === undefined ? null : show(backups);
 }
 
-it('warns of storage that is slow, and lets the admin use it anyway', async () => {
-  const vms = { rows: [], byUuid: new Map(), nameOf: (uuid: string) => uuid };
+function Page() {
+  const [cluster] = useConsole(selectClusters);
+  return cluster === undefined ? null : <BackupsScreen cluster={cluster} />;
+}
+
+/** Another admin saves these settings. */
+const settle = (bridge: ScriptedBridge, { settings, revision }: { settings: object; revision: number }) =>
+  act(async () => {
+    for (const { entry, sections } of backedUp().hosts) {
+      const data = { ...sections.backups, settings, revision };
+      bridge.emit('host.section', { hostId: entry.id, section: 'backups', at: Date.now(), data });
+    }
+  });
+
+it('keeps what was entered to set up backups if another admin does the same meanwhile', async () => {
+  const snapshot = backedUp();
+  for (const { sections } of snapshot.hosts)
+    if (sections.backups !== undefined) sections.backups.settings = { repositories: [], jobs: [] };
   const room = { size: 2 ** 42, free: 2 ** 41, clones: true, onSystemDisk: false };
-  const place = { ...room, holds: 'repository' as const, id: 'c0ffee01', rate: 2 ** 20 };
+  const place = { ...room, holds: 'repository' as const, id: 'c0ffee01', rate: 2 ** 30 };
+  const { bridge } = await act(() =>
+    renderConsole(<Page />, snapshot, {
+      'backups.look': () => ({ hosts: ['kvm1', 'kvm2', 'kvm3'].map((host) => ({ host, place })) }),
+      'backups.set': () => ({ revision: 0 }),
+    }),
+  );
+  fireEvent.click(screen.getByRole('button', { name: 'Set up backups' }));
+  const dialog = within(screen.getByRole('dialog'));
+  const folder = () => dialog.getByRole<HTMLInputElement>('textbox', { name: /^Folder/ });
+  fireEvent.change(folder(), { target: { value: '/mnt/mine' } });
+  const [job] = backedUp().hosts[0]?.sections.backups?.settings.jobs ?? [];
+  const repositories = [{ name: 'Backups', folder: '/srv/backup' }];
+  await settle(bridge, { settings: { repositories, jobs: [job] }, revision: 4 });
+  expect(folder().value).toBe('/mnt/mine');
+  const submit = () =>
+    act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Set up backups' })));
+  await submit();
+  expect(dialog.getByText('There is already a repository with this name.')).toBeTruthy();
+  fireEvent.change(dialog.getByRole('textbox', { name: /^Name/ }), { target: { value: 'Mine' } });
+  await submit();
+  expect(bridge.calls.find(({ name }) => name === 'backups.set')?.input).toMatchObject({
+    revision: 4,
+    settings: {
+      repositories: [{ name: 'Backups' }, { name: 'Mine' }],
+      jobs: [{ name: 'All VMs' }, { name: 'Mine', repository: 'Mine' }],
+    },
+  });
+});
+
+const slowPlace = {
+  ...{ holds: 'repository' as const, id: 'c0ffee01', onSystemDisk: false },
+  ...{ size: 2 ** 42, free: 2 ** 41, clones: true, rate: 2 ** 20 },
+};
+
+/** Adds a repository on storage that takes 1 MiB per second from each of two hosts. */
+async function addSlowRepository(isEmbedded: boolean) {
+  const vms = { rows: [], byUuid: new Map(), nameOf: (uuid: string) => uuid };
   const dialog = (backups: ClusterBackups) => (
     <RepositoryDialog
-      {...{ clusterId: CLUSTER_ID, backups, vms, isEmbedded: false, hosts: ['kvm1', 'kvm2'] }}
+      {...{ clusterId: CLUSTER_ID, backups, vms, isEmbedded, hosts: ['kvm1', 'kvm2'] }}
       close={() => undefined}
     />
   );
   const { bridge } = await act(() =>
     renderConsole(<WithBackups show={dialog} />, backedUp(), {
-      'backups.look': () => ({ hosts: ['kvm1', 'kvm2'].map((host) => ({ host, place })) }),
+      'backups.look': () => ({ hosts: ['kvm1', 'kvm2'].map((host) => ({ host, place: slowPlace })) }),
       'backups.set': () => ({ revision: 0 }),
     }),
   );
-  fireEvent.change(screen.getByRole('textbox', { name: /Folder/ }), { target: { value: '/mnt/slow' } });
+  fireEvent.change(screen.getByRole('textbox', { name: /Folder/ }), { target: { value: '/shared/slow' } });
   fireEvent.change(screen.getByRole('textbox', { name: /Name/ }), { target: { value: 'Slow' } });
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Add repository' })));
+  return { isAdded: () => bridge.calls.some(({ name }) => name === 'backups.set') };
+}
+
+it('warns of storage that is slow, and lets the admin use it anyway', async () => {
+  const { isAdded } = await addSlowRepository(false);
   expect(screen.getByText(/could write only 2 MiB per second/)).toBeTruthy();
-  expect(bridge.calls.some(({ name }) => name === 'backups.set')).toBe(false);
+  expect(isAdded()).toBe(false);
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Use it anyway' })));
-  expect(bridge.calls.some(({ name }) => name === 'backups.set')).toBe(true);
+  expect(isAdded()).toBe(true);
 });
 
-it('limits how many backups all hosts write to a repository at a time', async () => {
+it('does not warn of the storage of embedded hosts', async () => {
+  const { isAdded } = await addSlowRepository(true);
+  expect(isAdded()).toBe(true);
+});
+
+/** Opens the limits of the first repository. */
+async function openLimits(): Promise<ScriptedBridge> {
   const panel = (backups: ClusterBackups) => (
     <RepositoriesPanel clusterId={CLUSTER_ID} backups={backups} add={() => undefined} />
   );
@@ -53,6 +120,11 @@ it('limits how many backups all hosts write to a repository at a time', async ()
   const [open] = screen.getAllByRole('button', { name: /^Limits of/ });
   if (open === undefined) throw new Error('there is no such button');
   fireEvent.click(open);
+  return bridge;
+}
+
+it('limits how many backups all hosts write to a repository at a time', async () => {
+  const bridge = await openLimits();
   const dialog = within(screen.getByRole('dialog'));
   const field = dialog.getByRole<HTMLInputElement>('spinbutton', { name: /^Backups at a time/ });
   expect(field.value).toBe('4');
@@ -60,4 +132,13 @@ it('limits how many backups all hosts write to a repository at a time', async ()
   await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Save' })));
   const { input } = bridge.calls.find(({ name }) => name === 'backups.set') ?? {};
   expect(input).toMatchObject({ settings: { repositories: [{ atOnce: 2, limit: 0 }, { name: 'Offsite' }] } });
+});
+
+it('does not overwrite the limits that another admin has set since the dialog was opened', async () => {
+  const bridge = await openLimits();
+  const settings = backedUp().hosts[0]?.sections.backups?.settings ?? {};
+  await settle(bridge, { settings, revision: 4 });
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Save' })));
+  // The host refuses a change of settings that are no longer the latest.
+  expect(bridge.calls.find(({ name }) => name === 'backups.set')?.input).toMatchObject({ revision: 3 });
 });

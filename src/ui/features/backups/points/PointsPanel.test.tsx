@@ -1,5 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { type ComponentProps, useState } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { restorePoints } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
@@ -7,13 +8,18 @@ import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { slotsOf } from '../timeline/timeLine.ts';
 import type { PointActions } from './PointButtons.tsx';
-import { PointsPanel } from './PointsPanel.tsx';
+import { PointsPanel, type PointsView } from './PointsPanel.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
 const of = { clusterId: CLUSTER_ID, node: 'kvm1', folder: '/srv/backup', vm: 'uuid-erp-db' };
 const retention = { last: 3, days: 7, weeks: 0, months: 0, years: 0 };
+
+function Panel(props: Omit<ComponentProps<typeof PointsPanel>, 'view' | 'setView'>) {
+  const [view, setView] = useState<PointsView>({ kind: 'timeLine', point: null });
+  return <PointsPanel {...props} view={view} setView={setView} />;
+}
 
 async function open(nights = 9) {
   const never = () => undefined;
@@ -32,7 +38,7 @@ async function open(nights = 9) {
   const found = restorePoints(nights);
   const { bridge } = await act(() =>
     renderConsole(
-      <PointsPanel vm="erp-db" slots={slotsOf(found)} retention={retention} of={of} actions={actions} />,
+      <Panel vm="erp-db" slots={slotsOf(found)} retention={retention} of={of} actions={actions} />,
       healthy(),
       { 'backups.screen': () => ({ png: '' }) },
     ),

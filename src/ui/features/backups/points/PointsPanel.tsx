@@ -1,5 +1,4 @@
 import { ToggleGroup, ToggleGroupItem } from '@patternfly/react-core';
-import { useState } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { retentionWord } from '../backupWords.ts';
@@ -13,6 +12,12 @@ import { PointsTable } from './PointsTable.tsx';
 
 const words = texts.timeLine;
 
+export interface PointsView {
+  kind: 'timeLine' | 'list';
+  /** Name of the restore point that the admin has selected. */
+  point: string | null;
+}
+
 interface PointsPanelProps {
   vm: string;
   /** Oldest first; at least one. */
@@ -21,14 +26,16 @@ interface PointsPanelProps {
   retention: Retention | undefined;
   of: PointsOfVm;
   actions: PointActions;
+  /** Kept outside: the panel goes away while no host can be asked. */
+  view: PointsView;
+  setView: (view: PointsView) => void;
 }
 
 /** The restore points of a VM, on a timeline or as a list. */
-export function PointsPanel({ vm, slots, retention, of, actions }: PointsPanelProps) {
-  const [view, setView] = useState<'timeLine' | 'list'>('timeLine');
-  const [name, setName] = useState<string | null>(null);
+export function PointsPanel(props: PointsPanelProps) {
+  const { vm, slots, retention, of, actions, view, setView } = props;
   // Until the admin selects one, the best one is shown, also after the next backup.
-  const chosen = slots.find((slot) => slot.name === name) ?? bestOf(slots);
+  const chosen = slots.find((slot) => slot.name === view.point) ?? bestOf(slots);
   const rules = rulesThatKeep(
     slots.flatMap(({ point }) => point ?? []),
     retention,
@@ -48,14 +55,14 @@ export function PointsPanel({ vm, slots, retention, of, actions }: PointsPanelPr
             <ToggleGroupItem
               key={each}
               text={words.views[each]}
-              isSelected={view === each}
-              onChange={() => setView(each)}
+              isSelected={view.kind === each}
+              onChange={() => setView({ ...view, kind: each })}
             />
           ))}
         </ToggleGroup>
       }
     >
-      {view === 'list' ? (
+      {view.kind === 'list' ? (
         <PointsTable label={texts.points.title(vm)} slots={slots} actions={actions} />
       ) : (
         <>
@@ -63,7 +70,7 @@ export function PointsPanel({ vm, slots, retention, of, actions }: PointsPanelPr
             slots={slots}
             retention={retention}
             chosen={chosen}
-            choose={(slot) => setName(slot.name)}
+            choose={(slot) => setView({ ...view, point: slot.name })}
           />
           <PointDetails
             vm={vm}

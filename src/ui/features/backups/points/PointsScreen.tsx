@@ -27,7 +27,7 @@ import { FilesDialog } from '../files/FilesDialog.tsx';
 import { TasksPanel } from '../TasksPanel.tsx';
 import { texts } from '../texts/index.ts';
 import { slotsOf } from '../timeline/timeLine.ts';
-import { PointsPanel } from './PointsPanel.tsx';
+import { PointsPanel, type PointsView } from './PointsPanel.tsx';
 import { RestoreDialog } from './RestoreDialog.tsx';
 import { ScreenDialog } from './ScreenDialog.tsx';
 import { usePoints } from './usePoints.ts';
@@ -136,9 +136,13 @@ function Points(props: PointsProps) {
   const call = useCall();
   const now = useNow();
   const [open, setOpen] = useState<Open>(null);
+  const [view, setView] = useState<PointsView>({ kind: 'timeLine', point: null });
+  /** An open dialog keeps asking this host, also while another one could be asked: it would begin again. */
+  const [lastNode, setLastNode] = useState(node);
+  if (node !== null && node !== lastNode && open === null) setLastNode(node);
   // The host that is responsible for the VM now. If there is none, any host that has the repository.
   const keeper = row?.host.freshness === 'live' ? row.host.name : node;
-  const of = { clusterId, node: node ?? '', folder, vm: vm.uuid };
+  const of = { clusterId, node: lastNode ?? '', folder, vm: vm.uuid };
   const ask = useAction((request: Asked) =>
     call('backups.ask', { clusterId, node: keeper ?? '', request: { ...request, vm, repository } }),
   );
@@ -146,65 +150,67 @@ function Points(props: PointsProps) {
     await call('backups.keep', { ...of, point, keep: !kept });
     again();
   });
-  if (node === null) {
-    return (
-      <Nothing title={words.notConnected}>{words.notConnectedHint(vm.name, shownPlace(folder))}</Nothing>
-    );
-  }
-  if (points === null && error === null) {
-    return (
-      <Bullseye>
-        <Spinner aria-label={words.reading} />
-      </Bullseye>
-    );
-  }
   const failed = error ?? ask.error ?? keep.error;
   return (
     <>
-      <div className="mm-bar">
-        <Button
-          // Once there are restore points, this screen is about restoring them.
-          variant={points?.points.length === 0 ? 'primary' : 'secondary'}
-          isDisabled={keeper === null || row === undefined || ask.pending}
-          onClick={() => void ask.run({ kind: row?.from === undefined ? 'back-up' : 'copy' })}
-        >
-          {row?.from === undefined ? words.backUp : words.copy}
-        </Button>
-        <Button
-          variant="secondary"
-          isDisabled={keeper === null || ask.pending || points?.points.length === 0}
-          onClick={() => void ask.run({ kind: 'verify' })}
-        >
-          {words.verifyAll}
-        </Button>
-        <Button
-          variant="secondary"
-          isDisabled={(points?.points.length ?? 0) === 0}
-          onClick={() => setOpen({ kind: 'changes' })}
-        >
-          {words.showChanges}
-        </Button>
-      </div>
-      {failed === null ? null : <ErrorNotice error={failed} retry={{ label: words.tryAgain, run: again }} />}
-      <TasksPanel clusterId={clusterId} tasks={tasks} />
-      {points === null ? null : points.points.length + points.damaged.length === 0 ? (
-        <Nothing title={words.none}>{words.noneHint}</Nothing>
+      {node === null ? (
+        <Nothing title={words.notConnected}>{words.notConnectedHint(vm.name, shownPlace(folder))}</Nothing>
+      ) : points === null && error === null ? (
+        <Bullseye>
+          <Spinner aria-label={words.reading} />
+        </Bullseye>
       ) : (
-        <PointsPanel
-          vm={vm.name}
-          slots={slotsOf(points)}
-          retention={retention}
-          of={of}
-          actions={{
-            restore: (point) => setOpen({ kind: 'restore', point }),
-            files: (point) => setOpen({ kind: 'files', point }),
-            verify: ({ name: point }) => void ask.run({ kind: 'verify', point }),
-            testBoot: ({ name: point }) => void ask.run({ kind: 'test-boot', point }),
-            showScreen: (point) => setOpen({ kind: 'screen', point }),
-            keep: (point) => void keep.run(point),
-            remove: (point) => setOpen({ kind: 'delete', point }),
-          }}
-        />
+        <>
+          <div className="mm-bar">
+            <Button
+              // Once there are restore points, this screen is about restoring them.
+              variant={points?.points.length === 0 ? 'primary' : 'secondary'}
+              isDisabled={keeper === null || row === undefined || ask.pending}
+              onClick={() => void ask.run({ kind: row?.from === undefined ? 'back-up' : 'copy' })}
+            >
+              {row?.from === undefined ? words.backUp : words.copy}
+            </Button>
+            <Button
+              variant="secondary"
+              isDisabled={keeper === null || ask.pending || points?.points.length === 0}
+              onClick={() => void ask.run({ kind: 'verify' })}
+            >
+              {words.verifyAll}
+            </Button>
+            <Button
+              variant="secondary"
+              isDisabled={(points?.points.length ?? 0) === 0}
+              onClick={() => setOpen({ kind: 'changes' })}
+            >
+              {words.showChanges}
+            </Button>
+          </div>
+          {failed === null ? null : (
+            <ErrorNotice error={failed} retry={{ label: words.tryAgain, run: again }} />
+          )}
+          <TasksPanel clusterId={clusterId} tasks={tasks} />
+          {points === null ? null : points.points.length + points.damaged.length === 0 ? (
+            <Nothing title={words.none}>{words.noneHint}</Nothing>
+          ) : (
+            <PointsPanel
+              vm={vm.name}
+              slots={slotsOf(points)}
+              retention={retention}
+              of={of}
+              view={view}
+              setView={setView}
+              actions={{
+                restore: (point) => setOpen({ kind: 'restore', point }),
+                files: (point) => setOpen({ kind: 'files', point }),
+                verify: ({ name: point }) => void ask.run({ kind: 'verify', point }),
+                testBoot: ({ name: point }) => void ask.run({ kind: 'test-boot', point }),
+                showScreen: (point) => setOpen({ kind: 'screen', point }),
+                keep: (point) => void keep.run(point),
+                remove: (point) => setOpen({ kind: 'delete', point }),
+              }}
+            />
+          )}
+        </>
       )}
       {open?.kind === 'restore' ? (
         <RestoreDialog
@@ -214,7 +220,7 @@ function Points(props: PointsProps) {
           isEmbedded={isEmbedded}
           point={open.point}
           isGone={isGone}
-          keeper={keeper ?? node}
+          keeper={keeper ?? of.node}
           hosts={hosts}
           close={() => setOpen(null)}
         />

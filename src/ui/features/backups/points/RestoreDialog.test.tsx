@@ -1,6 +1,8 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
+import { useState } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
+import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { restorePoints } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
@@ -87,4 +89,26 @@ it('offers embedded hosts only formats that they can write', async () => {
   await open(true);
   await chooseImages();
   expect(screen.getByLabelText('Format').textContent).toBe('Raw');
+});
+
+function Returning({ point }: { point: PointView }) {
+  const [isGone, setGone] = useState(true);
+  return (
+    <>
+      <button onClick={() => setGone(false)}>The VM turns up</button>
+      <RestoreDialog
+        {...{ clusterId: CLUSTER_ID, vm: { uuid: 'uuid-erp-db', name: 'erp-db' }, repository: 'Backups' }}
+        {...{ isEmbedded: false, point, isGone, keeper: 'kvm1', hosts: ['kvm1', 'kvm2'] }}
+        close={() => undefined}
+      />
+    </>
+  );
+}
+
+it('does not turn bringing a VM back into a rollback if a host turns out to have the VM', async () => {
+  if (latest === undefined) throw new Error('there is no restore point');
+  await act(() => renderConsole(<Returning point={latest} />, healthy()));
+  expect(screen.getByLabelText<HTMLInputElement>('Bring erp-db back').checked).toBe(true);
+  fireEvent.click(screen.getByText('The VM turns up'));
+  expect(screen.getByLabelText<HTMLInputElement>('Roll back erp-db').checked).toBe(false);
 });

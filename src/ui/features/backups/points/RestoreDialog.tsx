@@ -57,7 +57,12 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const moment = momentWord(point.at, now);
   const targets = point.disks.map(({ target }) => target);
   // What changes nothing that exists. A rollback discards what the VM has written since.
-  const [kind, setKind] = useState<RestoreTarget['kind']>(isGone ? 'in-place' : 'new-vm');
+  const [selected, setSelected] = useState<{ kind: RestoreTarget['kind']; isGone: boolean }>({
+    ...{ kind: isGone ? 'in-place' : 'new-vm', isGone },
+  });
+  // If the VM turns up meanwhile, bringing it back would roll it back.
+  const isUnsafe = selected.kind === 'in-place' && selected.isGone && !isGone;
+  const kind = isUnsafe ? 'new-vm' : selected.kind;
   /** Null until the admin selects it. */
   const [chosenStart, setStart] = useState<RestoreStart | null>(null);
   // A copy may have the IP address of the VM, and do its work a second time.
@@ -129,7 +134,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
             description={each.description}
             isChecked={kind === each.kind}
             onChange={() => {
-              setKind(each.kind);
+              setSelected({ kind: each.kind, isGone });
               setProblems({});
             }}
           />

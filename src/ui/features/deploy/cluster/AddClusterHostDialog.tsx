@@ -31,8 +31,11 @@ interface AddClusterHostDialogProps {
 export function AddClusterHostDialog({ cluster, clusterId, close }: AddClusterHostDialogProps) {
   const id = useId();
   const { store, call } = useConsoleClient();
-  const candidates = useConsole(selectFreeHosts).filter((host) => refusal(host, null, false) === null);
   const [hostId, setHostId] = useState('');
+  // The selected host stays while its connection is interrupted: the field would show another one.
+  const candidates = useConsole(selectFreeHosts).filter(
+    (host) => host.id === hostId || refusal(host, null, false) === null,
+  );
   const [facts, setFacts] = useState<HostFacts | null>(null);
   const [member, setMember] = useState<NewMember | null>(null);
   const [fence, setFence] = useState<Record<string, string>>({});

@@ -4,9 +4,9 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { PlanStep } from '../../../../contract/deployment/deployment.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
-import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
+import { CLUSTER_ID, clusterSection } from '../../../testing/fixtures/cluster.ts';
 import { facts } from '../../../testing/fixtures/facts.ts';
-import { bare, healthy } from '../../../testing/fixtures/scenarios.ts';
+import { bare, healthy, NAMES } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { ClusterActions } from '../ClusterActions.tsx';
 import { AddClusterHostDialog } from './AddClusterHostDialog.tsx';
@@ -94,6 +94,32 @@ it.each([
   expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(buttons);
 });
 
+it('offers its actions unless all hosts are read-only here, no matter whose view is shown', async () => {
+  const snapshot = healthy();
+  const [first, ...others] = snapshot.hosts;
+  if (first !== undefined) first.entry.readOnly = true;
+  await act(async () => renderConsole(<Shown />, snapshot));
+  expect(screen.getByRole('button', { name: 'Verify' })).toBeTruthy();
+  cleanup();
+  for (const { entry } of others) entry.readOnly = true;
+  await act(async () => renderConsole(<Shown />, snapshot));
+  expect(screen.queryByRole('button', { name: 'Verify' })).toBeNull();
+});
+
+it('still shows the host that was selected for a fence test if that host goes down', async () => {
+  const { bridge } = await act(async () => renderConsole(<Shown />, healthy()));
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
+  await act(async () => fireEvent.click(screen.getByRole('menuitem', { name: /^Test fencing/ })));
+  const select = within(screen.getByRole('dialog')).getByRole<HTMLSelectElement>('combobox');
+  fireEvent.change(select, { target: { value: 'kvm3' } });
+  const data = (hostId: string) => clusterSection(hostId, NAMES, ['kvm3']);
+  await act(async () => {
+    for (const hostId of ['kvm1', 'kvm2'])
+      bridge.emit('host.section', { hostId, section: 'cluster', at: Date.now(), data: data(hostId) });
+  });
+  expect(select.value).toBe('kvm3');
+});
+
 it('describes the selected host, even if one selected before answers later', async () => {
   const snapshot = healthy();
   const free = bare().hosts.map((host) => ({
@@ -111,7 +137,7 @@ it('describes the selected host, even if one selected before answers later', asy
       <AddClusterHostDialog {...{ cluster, clusterId: CLUSTER_ID, close: () => undefined }} />
     );
   }
-  await act(async () =>
+  const { bridge } = await act(async () =>
     renderConsole(<Dialog />, snapshot, {
       'deploy.facts': async ({ hostIds: [id] }) => {
         if (id === 'free-kvm1') await late;
@@ -126,4 +152,9 @@ it('describes the selected host, even if one selected before answers later', asy
   expect(screen.getByDisplayValue('two')).toBeTruthy();
   await act(async () => answer());
   expect(screen.getByDisplayValue('two')).toBeTruthy();
+  const reconnecting = { state: 'reconnecting' as const, since: 0 };
+  await act(async () =>
+    bridge.emit('host.connection', { hostId: 'free-kvm2', connection: reconnecting, lastHeardAt: null }),
+  );
+  expect((select as HTMLSelectElement).value).toBe('free-kvm2');
 });

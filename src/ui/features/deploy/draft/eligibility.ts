@@ -19,12 +19,23 @@ export function refusal(host: HostIdentity, cluster: Cluster | null, bareEmbedde
   return null;
 }
 
+/** True for a host that is only out of reach for the moment. */
+const isReturning = ({ connection: { state } }: HostIdentity): boolean =>
+  state === 'reconnecting' || state === 'connecting';
+
 /**
  * Ids of the hosts proposed for a new cluster: all hosts without a cluster that can take part. Real and
- * embedded hosts never share a cluster. Real hosts are preferred if there are enough.
+ * embedded hosts never share a cluster. Real hosts are preferred if there are enough. A host that is already
+ * selected stays so while its connection is interrupted: the cluster would be deployed without it.
  */
-export function proposedHosts(free: readonly HostIdentity[], bareEmbedded: boolean): string[] {
-  const able = free.filter((host) => refusal(host, null, bareEmbedded) === null);
+export function proposedHosts(
+  free: readonly HostIdentity[],
+  bareEmbedded: boolean,
+  selected: readonly string[],
+): string[] {
+  const able = free.filter(
+    (host) => refusal(host, null, bareEmbedded) === null || (selected.includes(host.id) && isReturning(host)),
+  );
   const kinds = [able.filter(({ embedded }) => !embedded), able.filter(({ embedded }) => embedded)];
   return (kinds.find((hosts) => hosts.length > 1) ?? kinds.flat().slice(0, 1)).map(({ id }) => id);
 }

@@ -14,14 +14,18 @@ export function useProposal(): Action<[]> {
   const store = useDeployStore();
   const bareEmbedded = useConsole(({ embedded }) => embedded?.bare === true);
   const free = useConsole(selectFreeHosts);
-  const proposed = JSON.stringify(proposedHosts(free, bareEmbedded));
-  const chosen = useDeploy(({ draft }) => JSON.stringify(draft.hostIds));
-  // Once a deployment has begun, some of these hosts are already in a cluster.
-  const isOpen = useDeploy(({ draft, runId }) => !draft.touched.includes('hosts') && runId === null);
+  const hostIds = useDeploy(({ draft }) => draft.hostIds);
+  const proposed = JSON.stringify(proposedHosts(free, bareEmbedded, hostIds));
+  const chosen = JSON.stringify(hostIds);
+  // Other hosts would replace a plan while it is read, and rows while they are filled in. Once a deployment has
+  // begun, some of these hosts are already in a cluster.
+  const isOpen = useDeploy(
+    ({ draft, step, runId }) => !draft.touched.includes('hosts') && step === 'proposal' && runId === null,
+  );
   useEffect(() => {
     if (!isOpen || chosen === proposed) return;
-    const hostIds = JSON.parse(proposed) as string[];
-    store.setState(({ draft }) => ({ draft: { ...draft, hostIds } }));
+    const next = JSON.parse(proposed) as string[];
+    store.setState(({ draft }) => ({ draft: { ...draft, hostIds: next } }));
   }, [store, isOpen, proposed, chosen]);
 
   const facts = useFacts();

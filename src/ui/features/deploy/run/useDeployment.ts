@@ -37,6 +37,8 @@ export function useDeployment(isAsking: boolean): Deployment {
   const store = useDeployStore();
   const step = useDeploy((state) => state.step);
   const runId = useDeploy((state) => state.runId);
+  // After a reload, the proposal no longer shows what the check has found.
+  const showsCheck = useDeploy((state) => state.check !== null);
   const acceptsRisk = useDeploy((state) => state.acceptsRisk);
   const { spec, problems } = useSpec();
   const erased = useErased();
@@ -57,7 +59,8 @@ export function useDeployment(isAsking: boolean): Deployment {
     return erased.isAccepted ? null : words.confirmFirst;
   };
   return {
-    step: step === 'run' && running !== undefined && endedDuringCheck(running) ? 'proposal' : step,
+    step:
+      step === 'run' && showsCheck && running !== undefined && endedDuringCheck(running) ? 'proposal' : step,
     problems: all,
     isRunning: running !== undefined && !isEnded(running),
     pending: start.pending,

@@ -47,6 +47,14 @@ export const fenceTest = {
     `${count(vms, 'running VM')} on ${host} will go down as in a power failure.`,
 };
 
+export const fenceHost = {
+  title: (host: string) => `Fence ${host}?`,
+  expected: 'the name of the host',
+  what: (host: string) => `The cluster resets ${host} at once, without a shutdown.`,
+  cutOff: 'All VMs on it go down, as in a power failure.',
+  restart: 'Those that are protected restart on other hosts.',
+};
+
 export const removal = {
   clusterTitle: (cluster: string) => `Remove the cluster ${cluster}?`,
   clusterName: 'the name of the cluster',

@@ -80,7 +80,7 @@ const vms = {
   outcome: 'Outcome',
   after: 'Running after',
   starts: 'Starts',
-  startsScale: (duration: string) => `Start attempts, 0 to ${duration}`,
+  startsScale: (duration: string) => `Starts, 0 to ${duration}`,
   noStarts: 'none',
   startedLater: 'only after the failover',
   attempt: (host: string, outcome: string) => `${host}: ${outcome}`,

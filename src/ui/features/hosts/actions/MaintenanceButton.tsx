@@ -17,7 +17,8 @@ export function MaintenanceButton({ host, clusterKey, clusterId }: MaintenanceBu
   const since = useMaintenance(clusterKey, host.name);
   /** Stays as it was opened: another admin may enter or leave maintenance meanwhile. */
   const [open, setOpen] = useState<'enter' | 'leave' | null>(null);
-  if (host.freshness !== 'live') return null;
+  // An open dialog keeps what the admin has entered, also if the link to the host drops for a moment.
+  if (host.freshness !== 'live' && open === null) return null;
   const dialog = { host, clusterId, close: () => setOpen(null) };
   return (
     <>

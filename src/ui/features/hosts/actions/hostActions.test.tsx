@@ -81,3 +81,10 @@ it('does not turn an open dialog into its opposite if another admin is faster', 
   expect(screen.getByRole('dialog').textContent).toContain('Enter maintenance');
   expect(screen.getByRole('dialog').textContent).not.toContain('Leave maintenance');
 });
+
+it('keeps an open dialog while the link to the host drops', async () => {
+  const { bridge } = await act(async () => await renderConsole(<Shown as={HostButtons} />, healthy()));
+  await press('Enter maintenance');
+  await act(async () => bridge.setLink(false));
+  expect(screen.getByRole('dialog').textContent).toContain('Enter maintenance');
+});

@@ -2,6 +2,7 @@ import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
 import { isRunning } from '../../../../contract/vm/vm.ts';
+import { HostName } from '../../../components/HostName.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
@@ -69,7 +70,9 @@ function HostsTableRow({ row: { host, member, name }, cluster, absentAction }: R
   if (host === null) {
     return (
       <Tr>
-        <Td dataLabel={columns.host}>{name}</Td>
+        <Td dataLabel={columns.host}>
+          <HostName name={name} />
+        </Td>
         <Td dataLabel={columns.state}>
           <Status tone={status.tone}>{status.word}</Status>
         </Td>
@@ -84,7 +87,9 @@ function HostsTableRow({ row: { host, member, name }, cluster, absentAction }: R
   return (
     <Tr className={stale ? 'mm-stale' : ''}>
       <Td dataLabel={columns.host} modifier="breakWord">
-        <a href={routeHref({ screen: 'host', hostId: host.id })}>{name}</a>
+        <a href={routeHref({ screen: 'host', hostId: host.id })}>
+          <HostName name={name} />
+        </a>
         {member?.pacemaker?.dc === true ? (
           <Label isCompact className="mm-after">
             {words.coordinator}

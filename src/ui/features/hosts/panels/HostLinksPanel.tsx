@@ -1,6 +1,7 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { HeartbeatLink } from '../../../../contract/cluster/clusterState.ts';
 import { formatLatency } from '../../../components/format.ts';
+import { HostName } from '../../../components/HostName.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { texts } from '../texts/index.ts';
@@ -41,7 +42,9 @@ function Links({ links, live }: { links: HeartbeatLink[]; live: boolean }) {
               <Td dataLabel={columns.link}>
                 {link.link} <span className="mm-dim">{words.from(link.localAddress)}</span>
               </Td>
-              <Td dataLabel={columns.to}>{peer.peer}</Td>
+              <Td dataLabel={columns.to}>
+                <HostName name={peer.peer} width="half" />
+              </Td>
               <Td dataLabel={columns.state}>
                 <LinkState connected={peer.connected} live={live} />
               </Td>

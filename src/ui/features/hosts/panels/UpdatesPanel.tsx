@@ -22,12 +22,19 @@ interface UpdatesPanelProps {
 
 /** Pending updates of a host, and how to install them. Empty if Minime cannot find out. */
 export function UpdatesPanel({ host, cluster }: UpdatesPanelProps) {
-  return host.embedded || host.freshness !== 'live' ? null : (
-    <Updates key={host.id} host={host} cluster={cluster} />
-  );
+  const [rebooting, setRebooting] = useState(false);
+  // An open dialog keeps what the admin has entered, also if the link to the host drops for a moment.
+  if (host.embedded || (host.freshness !== 'live' && !rebooting)) return null;
+  return <Updates key={host.id} {...{ host, cluster, rebooting, setRebooting }} />;
 }
 
-function Updates({ host, cluster }: UpdatesPanelProps) {
+interface UpdatesProps extends UpdatesPanelProps {
+  rebooting: boolean;
+  setRebooting: (rebooting: boolean) => void;
+}
+
+function Updates(props: UpdatesProps) {
+  const { host } = props;
   const call = useCall();
   const bootedAt = useConsole((state) => state.sections.system[host.id]?.bootedAt);
   const { answer, error } = useAnswer(() => call('hosts.updates', { hostId: host.id }), String(bootedAt));
@@ -36,13 +43,12 @@ function Updates({ host, cluster }: UpdatesPanelProps) {
   return (
     <Panel title={words.title}>
       {error === null ? null : <ErrorNotice error={error} />}
-      {updates === null ? null : <Found updates={updates} host={host} cluster={cluster} />}
+      {updates === null ? null : <Found updates={updates} {...props} />}
     </Panel>
   );
 }
 
-function Found({ updates, host, cluster }: UpdatesPanelProps & { updates: HostUpdates }) {
-  const [rebooting, setRebooting] = useState(false);
+function Found({ updates, host, cluster, rebooting, setRebooting }: UpdatesProps & { updates: HostUpdates }) {
   const { packages, security, listedAt, needsReboot, command } = updates;
   const clusterId = cluster?.id ?? null;
   return (

@@ -31,3 +31,17 @@ it('stays away if Minime cannot find out', async () => {
   await open(null);
   expect(screen.queryByRole('region')).toBeNull();
 });
+
+it('keeps the dialog of the reboot while the link to the host drops', async () => {
+  const { bridge } = await open({
+    packages: 0,
+    security: 0,
+    needsReboot: true,
+    command: 'apt-get dist-upgrade',
+  });
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Reboot…' })));
+  const agree = () => screen.getByRole<HTMLInputElement>('checkbox', { name: /^Reboot even if/ });
+  fireEvent.click(agree());
+  await act(async () => bridge.setLink(false));
+  expect(agree().checked).toBe(true);
+});

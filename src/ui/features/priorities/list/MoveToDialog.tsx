@@ -22,7 +22,11 @@ interface MoveToDialogProps {
 const NO_TIER = '-1';
 
 /** Moves VMs to a tier and a place without dragging. */
-export function MoveToDialog({ policy, vms, nameOf, change, close }: MoveToDialogProps) {
+export function MoveToDialog(props: MoveToDialogProps) {
+  const { vms, nameOf, close } = props;
+  // As they were when the dialog was opened. If another admin applies a change meanwhile, the draft is compared
+  // with it before anything is overwritten.
+  const [{ policy, change }] = useState(props);
   const current = policy.tiers.findIndex((tier) => tier.vms.includes(vms[0] ?? ''));
   const [chosen, setChosen] = useState(String(Math.max(0, current)));
   const [where, setWhere] = useState<'first' | 'place' | 'last'>('first');

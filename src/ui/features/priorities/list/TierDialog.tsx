@@ -22,7 +22,11 @@ interface TierDialogProps {
 const DAY_S = 86_400;
 
 /** Edits the name of a tier, and when the next tier may begin. */
-export function TierDialog({ policy, tier, before, change, close }: TierDialogProps) {
+export function TierDialog(props: TierDialogProps) {
+  const { tier, before, close } = props;
+  // As they were when the dialog was opened. If another admin applies a change meanwhile, the draft is compared
+  // with it before anything is overwritten.
+  const [{ policy, change }] = useState(props);
   const [name, setName] = useState(tier?.name ?? '');
   const [readiness, setReadiness] = useState<ReadinessCondition>(tier?.readiness ?? { kind: 'started' });
   const trimmed = name.trim();

@@ -23,7 +23,11 @@ interface GroupDialogProps {
 const kinds = ['keep-apart-if-possible', 'keep-apart', 'keep-together'] as const;
 
 /** A rule that keeps VMs together or apart. */
-export function GroupDialog({ policy, group, isNew, vms, change, close }: GroupDialogProps) {
+export function GroupDialog(props: GroupDialogProps) {
+  const { group, isNew, vms, close } = props;
+  // As they were when the dialog was opened. If another admin applies a change meanwhile, the draft is compared
+  // with it before anything is overwritten.
+  const [{ policy, change }] = useState(props);
   const [name, setName] = useState(group.name);
   const [kind, setKind] = useState(group.kind);
   const [members, setMembers] = useState(group.vms);

@@ -25,7 +25,11 @@ const shared = (values: string[]) => (new Set(values).size === 1 ? (values[0] ??
  * The rules of one or more VMs. Rules that differ between the VMs stay as they are unless the admin sets them
  * here.
  */
-export function VmRulesDialog({ policy, vms, hosts, nameOf, change, close }: VmRulesDialogProps) {
+export function VmRulesDialog(props: VmRulesDialogProps) {
+  const { vms, hosts, nameOf, close } = props;
+  // As they were when the dialog was opened. If another admin applies a change meanwhile, the draft is compared
+  // with it before anything is overwritten.
+  const [{ policy, change }] = useState(props);
   const rules = vms.map((uuid) => policy.rules.vms[uuid] ?? {});
   const before = {
     restart: shared(rules.map(({ restart }) => restart ?? 'restart')),

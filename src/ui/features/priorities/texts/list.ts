@@ -18,7 +18,7 @@ const tools = {
 const columns = {
   handle: 'Handle',
   position: 'No.',
-  name: 'Virtual machine',
+  name: 'VM',
   home: 'Home',
   memory: 'Memory',
   rules: 'Rules',

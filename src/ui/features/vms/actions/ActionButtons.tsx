@@ -1,4 +1,5 @@
 import { Button } from '@patternfly/react-core';
+import { useSettled } from '../../../components/useSettled.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
@@ -10,6 +11,8 @@ export function ActionButtons({ row }: { row: VmRow }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const offered = act === null ? [] : offeredActions([row], doing);
+  // "Shut down" takes the place of "Start" as soon as the VM runs.
+  const isSettled = useSettled(offered.map(({ action }) => action).join());
   if (offered.length === 0) return null;
   return (
     <div className="mm-finding-buttons">
@@ -19,6 +22,7 @@ export function ActionButtons({ row }: { row: VmRow }) {
           size="sm"
           variant="secondary"
           isDanger={wanted.action === 'force-off'}
+          isDisabled={!isSettled}
           onClick={() => act?.(wanted)}
         >
           {actionLabel(wanted)}

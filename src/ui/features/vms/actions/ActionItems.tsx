@@ -1,4 +1,5 @@
 import { DropdownItem, DropdownList } from '@patternfly/react-core';
+import { useState } from 'react';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
@@ -9,11 +10,15 @@ import { actionLabel, useAct } from './VmActions.tsx';
 
 const words = texts.menu;
 
-/** Menu entries for some VMs. If an action suits only some of them, its entry says how many. */
-export function ActionItems({ rows }: { rows: readonly VmRow[] }) {
+/**
+ * Menu entries for some VMs. If an action suits only some of them, its entry says how many. They stay as they
+ * were when the menu was opened: an entry must not move while the admin clicks on it.
+ */
+export function ActionItems({ rows: now }: { rows: readonly VmRow[] }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
-  const offered = act === null ? [] : offeredActions(rows, doing);
+  const [rows] = useState(now);
+  const [offered] = useState(() => (act === null ? [] : offeredActions(rows, doing)));
   const only = rows.length === 1 ? rows[0] : undefined;
   return (
     <DropdownList>

@@ -34,7 +34,7 @@ export function ChosenVms({ rows }: { rows: readonly VmRow[] }) {
         </MenuToggle>
       )}
     >
-      <ActionItems rows={rows} />
+      <ActionItems key={String(open)} rows={rows} />
     </Dropdown>
   );
 }

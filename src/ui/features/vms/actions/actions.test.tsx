@@ -8,7 +8,8 @@ import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { operation } from '../../../testing/fixtures/deployment.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
-import type { Handlers } from '../../../testing/scriptedBridge.ts';
+import type { Handlers, ScriptedBridge } from '../../../testing/scriptedBridge.ts';
+import { ActionButtons } from './ActionButtons.tsx';
 import { ChosenVms } from './ChosenVms.tsx';
 import { VmActions } from './VmActions.tsx';
 import { VmProblems } from './VmProblems.tsx';
@@ -25,6 +26,12 @@ function WebVms({ names }: { names: readonly string[] }) {
       <VmProblems rows={rows} />
       <ChosenVms rows={rows} />
     </VmActions>
+  );
+}
+function Buttons() {
+  const row = useConsole(selectVmRows).find(({ name }) => name === 'web-1');
+  return (
+    <VmActions clusterId={CLUSTER_ID}>{row === undefined ? null : <ActionButtons row={row} />}</VmActions>
   );
 }
 const open = async (snapshot: Snapshot, names = ['web-1'], more: Handlers = {}) =>
@@ -109,5 +116,43 @@ describe('working with VMs', () => {
     await open({ ...healthy(), operations: [failed] });
     await press('Force off web-1…');
     expect(screen.getByRole('dialog').textContent).toContain('web-1 on kvm2');
+  });
+});
+
+describe('a VM that another admin starts', () => {
+  const starts = async (bridge: ScriptedBridge) => {
+    const data = healthy().hosts.find(({ entry }) => entry.id === 'kvm2')?.sections.vms;
+    await act(async () =>
+      bridge.emit('host.section', { hostId: 'kvm2', section: 'vms', at: Date.now(), data }),
+    );
+  };
+  const off = () => {
+    const snapshot = healthy();
+    for (const vm of snapshot.hosts.flatMap(({ sections }) => sections.vms?.vms ?? []))
+      if (vm.name === 'web-1') vm.state = 'shut-off';
+    return snapshot;
+  };
+
+  it('does not change the entries of an open menu', async () => {
+    const { bridge } = await open(off());
+    await press('Actions for 1 selected VM');
+    await starts(bridge);
+    expect(screen.getByRole('menuitem', { name: 'Start' })).toBeTruthy();
+    expect(screen.queryByRole('menuitem', { name: 'Shut down' })).toBeNull();
+  });
+
+  it('is not shut down by a click that was meant to start it', async () => {
+    vi.useFakeTimers();
+    try {
+      const { bridge } = await act(async () => renderConsole(<Buttons />, off()));
+      expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Start' }).disabled).toBe(false);
+      await starts(bridge);
+      const shutDown = screen.getByRole<HTMLButtonElement>('button', { name: 'Shut down' });
+      expect(shutDown.disabled).toBe(true);
+      await act(() => vi.advanceTimersByTimeAsync(1000));
+      expect(shutDown.disabled).toBe(false);
+    } finally {
+      vi.useRealTimers();
+    }
   });
 });

@@ -10,7 +10,8 @@ import { triedAt } from './trialWords.ts';
 const words = texts.details;
 
 /** What each other host found in a trial start of the VM. */
-export function VmTrials({ row: { name, tried, untried } }: { row: VmRow }) {
+export function VmTrials({ row }: { row: VmRow }) {
+  const { name, tried, untried } = row;
   const now = useNow();
   const leftOut = [...new Set(tried.flatMap(({ trial }) => trial.leftOut))];
   return (
@@ -18,7 +19,12 @@ export function VmTrials({ row: { name, tried, untried } }: { row: VmRow }) {
       {tried.map(({ host, trial }) =>
         trial.obstacles.length === 0 ? (
           <div key={host}>
-            <Status tone="ok">{words.canStart(host, triedAt(trial.at, now))}</Status>
+            {/* A trial leaves out what keeps an unprotected VM on its host, so its success must not look like protection. */}
+            {row.protected ? (
+              <Status tone="ok">{words.canStart(host, triedAt(trial.at, now))}</Status>
+            ) : (
+              <Status tone="info">{words.nothingElse(host, triedAt(trial.at, now))}</Status>
+            )}
           </div>
         ) : (
           <FindingList key={host} findings={findingsOf(name, { host, trial })} />

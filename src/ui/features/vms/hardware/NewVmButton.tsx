@@ -5,6 +5,7 @@ import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/list.ts';
 import { virtManagerCommand } from './virtManager.ts';
 
@@ -12,22 +13,24 @@ const words = texts.newVm;
 
 /** Says how to create a VM on a host of this cluster. Null if no real host is connected. */
 export function NewVmButton({ cluster }: { cluster: Cluster }) {
-  const [isOpen, setOpen] = useState(false);
+  /** The hosts to choose from, as they were when the dialog was opened. */
+  const [opened, setOpened] = useState<HostIdentity[] | null>(null);
   const [chosen, setChosen] = useState<string | undefined>();
   const entries = useConsole((state) => state.entries);
-  const hosts = cluster.hosts.flatMap(({ host }) =>
+  const connected = cluster.hosts.flatMap(({ host }) =>
     host !== null && host.freshness === 'live' && !host.embedded ? [host] : [],
   );
+  const hosts = opened ?? connected;
   const host = hosts.find(({ name }) => name === chosen) ?? hosts[0];
   const entry = host === undefined ? undefined : entries[host.id];
   if (host === undefined || entry === undefined) return null;
   return (
     <>
-      <Button variant="secondary" size="sm" onClick={() => setOpen(true)}>
+      <Button variant="secondary" onClick={() => setOpened(connected)}>
         {words.open}
       </Button>
-      {isOpen ? (
-        <ViewDialog title={words.title} description={words.meaning} close={() => setOpen(false)}>
+      {opened === null ? null : (
+        <ViewDialog title={words.title} description={words.meaning} close={() => setOpened(null)}>
           <div className="mm-stack">
             <HostSelect
               label={words.host}
@@ -39,7 +42,7 @@ export function NewVmButton({ cluster }: { cluster: Cluster }) {
             <p className="mm-dim">{words.shared}</p>
           </div>
         </ViewDialog>
-      ) : null}
+      )}
     </>
   );
 }

@@ -29,7 +29,7 @@ export function VmColumns() {
         onOpenChange={setOpen}
         onSelect={(_event, column) => void run(column as VmColumn)}
         toggle={(ref) => (
-          <MenuToggle ref={ref} size="sm" isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          <MenuToggle ref={ref} isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {texts.columnChoice}
           </MenuToggle>
         )}

@@ -1,7 +1,7 @@
 import { Td, Tr } from '@patternfly/react-table';
 import { memo, useLayoutEffect, useRef } from 'react';
 import { ToggleCell } from '../../../components/fields/ToggleCell.tsx';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes, shortenMiddle } from '../../../components/format.ts';
 import { Cell } from '../../../components/lists/Cell.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -143,7 +143,8 @@ export const VmTableRow = memo(function VmTableRow({
 });
 
 /** The day changes too rarely to render every row with the clock. */
-const movedText = (home: string, at: number): string => words.movedFrom(home, momentWord(at, Date.now()));
+const movedText = (home: string, at: number): string =>
+  words.movedFrom(shortenMiddle(home, 13), momentWord(at, Date.now()));
 
 function Protection({ row }: { row: VmRow }) {
   const { tone, word, because } = protectionStatus(row);

@@ -20,16 +20,26 @@ const words = texts.snapshots;
 /** The snapshots of a VM. Empty if they are not available: the host is out of touch, or has no real disks. */
 export function SnapshotsPanel({ clusterId, row }: { clusterId: string | null; row: VmRow }) {
   const { host } = row.shown;
+  const [question, setQuestion] = useState<Question | null>(null);
   // A VM that is down together with its host is shown from another one, which does not have it.
-  if (clusterId === null || row.left !== null || host.embedded || host.freshness !== 'live') return null;
-  return <Snapshots place={{ clusterId, node: host.name, uuid: row.uuid }} row={row} />;
+  const isThere = row.left === null && !host.embedded && host.freshness === 'live';
+  // An open dialog keeps what the admin has entered, also if the link to the host drops for a moment.
+  if (clusterId === null || (!isThere && question === null)) return null;
+  const place = { clusterId, node: host.name, uuid: row.uuid };
+  return <Snapshots place={place} row={row} question={question} setQuestion={setQuestion} />;
 }
 
 type Question = { what: 'take' } | { what: 'revert' | 'delete'; snapshot: VmSnapshot };
 
-function Snapshots({ place, row }: { place: SnapshotPlace; row: VmRow }) {
+interface SnapshotsProps {
+  place: SnapshotPlace;
+  row: VmRow;
+  question: Question | null;
+  setQuestion: (question: Question | null) => void;
+}
+
+function Snapshots({ place, row, question, setQuestion }: SnapshotsProps) {
   const { snapshots, error, isBusy } = useSnapshots(place);
-  const [question, setQuestion] = useState<Question | null>(null);
   const close = () => setQuestion(null);
   return (
     <Panel

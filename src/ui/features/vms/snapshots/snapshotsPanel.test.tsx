@@ -36,3 +36,13 @@ it('says what a snapshot means for backups and failover before it is taken', asy
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Take snapshot' })));
   expect(screen.getByRole('dialog').textContent).toMatch(/Backups continue.*failover/);
 });
+
+it('keeps what was entered for a snapshot while the link to the hosts drops', async () => {
+  const answers = { 'vm.snapshots': () => ({ snapshots: [] }) };
+  const { bridge } = await act(async () => renderConsole(<OfMail />, healthy(), answers));
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Take snapshot' })));
+  const name = () => screen.getByRole<HTMLInputElement>('textbox', { name: /^Name/ });
+  fireEvent.change(name(), { target: { value: 'before-update' } });
+  await act(async () => bridge.setLink(false));
+  expect(name().value).toBe('before-update');
+});

@@ -12,6 +12,7 @@ const details = {
   portable: 'Nothing in its definition keeps this VM from starting on other hosts.',
   trials: 'Trial starts',
   canStart: (host: string, when: string) => `can start on ${host}, tried ${when}`,
+  nothingElse: (host: string, when: string) => `nothing else prevents a start on ${host}, tried ${when}`,
   notTriedOn: (hosts: readonly string[]) => `not tried yet on ${hosts.join(', ')}`,
   cannotShow: (parts: readonly string[]) => `Not covered by trial starts: ${parts.join(', ')}.`,
   backups: 'Backups',

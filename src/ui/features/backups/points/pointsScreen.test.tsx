@@ -1,0 +1,63 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, screen } from '@testing-library/react';
+import { afterEach, expect, it, vi } from 'vitest';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectClusters } from '../../../store/selectors/clusters.ts';
+import { backedUp, restorePoints } from '../../../testing/fixtures/backups.ts';
+import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { PointsScreen } from './PointsScreen.tsx';
+
+vi.setConfig({ testTimeout: 60_000 });
+afterEach(cleanup);
+
+function Shown() {
+  const [cluster] = useConsole(selectClusters);
+  return cluster === undefined ? null : (
+    <PointsScreen cluster={cluster} uuid="uuid-erp-db" repository="Backups" />
+  );
+}
+
+it('keeps what was entered for a restore while the link to the hosts drops', async () => {
+  const { bridge } = await act(() =>
+    renderConsole(<Shown />, backedUp(), { 'backups.points': () => restorePoints() }),
+  );
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: /^Restore / })));
+  const name = () => screen.getByRole<HTMLInputElement>('textbox', { name: /^Name/ });
+  fireEvent.change(name(), { target: { value: 'erp-db-of-monday' } });
+  await act(async () => bridge.setLink(false));
+  expect(screen.getByText(/^No host that has this repository can be reached/)).toBeTruthy();
+  expect(name().value).toBe('erp-db-of-monday');
+});
+
+it('still shows the selected restore point after no host could be reached for a moment', async () => {
+  const { bridge } = await act(() =>
+    renderConsole(<Shown />, backedUp(), { 'backups.points': () => restorePoints() }),
+  );
+  const slider = () => screen.getByRole<HTMLInputElement>('slider', { name: 'Restore point' });
+  await act(async () => fireEvent.change(slider(), { target: { value: 3 } }));
+  await act(async () => bridge.setLink(false));
+  expect(screen.queryByRole('slider')).toBeNull();
+  await act(async () => bridge.setLink(true));
+  expect(slider().value).toBe('3');
+});
+
+it('does not open the files of a restore point again if another host can be asked too', async () => {
+  const snapshot = backedUp();
+  const [first] = snapshot.hosts;
+  if (first === undefined) throw new Error('no host');
+  const { connection } = first;
+  first.connection = { ...connection, state: 'reconnecting' };
+  const { bridge } = await act(() =>
+    renderConsole(<Shown />, snapshot, {
+      'backups.points': () => restorePoints(),
+      'files.open': () => ({ volumes: [] }),
+      'files.close': () => ({}),
+    }),
+  );
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: /^Files of / })));
+  await act(async () =>
+    bridge.emit('host.connection', { hostId: 'kvm1', connection, lastHeardAt: Date.now() }),
+  );
+  const opened = bridge.calls.filter(({ name }) => name === 'files.open');
+  expect(opened.map(({ input }) => input)).toMatchObject([{ node: 'kvm2' }]);
+});
