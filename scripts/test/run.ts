@@ -155,8 +155,8 @@ try {
   const takeNext = async (): Promise<void> => {
     for (let suite = left.shift(); suite !== undefined; suite = left.shift()) await carryOut(suite);
   };
-  // For two cores: with more at a time, hosts and pages miss their time limits.
-  await Promise.all([inTurn(ofPace('browser')).then(takeNext), takeNext()]);
+  // Three at a time keep two cores busy. With more, hosts would miss their time limits.
+  await Promise.all([inTurn(ofPace('browser')).then(takeNext), takeNext(), takeNext()]);
 } finally {
   rmSync(reports, { recursive: true, force: true });
 }

@@ -104,7 +104,7 @@ export function allSuites(): Suite[] {
  */
 const longest = [
   ...['lab failover', 'lab deployment', 'e2e console'],
-  ...['lab cluster', 'lab outages', 'lab olderRelease', 'lab backup'],
+  ...['lab outages', 'lab olderRelease', 'lab cluster', 'lab backup'],
 ];
 
 /** Suites with real hosts in the order in which they begin: the longest first, so that none is left alone at the end. */

@@ -4,6 +4,7 @@ import { openBrowser } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { shots } from '../ui/shots/index.ts';
 import { examine, findingsInBothThemes } from './console/look.ts';
+import { headlessPath } from './prerequisites.ts';
 
 /** The screens about backups in real Chromium. */
 
@@ -14,7 +15,7 @@ let browser: Browser;
 
 beforeAll(async () => {
   harness = await buildHarness(true);
-  browser = await openBrowser();
+  browser = await openBrowser(headlessPath);
 });
 
 afterAll(async () => {

@@ -3,13 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Lab } from '../lab/lab.ts';
 import { openBrowser } from '../support/browser.ts';
-import {
-  acceptProposal,
-  deployNow,
-  failAndRunAgain,
-  untilChanging,
-  untilDeployed,
-} from './console/deployment.ts';
+import { acceptProposal, deployNow, untilDeployed } from './console/deployment.ts';
 import { addHost, answerSecret } from './console/hosts.ts';
 import { acknowledge, incidentCard, startFromCard } from './console/incident.ts';
 import { examine } from './console/look.ts';
@@ -20,6 +14,7 @@ import {
   keepHalfFree,
   migrateTo,
   typeIntoConsole,
+  untilRecorded,
 } from './console/virtualMachines.ts';
 import { startWebConsole, type WebConsole } from './console/webConsole.ts';
 import { openTab } from './embedded/steps.ts';
@@ -45,7 +40,6 @@ const host = (name: string): Lab['hosts'][number] => {
 beforeAll(async () => {
   execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
   lab = await Lab.fresh({ name: 'e2e', hosts: 3 });
-  web = await startWebConsole();
   browser = await openBrowser();
   page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   page.setDefaultTimeout(60_000);
@@ -53,6 +47,8 @@ beforeAll(async () => {
     if (message.type() === 'error') pageErrors.push(message.text());
   });
   page.on('pageerror', (error) => pageErrors.push(error.message));
+  // Last, because its address is valid for a minute.
+  web = await startWebConsole();
   await page.goto(web.address);
 });
 
@@ -97,10 +93,13 @@ describe('the console in a browser', { concurrent: false }, () => {
   test('a user without root access uses sudo', async () => {
     await addHost(page, host('n3'), { user: 'admin', identityFile: lab.sshKeyPath, secrets: ['minime-lab'] });
     await page.getByRole('dialog').waitFor({ state: 'detached' });
+    // The proposal has only hosts that are connected.
+    await page.getByText('Not set up').nth(2).waitFor();
     expect(await examine(page, 'hosts-bare')).toEqual([]);
   });
 
-  test('a deployment reports that a host died halfway', { timeout: 600_000 }, async () => {
+  // The deployment on embedded hosts shows what an admin sees if a host dies halfway.
+  test('one click deploys the proposal', { timeout: 600_000 }, async () => {
     const findings: string[] = [];
     const look = async (step: string): Promise<void> => {
       // Wait until the screenshot has something to show.
@@ -111,22 +110,14 @@ describe('the console in a browser', { concurrent: false }, () => {
     await lab.addVm('n1', { name: 'older' });
     await acceptProposal(page, look);
     await deployNow(page, look);
-    await untilChanging(page);
-    await lab.kill('n3');
-    await failAndRunAgain(page, 'n3', look, () => lab.boot('n3'));
-    expect(findings).toEqual([]);
-  });
-
-  test('a second run finishes the deployment', { timeout: 600_000 }, async () => {
-    const findings: string[] = [];
-    await untilDeployed(page, async (step) => void findings.push(...(await examine(page, step))));
+    await untilDeployed(page, look);
     expect(findings).toEqual([]);
   });
 
   test('the overview shows a healthy cluster', async () => {
     await page.getByRole('link', { name: 'Open e2e' }).click();
     await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
-    await page.getByText('18 of 18 up').waitFor({ timeout: 30_000 });
+    await page.getByText('18 of 18 up').waitFor();
     await page.getByText('3 of 3 at home').waitFor();
     expect(await examine(page, 'overview')).toEqual([]);
   });
@@ -140,7 +131,7 @@ describe('the console in a browser', { concurrent: false }, () => {
     await lab.addVm('n3', { name: 'archive', memoryMiB: halfMemoryMiB });
     await openTab(page, 'Virtual machines');
     for (const name of names) {
-      await page.getByRole('row').filter({ hasText: name }).getByText('current').waitFor({ timeout: 30_000 });
+      await page.getByRole('row').filter({ hasText: name }).getByText('current').waitFor();
     }
     await lab.startVm('n1', 'web 1');
     await page.getByRole('row').filter({ hasText: 'web 1' }).getByText('running').waitFor();
@@ -207,10 +198,10 @@ describe('the console in a browser', { concurrent: false }, () => {
   test('a cut heartbeat link is reported as down', async () => {
     await lab.cutLink('n3', 2);
     await openTab(page, 'Overview');
-    await page.getByText('link 1 degraded').waitFor({ timeout: 30_000 });
+    await page.getByText('link 1 degraded').waitFor();
     expect(await examine(page, 'overview-link-down')).toEqual([]);
     await lab.mendLink('n3', 2);
-    await page.getByText('18 of 18 up').waitFor({ timeout: 30_000 });
+    await page.getByText('18 of 18 up').waitFor();
   });
 
   test('several VMs start at once, and a threshold may leave no room for one of them', async () => {
@@ -225,10 +216,11 @@ describe('the console in a browser', { concurrent: false }, () => {
 
   test('a dead host is shown as unreachable at once, with the age of its last state, and never as healthy', async () => {
     await openTab(page, 'Overview');
+    await untilRecorded(lab, 'n3', ['shop', 'archive']);
     await lab.kill('n3');
     await page.getByText(/2 of 3 online/).waitFor({ timeout: 60_000 });
     await page
-      .getByText(/last contact/)
+      .getByText(/^seen /)
       .first()
       .waitFor();
     expect(await examine(page, 'overview-host-down')).toEqual([]);
@@ -237,7 +229,7 @@ describe('the console in a browser', { concurrent: false }, () => {
   test('its card says how it was fenced and what is down, and starts a VM that found no room', async () => {
     const card = incidentCard(page, 'n3');
     await card.getByText('1 of 2 VMs running again').waitFor({ timeout: 120_000 });
-    await card.getByText(/^Fenced at/).waitFor();
+    await card.getByText(/^Fenced /).waitFor();
     await card.getByText(/^No host can take it/).waitFor();
     expect(await examine(page, 'overview-vm-down')).toEqual([]);
     await startFromCard(card, 'archive', 'n1');

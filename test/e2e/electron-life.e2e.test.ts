@@ -51,7 +51,10 @@ describe(`lifecycle of the Electron shell (${testedOn})`, () => {
       await shell.app.evaluate(({ BrowserWindow, dialog }) => {
         dialog.showMessageBox = () => Promise.resolve({ response: 0, checkboxChecked: false });
         const contents = BrowserWindow.getAllWindows()[0]?.webContents;
-        contents?.once('did-finish-load', () => Object.assign(globalThis, { loadedAgain: true }));
+        // Not earlier: the first load may be reported only now.
+        contents?.once('render-process-gone', () =>
+          contents.once('did-finish-load', () => Object.assign(globalThis, { loadedAgain: true })),
+        );
         contents?.forcefullyCrashRenderer();
       });
       const loadedAgain = () =>

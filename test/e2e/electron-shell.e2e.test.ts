@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { within } from '../../src/host/util/within.ts';
-import { breakages, breakShell, shellCopy } from './electron/breakages.ts';
+import { type Breakage, breakShell, brokenShells, shellCopy } from './electron/breakages.ts';
 import * as checks from './electron/checks.ts';
 import {
   launchShell,
@@ -32,8 +32,11 @@ describe(`the Electron shell (${testedOn})`, () => {
 });
 
 describe(`the checks detect a shell broken on purpose (${testedOn})`, () => {
-  const refused = breakages.filter(({ refusedByDouble }) => onDouble && refusedByDouble);
-  const started = breakages.filter((breakage) => !refused.includes(breakage));
+  const isRefused = (shell: readonly Breakage[]): boolean =>
+    onDouble && shell.some(({ refusedByDouble }) => refusedByDouble !== undefined);
+  const named = (shells: readonly Breakage[][]) =>
+    shells.map((shell) => [shell.map(({ name }) => name).join(', '), shell] as const);
+  const started = brokenShells.filter((shell) => !isRefused(shell));
   let appFolder: string;
   beforeEach(() => {
     appFolder = shellCopy();
@@ -43,31 +46,30 @@ describe(`the checks detect a shell broken on purpose (${testedOn})`, () => {
   test('without a breakage, all checks pass', async () => {
     const shell = await launchShell({ appFolder });
     try {
-      for (const { noticedBy } of started) await expect(noticedBy(shell)).resolves.toBeUndefined();
+      for (const { noticedBy } of started.flat()) await expect(noticedBy(shell)).resolves.toBeUndefined();
     } finally {
       await shell.close();
     }
   });
 
-  test.for(refused)('$name', async (breakage) => {
-    breakShell(appFolder, breakage);
+  test.for(named(brokenShells.filter(isRefused)))('%s', async ([, breakages]) => {
+    for (const breakage of breakages) breakShell(appFolder, breakage);
     const dataFolder = makeFolder();
     const { code, output } = await runShell(appFolder, dataFolder);
     await removeFolder(dataFolder);
     expect(code).toBe(1);
-    expect(output).toMatch(breakage.refusedByDouble ?? /never/);
+    expect(output).toMatch(breakages[0]?.refusedByDouble ?? /never/);
   });
 
-  test.for(started)('$name', async (breakage) => {
-    breakShell(appFolder, breakage);
-    const shell = await launchShell({ appFolder, patientMs: 3000 });
+  test.for(named(started))('%s', async ([, breakages]) => {
+    for (const breakage of breakages) breakShell(appFolder, breakage);
+    const shell = await launchShell({ appFolder, patientMs: 1500 });
     try {
-      const noticed = within(
-        breakage.noticedBy(shell),
-        120_000,
-        'The check has not ended within two minutes.',
-      );
-      await expect(noticed).rejects.toThrow(/^expected|no event came/);
+      for (const { name, noticedBy } of breakages) {
+        const noticed = within(noticedBy(shell), 120_000, 'The check has not ended within two minutes.');
+        const said = await noticed.then(() => 'nothing', String);
+        expect({ name, said }).toEqual({ name, said: expect.stringMatching(/: (expected|no event came)/) });
+      }
     } finally {
       await shell.close();
     }

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { openBrowser } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
+import { headlessPath } from './prerequisites.ts';
 import { carry, order, pointOf, vmRow } from './priorities/drag.ts';
 
 /** Dragging with a real mouse and keyboard in real Chromium, under the product's content security policy. */
@@ -23,7 +24,7 @@ const pageErrors: string[] = [];
 
 beforeAll(async () => {
   harness = await buildHarness(true);
-  browser = await openBrowser();
+  browser = await openBrowser(headlessPath);
 });
 
 afterAll(async () => {

@@ -4,12 +4,11 @@ import { openBrowser } from '../support/browser.ts';
 import { axeFindings, cutOff } from '../support/pageFindings.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { shots } from '../ui/shots/index.ts';
+import { headlessPath } from './prerequisites.ts';
 
-/** The last one is what a window of 1440 × 900 pixels leaves at a zoom of 200 %. */
-const windows = [
-  { width: 1024, height: 700 },
-  { width: 720, height: 450 },
-];
+const window = { width: 1024, height: 700 };
+/** What a window of 1440 × 900 pixels leaves at a zoom of 200 %. Here most regions scroll, which axe checks too. */
+const zoomedWindow = { width: 720, height: 450 };
 const screens = [
   ...['clusters', 'problems', 'overview-failed-over', 'overview-troubled', 'hosts', 'host', 'host-log'],
   ...['vms', 'vms-new', 'vm-page', 'priorities-prioritized', 'priorities-thresholds', 'backups'],
@@ -21,7 +20,7 @@ let browser: Browser;
 
 beforeAll(async () => {
   harness = await buildHarness();
-  browser = await openBrowser();
+  browser = await openBrowser(headlessPath);
 });
 
 afterAll(async () => {
@@ -29,13 +28,15 @@ afterAll(async () => {
   await harness?.close();
 });
 
-describe.each(windows)('in a window of $width × $height pixels', (viewport) => {
+describe('in small windows', () => {
   test.each(screens)('%s is whole and accessible', async (name) => {
     const shot = shots.find((one) => one.name === name);
     if (shot === undefined) throw new Error(`There is no shot ${name}.`);
-    const page = await browser.newPage({ viewport, reducedMotion: 'reduce' });
+    const page = await browser.newPage({ viewport: window, reducedMotion: 'reduce' });
     await harness.open(page, { ...shot, fail: shot.fail ?? '' });
     await shot.act?.(page);
+    expect(await cutOff(page)).toEqual([]);
+    await page.setViewportSize(zoomedWindow);
     expect([...(await axeFindings(page)), ...(await cutOff(page))]).toEqual([]);
     await page.close();
   });

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { openBrowser } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
+import { headlessPath } from './prerequisites.ts';
 
 /** A list of some two thousand VMs in real Chromium. Only the visible rows are in the page. */
 
@@ -14,7 +15,7 @@ let page: Page;
 
 beforeAll(async () => {
   harness = await buildHarness(true);
-  browser = await openBrowser();
+  browser = await openBrowser(headlessPath);
 });
 
 afterAll(async () => {

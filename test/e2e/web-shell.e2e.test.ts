@@ -98,7 +98,8 @@ describe('the web shell in an app window', () => {
     chmodSync(command, 0o755);
     shell = startShell([], { MINIME_BROWSER: command }, folder);
     await vi.waitFor(() => expect(windowAddress(port)).resolves.toMatch(/^http:[^#]*$/), {
-      timeout: 30_000,
+      // The first start of a browser takes seconds, and many on a busy machine.
+      timeout: 60_000,
       interval: 200,
     });
     browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);

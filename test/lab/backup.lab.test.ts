@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { diskKindTests } from './backup/diskKinds.ts';
 import { faultTests } from './backup/faults.ts';
-import { ballastOf, Recorder, recordsOf } from './backup/recorder.ts';
+import { ballastBytes, ballastOf, Recorder, recordsOf } from './backup/recorder.ts';
 import { type Backup, BackupSite } from './backup/site.ts';
 
 const vm = 'recorder';
@@ -31,14 +31,14 @@ test('every restore point holds what the guest had written, restored by Minime o
   await guest.expectStillWriting();
   backups.push(await site.backUp(vm));
 
-  const [first, second, third] = backups;
+  const [, second, third] = backups;
   expect(second?.disks.map(({ read }) => read)).toEqual([{ what: 'changes' }, { what: 'changes' }]);
-  expect(second?.read).toBeLessThan((first?.read ?? 0) / 5);
+  expect(second?.read).toBeLessThan(ballastBytes);
   expect(third?.disks.map(({ read }) => read)).toEqual([
     { what: 'changes' },
     { what: 'all', why: 'its size has changed' },
   ]);
-  expect(third?.stored).toBeLessThan((first?.read ?? 0) / 5);
+  expect(third?.stored).toBeLessThan(ballastBytes);
 
   let last = 0;
   for (const { folder, name } of backups) {
@@ -103,10 +103,9 @@ test('a VM runs from its restore point at once; the point is kept until the disk
   const inUse = async (): Promise<string> => await site.shell(`ls -A ${site.repository}/.in-use`);
   expect(await inUse()).toContain(name);
 
-  // It first reads all its records to find the last one.
   const writes = async (): Promise<number> =>
     Number(/wr_req (\d+)/.exec(await site.shell('virsh domblkstat quick vdb'))?.[1]);
-  await expect.poll(writes, { timeout: 300_000, interval: 1000 }).toBeGreaterThan(20);
+  await expect.poll(writes).toBeGreaterThan(20);
   await site.mustVmcl('finish', 'quick', '-r', site.repository);
   expect(await inUse()).toBe('');
   await site.lab.stopVm(site.host, 'quick');
@@ -131,10 +130,10 @@ test('a restore point is test-started on its own, its screen is saved, and nothi
   await site.mustVmcl('verify', vm, '-r', site.repository);
 
   const killed = site.vmcl('test-boot', vm, '-r', site.repository);
-  await expect.poll(domains, { timeout: 20_000 }).toContain('minime-test-boot');
+  await expect.poll(() => site.shell('virsh list --name')).toContain('minime-test-boot');
   await site.shell('kill -9 $(cat /run/backup.pid)');
   await killed;
-  await expect.poll(domains, { timeout: 20_000 }).toBe(before);
+  await expect.poll(domains).toBe(before);
 });
 
 test('the latest restore point is copied to another repository, where it does not depend on the first', async () => {

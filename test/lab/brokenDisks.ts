@@ -1,7 +1,17 @@
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { must } from './command.ts';
-import { exists, hostImagePath, imagePath, loopDevices, mebibyte, sharedDisks, takenPath } from './disks.ts';
+import {
+  exists,
+  hostImagePath,
+  imagePath,
+  loopDevices,
+  mebibyte,
+  sharedDisks,
+  takenPath,
+  withLoopDevices,
+} from './disks.ts';
 import { labDirectory } from './names.ts';
 import type { LabState } from './state.ts';
 
@@ -28,17 +38,33 @@ export async function breakDisk(state: LabState, disk: string, trouble: DiskTrou
     await must(['chattr', '+i', imagePath(state.name, disk)]);
     return;
   }
-  for (const device of await loopDevices(state.name)) {
-    if (device.disk !== disk) continue;
-    await writeFile(takenPath(state.name, device.host, disk), device.path);
-    await must(['losetup', '--detach', device.path]);
-    if (trouble === 'gone') continue;
-    const hollow = hollowPath(state.name, device.host, disk);
-    await writeFile(hollow, '');
-    await truncate(hollow, (sharedDisks(state.hosts).get(disk) ?? 0) * mebibyte);
-    await must(['losetup', '--direct-io=on', device.path, hollow]);
-    await truncate(hollow, 0);
+  const size = trouble === 'gone' ? 0 : (sharedDisks(state.hosts).get(disk) ?? 0) * mebibyte;
+  await withLoopDevices(async () => {
+    for (const device of await loopDevices(state.name)) {
+      if (device.disk !== disk) continue;
+      await writeFile(takenPath(state.name, device.host, disk), device.path);
+      if (!(await detach(state.name, device.path)) && trouble === 'gone') continue;
+      // An empty disk looks like none, and keeps others from taking the device.
+      const hollow = hollowPath(state.name, device.host, disk);
+      await writeFile(hollow, '');
+      await truncate(hollow, size);
+      await must(['losetup', '--direct-io=on', device.path, hollow]);
+      await truncate(hollow, 0);
+    }
+  });
+}
+
+/**
+ * Detaches a loop device. If a host is just reading the disk, the kernel does it a moment later. False if a host keeps
+ * using it.
+ */
+async function detach(lab: string, device: string): Promise<boolean> {
+  await must(['losetup', '--detach', device]);
+  for (let looks = 1; looks <= 100; looks++) {
+    if (!(await loopDevices(lab)).some(({ path }) => path === device)) return true;
+    await sleep(50);
   }
+  return false;
 }
 
 /** Repairs a disk, whatever is wrong with it. Does nothing if it works. */
@@ -46,15 +72,16 @@ export async function mendDisk(state: LabState, disk: string): Promise<void> {
   requireDisk(state, disk);
   const { name: lab } = state;
   await must(['chattr', '-i', imagePath(lab, disk)]);
-  for (const host of state.hosts) {
-    const device = await taken(lab, host, disk);
-    if (device === undefined) continue;
-    if ((await loopDevices(lab)).some(({ path }) => path === device))
-      await must(['losetup', '--detach', device]);
-    await must(['losetup', '--direct-io=on', device, hostImagePath(lab, host, disk)]);
-    for (const path of [hollowPath(lab, host, disk), takenPath(lab, host, disk)])
-      await rm(path, { force: true });
-  }
+  await withLoopDevices(async () => {
+    for (const host of state.hosts) {
+      const device = await taken(lab, host, disk);
+      if (device === undefined) continue;
+      if ((await loopDevices(lab)).some(({ path }) => path === device)) await detach(lab, device);
+      await must(['losetup', '--direct-io=on', device, hostImagePath(lab, host, disk)]);
+      for (const path of [hollowPath(lab, host, disk), takenPath(lab, host, disk)])
+        await rm(path, { force: true });
+    }
+  });
 }
 
 /** Makes all images writable, so they can be removed. Does nothing if there are none. */

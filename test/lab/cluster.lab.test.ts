@@ -81,14 +81,18 @@ describe('the console core and a cluster of three hosts', () => {
 
   test('the hosts of a cluster are online with its state', async () => {
     for (const name of ['n1', 'n2', 'n3']) {
-      const view = await reached(idOf(name), 'online', ({ sections }) => sections.cluster?.quorate === true);
+      // A section is missing until what it is about has answered, such as libvirt.
+      const view = await reached(
+        idOf(name),
+        'online',
+        ({ connection, sections }) => sections.cluster?.quorate === true && connection.problems === undefined,
+      );
       expect(view.sections.system?.nodeName).toBe(name);
       expect(view.sections.cluster?.members.map((member) => member.name).toSorted()).toEqual([
         'n1',
         'n2',
         'n3',
       ]);
-      expect(view.connection.problems).toBeUndefined();
     }
   });
 

@@ -1,7 +1,8 @@
 import { link, mkdir, readdir, stat, truncate, writeFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { must } from './command.ts';
-import { hostDirectory, labDirectory, sharedPath } from './names.ts';
+import { withLock } from './lock.ts';
+import { hostDirectory, labDirectory, lockPath, sharedPath } from './names.ts';
 import type { LabState } from './state.ts';
 
 export const mebibyte = 1024 * 1024;
@@ -61,8 +62,22 @@ export interface LoopDevice {
 }
 
 const losetupSchema = z.object({
-  loopdevices: z.array(z.object({ name: z.string(), 'back-file': z.string(), 'maj:min': z.string() })),
+  loopdevices: z.array(
+    z.object({
+      name: z.string(),
+      /** Null if another lab detaches the device at this moment. */
+      'back-file': z.string().nullable(),
+      'maj:min': z.string(),
+    }),
+  ),
 });
+
+/**
+ * While a device is detached from one file and not yet attached to the next one, no other lab may take it: it would get
+ * the first one that is free.
+ */
+export const withLoopDevices = <T>(work: () => Promise<T>): Promise<T> =>
+  withLock(lockPath('loop-devices'), () => undefined, work);
 
 /** All loop devices of a lab's hosts. */
 export async function loopDevices(lab: string): Promise<LoopDevice[]> {
@@ -71,7 +86,7 @@ export async function loopDevices(lab: string): Promise<LoopDevice[]> {
   const devices: LoopDevice[] = [];
   for (const device of losetupSchema.parse(JSON.parse(text)).loopdevices) {
     const file = device['back-file'];
-    if (!file.startsWith(`${labDirectory(lab)}/hosts/`)) continue;
+    if (file === null || !file.startsWith(`${labDirectory(lab)}/hosts/`)) continue;
     const [, host = '', disk = ''] = /\/hosts\/([^/]+)\/disks\/([^/.]+)\./.exec(file) ?? [];
     devices.push({ host, disk, path: device.name, number: device['maj:min'].trim() });
   }
@@ -91,7 +106,7 @@ export async function attachDisks(state: LabState, host: string): Promise<LoopDe
     if (attached.has(disk) || (await exists(takenPath(lab, host, disk)))) continue;
     const path = hostImagePath(lab, host, disk);
     if (!(await exists(path))) await link(imagePath(lab, disk), path);
-    await must(['losetup', '--direct-io=on', '--find', path], { host });
+    await withLoopDevices(() => must(['losetup', '--direct-io=on', '--find', path], { host }));
   }
   return (await loopDevices(lab)).filter((it) => it.host === host);
 }

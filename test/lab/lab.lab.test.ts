@@ -6,8 +6,9 @@ import { cpuPercent, parseStat } from '../../src/host/util/proc.ts';
 import { must, run } from './command.ts';
 import { Lab } from './lab.ts';
 import { mountsBelow } from './leftovers.ts';
+import { withLock } from './lock.ts';
 import { groupProcesses, signal } from './machine/cgroups.ts';
-import { labDirectory, labPassword, machineName } from './names.ts';
+import { labDirectory, labPassword, lockPath, machineName } from './names.ts';
 import { readState } from './state.ts';
 
 const name = 'check';
@@ -75,7 +76,12 @@ describe('bare hosts', () => {
     // Started as a unit: a program run directly in a host stays in this machine's control group, so it would
     // not count as the host's.
     await lab.exec('n1', ['systemd-run', '--collect', '--unit=busy', 'sh', '-c', 'while :; do :; done']);
-    const [n1, n2] = await Promise.all([busy('n1'), busy('n2')]);
+    let [n1, n2] = [0, 0];
+    // If this machine stands still meanwhile, the figures do too.
+    await until('the figures change', async () => {
+      [n1, n2] = await Promise.all([busy('n1'), busy('n2')]);
+      return n1 > 0;
+    });
     await lab.exec('n1', ['systemctl', 'stop', 'busy.service']);
     expect(n1).toBeGreaterThan(n2);
     // Everything that runs in either host runs on this machine.
@@ -291,22 +297,32 @@ describe('down', () => {
     await must(['losetup', '--find', image]);
     await lab.breakDisk('sbd');
     await must(['umount', '--lazy', `${labDirectory(name)}/switch`]);
-    await appendFile(`${labDirectory(name)}/lab.json`, 'not JSON any more');
-    await Lab.down(name);
-    expect(await tracesOf(slot)).toEqual([]);
+    // Otherwise a lab that begins meanwhile could take over the slot, and with it the names of the interfaces.
+    await withLock(
+      lockPath('slots'),
+      () => undefined,
+      async () => {
+        await appendFile(`${labDirectory(name)}/lab.json`, 'not JSON any more');
+        await Lab.down(name);
+        // The kernel removes interfaces a moment after their network namespace.
+        await expect.poll(() => tracesOf(slot)).toEqual([]);
+      },
+    );
     await expect(Lab.attach(name)).rejects.toThrow('There is no lab check');
   });
 });
 
 /** Every trace of the lab in this machine's mounts, devices, interfaces, groups and processes. */
 async function tracesOf(slot: number): Promise<string[]> {
+  // It fails if something of another lab disappears meanwhile.
+  const find = async (...argv: string[]): Promise<string> => (await run(['find', ...argv])).stdout;
   const all = [
     await readFile('/proc/self/mounts', 'utf8'),
     await must(['losetup', '--list']),
     await must(['ip', '-brief', 'link']),
-    await must(['find', '/sys/fs/cgroup', '-type', 'd', '-name', 'minime*']),
+    await find('/sys/fs/cgroup', '-type', 'd', '-name', 'minime*'),
     await must(['ps', '-eo', 'args']),
-    await must(['find', '/run/systemd/nspawn', '/var/lib/minime-lab', '-maxdepth', '2']).catch(() => ''),
+    await find('/run/systemd/nspawn', '/var/lib/minime-lab', '-maxdepth', '2'),
   ];
   const ours = new RegExp(`minime-${name}-|minime-lab/${name}(/|$| )|minime${slot}[mab]@`);
   return all.flatMap((text) => text.split('\n')).filter((line) => ours.test(line));

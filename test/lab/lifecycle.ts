@@ -19,7 +19,7 @@ import {
   switchPath,
 } from './names.ts';
 import { applyPartition, hostAddresses, isMountPoint, makeSwitch, writeCabling } from './network.ts';
-import { createState, type LabState, readState, writeState } from './state.ts';
+import { createState, type LabState, readableState, readState, writeState } from './state.ts';
 
 /** The state of a new lab, or that of the existing one, with hosts added up to `count`. */
 export async function prepareState(
@@ -98,6 +98,7 @@ export async function switchOn(state: LabState, host: string, image: Image): Pro
 export async function switchOff(name: string): Promise<void> {
   const state = await readableState(name);
   await removeProcesses(name);
+  // Otherwise the interfaces disappear with their network namespace.
   if (state !== undefined) await removeNetworks(state);
   for (const mount of await mountsBelow(labDirectory(name))) await must(['umount', mount]);
   await detachDisks(name);
@@ -116,19 +117,6 @@ export async function takeDown(name: string): Promise<void> {
     message: `Lab ${name} is not completely down: ${leftovers.join(', ')}.`,
     remedy: 'Run "npm run lab -- down" again; if that does not help, this is a defect of the lab.',
   });
-}
-
-/**
- * Undefined also if the state cannot be read: the rest must still be removed, and the interfaces disappear
- * with their network namespace.
- */
-async function readableState(name: string): Promise<LabState | undefined> {
-  try {
-    return await readState(name);
-  } catch (error) {
-    if (error instanceof MinimeError || error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }
 
 async function removeProcesses(lab: string): Promise<void> {

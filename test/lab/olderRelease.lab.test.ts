@@ -2,7 +2,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { deploy } from '../../electron/console/deploy/index.ts';
 import { Report } from './deployment/admin.ts';
 import { DeploymentSite, three } from './deployment/site.ts';
-import { isFull } from './failover/site.ts';
 import { rollingUpdateTests } from './update/rollingUpdate.ts';
 
 /**
@@ -28,8 +27,7 @@ test('hosts with Debian 12 form a verified cluster', async () => {
   expect(await lab.exec('n1', ['cat', '/etc/debian_version'])).toMatch(/^12\./);
 });
 
-if (isFull)
-  rollingUpdateTests(() => {
-    if (site === undefined) throw new Error('it is opened before the tests');
-    return site.lab;
-  });
+rollingUpdateTests(() => {
+  if (site === undefined) throw new Error('it is opened before the tests');
+  return site.lab;
+});

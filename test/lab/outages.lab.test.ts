@@ -4,14 +4,13 @@ import { manyHostTests } from './failover/manyHosts.ts';
 import { networkTests } from './failover/networks.ts';
 import { ownerTests } from './failover/owners.ts';
 import { quorumDiskTests } from './failover/quorumDisks.ts';
-import { isFull } from './failover/site.ts';
 import { siteOfSuite } from './failover/siteOfSuite.ts';
 
 /**
- * Hosts fail, and so do the networks, shared disks or other hosts that the failover needs. Runs with
- * `MINIME_LAB_FULL=1`; `MINIME_LAB_HOSTS=5` adds tests that need five hosts.
+ * Hosts fail, and so do the networks, shared disks or other hosts that the failover needs. `MINIME_LAB_HOSTS=5`
+ * adds tests that need five hosts.
  */
-describe.runIf(isFull)('outages', () => {
+describe.sequential('outages', () => {
   const site = siteOfSuite('outages');
 
   networkTests(site);

@@ -59,7 +59,7 @@ beforeAll(async () => {
     point: second,
     signal,
   });
-}, 300_000);
+});
 afterAll(async () => {
   await files?.close();
   await rm(folder, { recursive: true, force: true });

@@ -50,6 +50,16 @@ export async function readStateIn(folder: string): Promise<LabState | undefined>
   });
 }
 
+/** Undefined also if the state cannot be read: nobody can use that lab, and only bring it down. */
+export async function readableState(name: string): Promise<LabState | undefined> {
+  try {
+    return await readState(name);
+  } catch (error) {
+    if (error instanceof MinimeError || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
 export async function writeState(state: LabState): Promise<void> {
   const path = `${labDirectory(state.name)}/${stateFile}`;
   await mkdir(labDirectory(state.name), { recursive: true });
@@ -78,7 +88,7 @@ export async function createState(first: Omit<LabState, 'slot'>): Promise<LabSta
     async () => {
       const taken = new Set<number>();
       for (const name of await listLabs()) {
-        const other = name === first.name ? undefined : await readState(name);
+        const other = name === first.name ? undefined : await readableState(name);
         if (other !== undefined) taken.add(other.slot);
       }
       const routes = await routedNetworks();

@@ -1,9 +1,10 @@
 import { type Browser, chromium } from 'playwright-core';
+import { chromiumPath } from '../e2e/prerequisites.ts';
 
 /** Debian's Chromium, without its own network requests. As root it runs without its sandbox. */
-export async function openBrowser(): Promise<Browser> {
+export async function openBrowser(executablePath = chromiumPath): Promise<Browser> {
   return await chromium.launch({
-    executablePath: process.env.MINIME_CHROMIUM ?? '/usr/bin/chromium',
+    executablePath,
     args: [
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
       '--disable-gpu',

@@ -5,11 +5,21 @@ interface AxeResult {
   violations: { id: string; help: string; nodes: { html: string; failureSummary?: string }[] }[];
 }
 
+/**
+ * Runs in the page. Colours in transition belong to no state: a button that has just become usable has too little
+ * contrast for a moment. Spinners are excluded because they never end.
+ */
+const runAxe = `(() => {
+  for (const animation of document.getAnimations())
+    if (animation.effect?.getComputedTiming().endTime !== Infinity) animation.finish();
+  return window.axe.run();
+})()`;
+
 /** What axe reports for the page in its current state, one entry each. */
 export async function axeFindings(page: Page): Promise<string[]> {
   // Evaluated through the debugger, because the page's content security policy does not apply to it.
   if ((await page.evaluate('typeof window.axe')) === 'undefined') await page.evaluate(axe.source);
-  const result = (await page.evaluate('window.axe.run()')) as AxeResult;
+  const result = (await page.evaluate(runAxe)) as AxeResult;
   return result.violations.flatMap(({ id, help, nodes }) =>
     nodes.map(
       ({ html, failureSummary }) => `${id}: ${help}\n  ${html.slice(0, 300)}\n  ${failureSummary ?? ''}`,

@@ -10,3 +10,9 @@ function patiently(...[callback, options = 30_000]: Parameters<typeof waitFor>):
 }
 // Test files that share modules run this more than once.
 if (waitFor.name !== patiently.name) vi.waitFor = patiently as typeof waitFor;
+
+// The same for `findBy…` in tests of the page.
+if ('document' in globalThis) {
+  const { configure } = await import('@testing-library/react');
+  configure({ asyncUtilTimeout: 30_000 });
+}

@@ -19,10 +19,10 @@ export async function acceptProposal(page: Page, look: Look): Promise<void> {
 }
 
 /** Starts the deployment with one click. It checks the hosts first. */
-export async function deployNow(page: Page, look: Look): Promise<void> {
+export async function deployNow(page: Page, look?: Look): Promise<void> {
   await page.getByRole('button', { name: 'Deploy now', exact: true }).click();
   await heading(page, 'Deploy');
-  await look('deploy-running');
+  await look?.('deploy-running');
 }
 
 /** Waits until the deployment has finished its checks and is changing hosts. */

@@ -20,11 +20,6 @@ export async function useTheme(page: Page, theme: Theme): Promise<void> {
     (dark) => document.documentElement.classList.contains('pf-v6-theme-dark') === dark,
     theme === 'dark',
   );
-  // Colours in transition belong to neither theme. Spinners are excluded because they never end.
-  await page.evaluate(() => {
-    for (const animation of document.getAnimations())
-      if (animation.effect?.getComputedTiming().endTime !== Number.POSITIVE_INFINITY) animation.finish();
-  });
 }
 
 /** Takes screenshots of a screen in both themes and returns axe's findings. */

@@ -1,6 +1,8 @@
 import { totalmem } from 'node:os';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { openTab } from '../embedded/steps.ts';
 
 const mebibyte = 1024 ** 2;
@@ -50,4 +52,10 @@ export async function keepHalfFree(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Review and apply' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Apply', exact: true }).click();
   await page.getByText('Applied as revision 1').waitFor();
+}
+
+/** Waits until a host has recorded that these VMs are to run. If it dies before, no other host starts them. */
+export async function untilRecorded(lab: Lab, host: string, vms: readonly string[]): Promise<void> {
+  const record = () => lab.exec(host, ['cat', `${hostPaths.quorumDisks}/${host}/running.json`]);
+  for (const vm of vms) await expect.poll(record).toContain(vm);
 }

@@ -130,7 +130,9 @@ export const eventsArePushed: Check = async ({ page, patientMs }) => {
     const seen: string[] = [];
     const nextEvent = () =>
       new Promise<void>((resolve, reject) => {
-        const end = minime.onEvent(() => {
+        const end = minime.onEvent(({ name }) => {
+          // Others may come at any time, such as those about a host that another check has added.
+          if (name !== 'settings.changed') return;
           end();
           resolve();
         });
@@ -146,7 +148,7 @@ export const eventsArePushed: Check = async ({ page, patientMs }) => {
     await second;
     return seen;
   }, patientMs);
-  expect(names).toEqual(['settings.changed']);
+  expect(names.filter((name) => name === 'settings.changed')).toHaveLength(1);
 };
 
 export const inlineCodeIsBlocked: Check = async ({ page, patientMs }) => {

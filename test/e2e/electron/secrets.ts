@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { ConsoleBridge, Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import type { Prompt, PromptAnswer } from '../../../src/contract/console-api/inventory.ts';
 import type { Check } from './checks.ts';
@@ -106,8 +106,11 @@ async function pageContents({ page }: Shell): Promise<string> {
 /** Everything that the shell has written to disk, and its command line. */
 async function shellTraces({ app, dataFolder }: Shell): Promise<string> {
   const started = await app.evaluate(() => [process.argv, process.env]);
-  const files = readdirSync(dataFolder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'latin1'));
+  // The browser may rename or remove a file of its profile between the listing and the reading.
+  const files = await vi.waitFor(() =>
+    readdirSync(dataFolder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'latin1')),
+  );
   return [JSON.stringify(started), ...files].join('\n');
 }

@@ -23,8 +23,9 @@ export function theDeployment(): void {
     const findings: string[] = [];
 
     const look = async (step: string): Promise<void> => {
-      // Screenshots of the deployment itself come from the test on real hosts.
-      const find = step.startsWith('embedded-') ? examine : findingsInBothThemes;
+      // The other screenshots of the deployment come from the test on real hosts, where no host dies.
+      const isPictured = step.startsWith('embedded-') || step === 'deploy-failed';
+      const find = isPictured ? examine : findingsInBothThemes;
       findings.push(...(await find(consoles.page, step)));
     };
     /** The link is called "Overview" as soon as a host reports that it is in a cluster. */
@@ -43,6 +44,8 @@ export function theDeployment(): void {
       await look('embedded-bare');
       await page.getByRole('main').getByRole('link', { name: 'Deploy a cluster' }).click();
       await heading(page, 'Proposal');
+      // Hosts are added to it as they connect, and a cluster needs all of them.
+      await page.getByText('embedded-1, embedded-2, embedded-3', { exact: true }).waitFor();
     });
 
     test('a host that dies halfway is named, and a second run finishes', {
@@ -50,7 +53,8 @@ export function theDeployment(): void {
     }, async () => {
       const { page } = consoles;
       await acceptProposal(page, look);
-      await deployNow(page, look);
+      // Not looked at yet: that takes seconds, in which the deployment could end.
+      await deployNow(page);
       await untilChanging(page);
       await toBreaking();
       await breakIt(page, `Kill ${second}`);
@@ -61,6 +65,7 @@ export function theDeployment(): void {
         await page.getByRole('button', { name: `Kill ${second}` }).waitFor({ timeout: 60_000 });
         await openTab(page, 'Deploy');
       });
+      await look('deploy-running');
       await untilDeployed(page, look);
       await page.getByRole('link', { name: 'Open e2e' }).click();
       await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
@@ -69,12 +74,12 @@ export function theDeployment(): void {
 
     test('the deployed cluster restarts the VMs of a killed host', { timeout: 180_000 }, async () => {
       const { page } = consoles;
-      // Until then no other host knows of the VMs.
-      await page.getByText('definitions current').waitFor({ timeout: 60_000 });
+      // The VMs of embedded-3 are on its quorum disk. Until then no other host knows of them.
+      await page.getByText('3 of 3 current', { exact: true }).waitFor({ timeout: 60_000 });
       await breakIt(page, 'Kill embedded-3');
       await openRecord(page, 'embedded-3');
       await page.getByText('3 of 3', { exact: true }).waitFor({ timeout: 120_000 });
-      await page.getByText('Ended', { exact: true }).first().waitFor({ timeout: 60_000 });
+      await page.getByText('Completed', { exact: true }).first().waitFor({ timeout: 60_000 });
       await breakIt(page, 'Boot embedded-3');
       await openTab(page, 'Overview');
       await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
@@ -85,6 +90,8 @@ export function theDeployment(): void {
       timeout: 180_000,
     }, async () => {
       const { page } = consoles;
+      // A host that is back in the cluster may not be connected yet, and would keep its part.
+      await page.getByText('all connected to Minime').waitFor();
       await page.getByRole('button', { name: 'Cluster', exact: true }).click();
       await page.getByRole('menuitem', { name: 'Remove cluster' }).click();
       const dialog = page.getByRole('dialog');

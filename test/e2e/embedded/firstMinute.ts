@@ -72,14 +72,15 @@ export function theFirstMinute(): void {
     });
 
     test('all VMs are backed up, and one with a deleted disk is restored', {
-      timeout: 180_000,
+      timeout: 240_000,
     }, async () => {
       const { page } = consoles;
       await openTab(page, 'Backups');
       await page.getByRole('button', { name: 'Set up backups' }).click();
       expect(await examine(page, 'backups-set-up')).toEqual([]);
       await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
-      await page.getByText('12 of 12 VMs up to date').waitFor({ timeout: 60_000 });
+      // A host that misses the request to begin looks for itself within a minute.
+      await page.getByText('12 of 12 VMs up to date').waitFor({ timeout: 120_000 });
       expect(await findingsInBothThemes(page, 'backups')).toEqual([]);
       await openTab(page, 'Overview');
       await page.getByLabel('VM to break').selectOption({ label: 'ci-runner, 8 GiB, on embedded-1' });

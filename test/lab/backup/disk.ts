@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { backupDiskFolder } from '../../../src/contract/backups/backupDisk.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import type { Lab } from '../lab.ts';
-import { Recorder } from './recorder.ts';
+import { ballastBytes, Recorder } from './recorder.ts';
 
 interface Site {
   lab: Lab;
@@ -41,7 +41,7 @@ async function moveTo(site: Site, node: string): Promise<void> {
 
 const vmcl = ({ lab }: Site, ...argv: string[]) => lab.run(host, ['vmcl', 'backup', ...argv]);
 
-async function backUp(site: Site): Promise<{ read: number; stored: number }> {
+async function backUp(site: Site): Promise<{ stored: number }> {
   const argv = ['run', vm, '-r', place, '--limit', '0', '--reserve', '100', '--json'];
   const ended = await vmcl(site, ...argv);
   expect(ended).toMatchObject({ exitCode: 0 });
@@ -57,9 +57,10 @@ export function backupDiskTests(site: () => Site): void {
     const guest = await Recorder.start(lab, host, vm);
     const found = async () => (await console_.call('backups.disks', { clusterId })).disks;
     expect(await found()).toMatchObject([{ device, holds: 'nothing' }]);
+    const made = await vmcl(site(), 'add-disk', name, device, '--yes');
+    expect(made).toMatchObject({ exitCode: 0, stdout: `Made: ${place}\n` });
     const make = () => console_.call('backups.makeDisk', { clusterId, name, device });
-    expect(await make()).toEqual({ folder: place });
-    // Repeats the call, as after an interrupted first run.
+    // Continues, as after an interrupted first run.
     expect(await make()).toEqual({ folder: place });
     expect(await found()).toMatchObject([{ device, holds: 'backups', name }]);
 
@@ -76,7 +77,7 @@ export function backupDiskTests(site: () => Site): void {
     expect(hosts.map(({ error }) => error)).toEqual([undefined, undefined, undefined]);
     expect(new Set(hosts.map(({ place: seen }) => seen?.id)).size).toBe(1);
     expect(hosts.map(({ place: seen }) => seen?.clones)).toEqual([true, true, true]);
-    const first = await backUp(site());
+    await backUp(site());
     await guest.expectStillWriting();
 
     // The disk moves during a backup. That backup fails and leaves nothing behind.
@@ -89,7 +90,7 @@ export function backupDiskTests(site: () => Site): void {
 
     await guest.expectStillWriting();
     const second = await backUp(site());
-    expect(second.stored).toBeLessThan(first.read / 5);
+    expect(second.stored).toBeLessThan(ballastBytes);
     const inside = await lab.exec('n3', ['find', backupDiskFolder(name), '-name', '.new-*']);
     expect(inside).toBe('');
     expect(await vmcl(site(), 'verify', vm, '-r', place)).toMatchObject({ exitCode: 0 });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
-import type { Recorder } from './recorder.ts';
+import { ballastBytes, type Recorder } from './recorder.ts';
 import type { BackupSite } from './site.ts';
 
 /** What may go wrong while the VM of `guest` is backed up. Each time the next backup must succeed by itself. */
@@ -19,15 +19,29 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
     JSON.parse(await site.mustVmcl('list', '-r', site.repository, '--json')).points.length;
 
   /**
-   * Runs a slow backup, calls `meanwhile` once its libvirt job is running, and resolves with the result of the
-   * backup.
+   * True once a backup reads both disks. libvirt already shows the job while QEMU begins it, but only then are the new
+   * images made.
    */
+  const isReading = async (): Promise<boolean> => {
+    const made = ['vda', 'vdb'].map((disk) => `${site.repository}/*/.new-*/${disk}.hashes`);
+    return (
+      (await hasJob()) && (await site.lab.run(site.host, ['sh', '-c', `ls ${made.join(' ')}`])).exitCode === 0
+    );
+  };
+
+  /** Runs a slow backup, calls `meanwhile` once it reads the disks, and resolves with the result of the backup. */
   async function interrupted(meanwhile: () => Promise<unknown>, ...options: string[]) {
     const argv = ['-r', site.repository, '--full', '--limit', '2', '--reserve', '100', ...options];
-    const ended = site.vmcl('run', vm, ...argv);
-    while (!(await hasJob())) await sleep(50);
+    const running = site.vmcl('run', vm, ...argv);
+    let hasEnded = false;
+    const end = (): void => {
+      hasEnded = true;
+    };
+    void running.then(end, end);
+    while (!hasEnded && !(await isReading())) await sleep(50);
+    if (hasEnded) throw new Error(`the backup ended too early: ${JSON.stringify(await running)}`);
     await meanwhile();
-    return await ended;
+    return await running;
   }
 
   /**
@@ -35,7 +49,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
    * guest must still write, and the next backup must be incremental.
    */
   async function expectCleanRecovery(pointsBefore: number): Promise<void> {
-    await expect.poll(hasJob, { timeout: 20_000 }).toBe(false);
+    await expect.poll(hasJob).toBe(false);
     await guest.expectStillWriting();
     expect((await site.backUp(vm)).disks.map(({ read }) => read.what)).toEqual(['changes', 'changes']);
     expect(await pointCount()).toBe(pointsBefore + 1);
@@ -60,7 +74,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       what: 'all',
       why: expect.stringMatching(/bitmap|checkpoint/),
     });
-    expect(after.stored).toBeLessThan(after.read / 5);
+    expect(after.stored).toBeLessThan(ballastBytes);
     await expectCleanRecovery(await pointCount());
   });
 
@@ -94,7 +108,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       expect(ended.stderr).toContain(says);
       expect(ended.exitCode).toBe(exitCode);
       await site.shell(`rm -f ${note}`);
-      await expect.poll(hasJob, { timeout: 20_000 }).toBe(false);
+      await expect.poll(hasJob).toBe(false);
       await guest.expectStillWriting();
     }
     expect(await site.shell('ls /scratch')).toBe('other\n');
@@ -104,15 +118,16 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
     expect(reset).toMatchObject({ exitCode: 0 });
     await guest.expectStillWriting();
 
-    const begun = Date.now();
+    let stoppedAt = 0;
     const { exitCode, stderr } = await interrupted(async () => {
       const second = await site.vmcl('run', vm, '-r', site.repository);
       expect(second.stderr).toContain('is being backed up already');
       await site.shell(`virsh destroy ${vm}`);
+      stoppedAt = Date.now();
     });
     expect(stderr).toContain('The VM stopped during its backup');
     expect(exitCode).toBe(4);
-    expect(Date.now() - begun).toBeLessThan(30_000);
+    expect(Date.now() - stoppedAt).toBeLessThan(30_000);
     await site.lab.startVm(site.host, vm);
     await expectCleanRecovery(before + 1);
   });
@@ -158,7 +173,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
     await site.lab.startVm(site.host, vm);
     const after = await site.backUp(vm);
     expect(after.disks[0]?.read.what).toBe('all');
-    expect(after.stored).toBeLessThan(after.read / 5);
+    expect(after.stored).toBeLessThan(ballastBytes);
     await expectCleanRecovery(before + 1);
     await site.mustVmcl('verify', vm, '-r', site.repository);
   });

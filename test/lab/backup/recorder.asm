@@ -1,5 +1,6 @@
 ; A guest that writes numbered records to two disks: record N fills sector N of the first disk, and when that is written, sector N of the
-; second, about 290 a second. So at any one moment both hold all records up to some number, the first at most one more than the second.
+; second, about 145 a second: for half an hour, before it gets to the ballast. So at any one moment both hold all records up to some
+; number, the first at most one more than the second.
 ; Any key switches it off.
 bits 16
 cpu 686
@@ -8,6 +9,7 @@ org 0x7c00
 bios_ticks equ 0x46c           ; 18.2 a second
 record equ 0x8000
 serial_port equ 0x3f8
+ballast equ 1 << 18             ; the first sector that is not for records
 
     jmp 0:start
 start:
@@ -28,15 +30,25 @@ start:
     test al, al
     jnz .write
 
-; Goes on after the last record of the boot before.
+; Goes on after the last record of the boot before. Sector N holds record N up to the last one, so half of the rest is left out each time:
+; to read all records takes a minute on a busy machine.
+    xor ebx, ebx
+    mov ebp, ballast / 2
 find:
-    inc dword [sector]
+    lea eax, [ebx + ebp]
+    mov [sector], eax
     mov ah, 0x42
     mov dl, 0x81
     call transfer
     mov eax, [sector]
     cmp [record], eax
-    je find
+    jne .beyond
+    mov ebx, eax
+.beyond:
+    shr ebp, 1
+    jnz find
+    inc ebx
+    mov [sector], ebx
 
 next:
     mov eax, [sector]
@@ -50,7 +62,7 @@ next:
     mov dl, 0x81
     call transfer
     inc dword [sector]
-    test byte [sector], 15
+    test byte [sector], 7
     jnz next
     mov ah, 1
     int 0x16

@@ -10,6 +10,9 @@ const sectorBytes = 512;
 const diskBytes = 192 * mib;
 /** The guest never touches the disk from here on: this is data to copy. */
 const ballastAt = 128 * mib;
+const ballastMib = 24;
+/** On each disk. A backup that stores less has not stored a disk anew, however much the guest has written. */
+export const ballastBytes = ballastMib * mib;
 export const recorderDisks = ['vda', 'vdb'] as const;
 
 /** A VM of a lab host that writes numbered records to two disks (recorder.asm). */
@@ -24,12 +27,12 @@ export class Recorder {
     this.name = name;
   }
 
-  /** `more`: XML of additional devices. */
+  /** Resolves once it writes. `more`: XML of additional devices. */
   static async start(lab: Lab, host: string, name: string, more = ''): Promise<Recorder> {
     const raw = join(lab.sharedDirectory, `${name}.raw`);
     await must(['nasm', '-f', 'bin', '-o', raw, join(import.meta.dirname, 'recorder.asm')]);
     await must(['truncate', `--size=${diskBytes}`, raw]);
-    const ballast = ['dd', 'if=/dev/urandom', `of=${raw}`, 'bs=1M', 'count=24', 'conv=notrunc'];
+    const ballast = ['dd', 'if=/dev/urandom', `of=${raw}`, 'bs=1M', `count=${ballastMib}`, 'conv=notrunc'];
     await must([...ballast, `seek=${ballastAt / mib}`]);
     for (const disk of recorderDisks) {
       const image = join(lab.sharedDirectory, `${name}-${disk}.qcow2`);
@@ -39,7 +42,14 @@ export class Recorder {
     const define = 'set -e; cat >/run/recorder.xml; virsh --quiet define /run/recorder.xml';
     await lab.exec(host, ['sh', '-c', define], { stdin: domainXml(name, more) });
     await lab.startVm(host, name);
-    return new Recorder(lab, host, name);
+    const recorder = new Recorder(lab, host, name);
+    await recorder.expectStillWriting();
+    return recorder;
+  }
+
+  /** The same VM after it has moved there. */
+  on(host: string): Recorder {
+    return new Recorder(this.#lab, host, this.name);
   }
 
   /** Resolves once it has written more records. Throws if it does not within some seconds. */

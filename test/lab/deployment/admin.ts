@@ -11,18 +11,15 @@ import type { Finding } from '../../../src/contract/finding.ts';
 import type { Lab } from '../lab.ts';
 
 const projectFolder = new URL('../../..', import.meta.url).pathname;
-
 /** What an operation reported. A hook sees every step as it changes. */
 export class Report {
   readonly steps = new Map<string, Partial<OperationStep>>();
   readonly findings: Finding[] = [];
   onStep: (id: string, state: OperationStep['state']) => void = () => undefined;
-  onDetail: (id: string, line: string) => void = () => undefined;
 
   step(id: string, patch: Partial<OperationStep>): void {
     this.steps.set(id, { ...this.steps.get(id), ...patch });
     if (patch.state !== undefined) this.onStep(id, patch.state);
-    if (patch.detail !== undefined) this.onDetail(id, patch.detail);
   }
 
   finding(finding: Finding): void {

@@ -76,16 +76,16 @@ export function deployingTests(site: () => DeploymentSite): void {
     // Another process that opens the device, such as udev, can keep it for a moment.
     const columns = 'NAME,AUTOCLEAR,BACK-FILE';
     const left = () => lab.exec('n1', ['losetup', '--list', '--noheadings', '--output', columns]);
-    await expect.poll(left, { timeout: 10_000 }).not.toContain('quorum-');
+    await expect.poll(left).not.toContain('quorum-');
   });
 
   test('a host that dies during the installation leaves no cluster engine running anywhere', async () => {
     const { lab, admin, runningUnits, reconnect } = site();
     const report = new Report();
     let killed: Promise<void> | undefined;
-    report.onDetail = (id, line) => {
-      if (id === 'n2/packages/install' && line.startsWith('Unpacking'))
-        killed ??= cutPowerWhileUnpacking(lab, 'n2');
+    // Waits there for the moment: it would be over if this process learned of it first.
+    report.onStep = (id, state) => {
+      if (id === 'n2/packages/install' && state === 'running') killed = cutPowerWhileUnpacking(lab, 'n2');
     };
     await expect(deploy(admin.spec(three), admin.context(report))).rejects.toMatchObject({
       info: { host: 'n2', remedy: expect.any(String) },

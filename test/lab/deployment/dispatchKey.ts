@@ -65,6 +65,6 @@ export async function expectLibvirtClosed(lab: Lab, from: string, to: string): P
   expect(await virsh('pool-list')).toContain('for one live migration, and for nothing else');
   await lab.exec(to, ['rm', `/run/minime/expect/${uuid}.json`]);
   // The host that refused a request logs which host sent it.
-  const journal = await lab.exec(to, ['journalctl', '--identifier=minime-dispatch', '--output=cat']);
-  expect(journal).toMatch(new RegExp(`"peer":"${from}".*another host was refused`));
+  const journal = () => lab.exec(to, ['journalctl', '--identifier=minime-dispatch', '--output=cat']);
+  await expect.poll(journal).toMatch(new RegExp(`"peer":"${from}".*another host was refused`));
 }

@@ -145,7 +145,8 @@ export function membershipTests(site: () => DeploymentSite): void {
     await lab.partition(['n3']);
     await expect.poll(bootOf, { timeout: 120_000, interval: 1000 }).not.toBe(boot);
     await expect.poll(holder, { timeout: 120_000, interval: 1000 }).toMatch(/n[12]/);
-    expect(await lab.exec('n1', ['cat', '/var/lib/minime/events.log'])).toMatch(/\tfencing\tn3\t0\t/);
+    const events = () => lab.exec('n1', ['cat', '/var/lib/minime/events.log']);
+    await expect.poll(events).toMatch(/\tfencing\tn3\t0\t/);
     const running = async (...hosts: string[]) =>
       (await Promise.all(hosts.map((host) => lab.guests.list(host, 'running')))).flat();
     await expect.poll(() => running('n1', 'n2'), { timeout: 120_000, interval: 1000 }).toEqual(['web']);

@@ -41,7 +41,9 @@ export function runningTests(site: () => DeploymentSite): void {
     // This also repairs what the test before it has changed.
     await deploy(admin.spec(three), admin.context(new Report()));
     await breaking('n2', ['systemctl', 'stop', 'ssh.service'], ['systemctl', 'start', 'ssh.service']);
-    expect((await lab.run('n1', [hostPaths.command, 'peers'])).exitCode).toBe(0);
+    // Busy hosts may answer too late at first.
+    const ask = async () => (await lab.run('n1', [hostPaths.command, 'peers'])).exitCode;
+    await expect.poll(ask).toBe(0);
   });
 
   test('an older host program is updated host by host, and can then query other hosts', async () => {

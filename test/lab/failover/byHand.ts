@@ -1,33 +1,43 @@
 import { describe, expect, test } from 'vitest';
+import type { Lab } from '../lab.ts';
 import { compareWithEmbedded } from './course.ts';
 import type { Site } from './site.ts';
+import type { VmName } from './vms.ts';
+
+/** Defines and starts a VM without telling Minime. */
+export async function startByHand(lab: Lab, host: string, vm: VmName, definition: string): Promise<void> {
+  const start = 'file=$(mktemp) && cat >"$file" && virsh --quiet define "$file" && virsh --quiet start "$1"';
+  await lab.exec(host, ['sh', '-c', start, 'sh', vm], { stdin: definition });
+}
 
 /** An admin starts VMs of a failed host: before the failover does, or because it does not. */
 export function byHandTests(site: () => Site): void {
   describe('a VM of a failed host was started elsewhere by hand', () => {
     test('the failover leaves it alone and starts the others', async () => {
       const { lab } = site();
-      const policy = { preferred: { db: 'n2', mail: 'n2' } } as const;
+      await site().untilTried('db');
+      const policy = { preferred: { db: 'n2' } } as const;
       await site().setPolicy(policy);
       const definition = await lab.exec('n1', ['virsh', 'dumpxml', '--inactive', 'web']);
       site().begin();
       await lab.kill('n1');
-      const start =
-        'file=$(mktemp) && cat >"$file" && virsh --quiet define "$file" && virsh --quiet start web';
-      await lab.exec('n3', ['sh', '-c', start], { stdin: definition });
+      await startByHand(lab, 'n3', 'web', definition);
       const record = await site().ended('failover', ['n1']);
       expect(site().vmIn(record, 'web')).toMatchObject({
         outcome: 'running-elsewhere',
         host: 'n3',
         attempts: [],
       });
-      expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n2', web: 'n3', mail: 'n2' });
+      expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n2', web: 'n3' });
       await lab.boot('n1');
       await site().untilQuiet();
       const before = await site().expectExactlyOnce();
       const byHand = 'at 0s kill n1\nat 1s adopt web n3\nat 120s boot n1\nuntil 400s';
-      const { real, embedded } = await compareWithEmbedded(site(), 'n1', byHand, policy);
-      expect(before).toMatchObject({ db: 'n2', web: 'n3', mail: 'n2' });
+      const { real, embedded } = await compareWithEmbedded(site(), 'n1', byHand, {
+        ...policy,
+        placed: 'elsewhere',
+      });
+      expect(before).toMatchObject({ db: 'n2', web: 'n3' });
       await site().failBack();
       expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n1', web: 'n1', mail: 'n1' });
       expect(real).toEqual(embedded);

@@ -32,16 +32,25 @@ async function readHappening({ console: console_, clusterId, since }: Site): Pro
 }
 
 /**
+ * True for a link that did not answer for a moment. Corosync reports that after a second, so it happens on a busy
+ * machine.
+ */
+const isBlip = ({ at, until, count = 1 }: ClusterEvent): boolean =>
+  until !== undefined && (count > 1 || until - at < 5000);
+
+/**
  * The decisions in their order, one line each. Leaves out times and reasons, because they contain figures
  * that differ between machines. The rest must be the same on real and on embedded hosts.
  */
 function courseOf(host: string, { records, events }: Happening): string[] {
-  const own = events.filter((event) => event.host === host).toSorted((a, b) => a.at - b.at);
+  const own = events.filter((event) => event.host === host);
   const links = events.filter(
-    ({ kind, subject = '' }) => kind === 'link-lost' && subject.split(' ').includes(host),
+    (event) =>
+      event.kind === 'link-lost' && event.subject?.split(' ').includes(host) === true && !isBlip(event),
   );
   return [
-    `${host}: ${[...new Set(own.map(({ kind }) => kind))].join(', ')}`,
+    // Sorted by name: several hosts note them at about the same time.
+    `${host}: ${[...new Set(own.map(({ kind }) => kind))].toSorted().join(', ')}`,
     ...links
       .map(({ subject, until }) => `lost ${subject}${until === undefined ? '' : ', for a time'}`)
       .toSorted(),
@@ -55,6 +64,9 @@ function courseOf(host: string, { records, events }: Happening): string[] {
 /** Shown as the same outcome: which one it is depends on whether libvirt or Minime times out first. */
 const givenUp: ReadonlySet<string> = new Set(['failed', 'hung']);
 
+/** Whether a definition was handed over only at a later attempt depends on when the disk was repaired. */
+const laterHandedOver = 'definition-not-handed-over';
+
 function courseOfRecord({ kind, failed, times, fencing, vms, findings }: FailoverRecord): string[] {
   const nameOf = (subject = ''): string => vms.find(({ uuid }) => uuid === subject)?.name ?? subject;
   const steps = Object.entries(times).toSorted(([, a = 0], [, b = 0]) => a - b);
@@ -67,6 +79,7 @@ function courseOfRecord({ kind, failed, times, fencing, vms, findings }: Failove
     `started: ${starts.map(({ name, host, outcome = '' }) => `${name} on ${host} ${givenUp.has(outcome) ? 'given up' : outcome}`).join(', ')}`,
     ...vms.map(courseOfVm).toSorted(),
     ...findings
+      .filter(({ id }) => id !== laterHandedOver)
       .map(({ id, severity, host, subject }) => [severity, id, nameOf(subject), host].join(' '))
       .toSorted(),
   ];
@@ -115,8 +128,8 @@ export async function compareWithEmbedded(
   for (const commands of [scripts].flat()) courses.push(shown(await embeddedCourse(host, policy, commands)));
   let real: string[] = [];
   let happening: Happening = { records: [], events: [] };
-  // The last events of a host may take a moment to arrive.
-  for (const end = Date.now() + 60_000; Date.now() < end; await delay(1000)) {
+  // The last events of a host may take a moment to arrive. If it missed them, it notes them with its next sync.
+  for (const end = Date.now() + 180_000; Date.now() < end; await delay(1000)) {
     happening = await readHappening(site);
     real = shown(courseOf(host, happening));
     const same = courses.find((embedded) => isDeepStrictEqual(real, embedded));

@@ -1,4 +1,5 @@
-import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FailoverRecord, FailoverVm } from '../../../src/contract/cluster/failover.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 
 export interface WantedFailover {
@@ -8,7 +9,10 @@ export interface WantedFailover {
   since: number;
 }
 
-/** Waits until a failover of these hosts has ended. Resolves with its complete record. */
+/** A failover ends before that if a host that got VMs is slow to save their definitions. */
+const handoverMs = 60_000;
+
+/** Waits until a failover of these hosts has ended and its VMs are handed over. Resolves with its complete record. */
 export async function endedFailover(
   console_: LabConsole,
   clusterId: string,
@@ -34,5 +38,11 @@ export async function endedFailover(
     timeoutS * 1000,
   );
   if (id === undefined) throw new Error('until() has seen it');
-  return (await console_.call('history.get', { clusterId, id })).record;
+  for (const end = Date.now() + handoverMs; ; await sleep(1000)) {
+    const { record } = await console_.call('history.get', { clusterId, id });
+    if (record.vms.every(isHandedOver) || Date.now() > end) return record;
+  }
 }
+
+const isHandedOver = ({ outcome, host, home, handedOver }: FailoverVm): boolean =>
+  outcome !== 'running' || host === home || handedOver;

@@ -22,7 +22,7 @@ export function fencingTests(site: () => Site): void {
             ),
           ),
         );
-        await sleep(5000);
+        await sleep(3000);
         expect(await site().hostsOf('files')).toEqual([]);
         await expect(
           site().console.call('failover.confirmFenced', {

@@ -13,23 +13,20 @@ export async function deleteJournal({ lab }: Site, home: string): Promise<void> 
  * host that has the disk mounted, once all of it has been synced to disk.
  */
 export async function journaled({ lab }: Site, home: string, step: string, times = 1): Promise<string> {
-  const watch =
-    'until [ "$(grep --count "\\"$2\\"" "$1" 2>/dev/null)" -ge "$3" ] 2>/dev/null; do sleep 0.02; done; sync';
+  // One process that looks often: starting a new one each time would take a tenth of this machine.
+  const watch = `
+    my ($path, $step, $times) = @ARGV;
+    for (;;) {
+      if (open(my $journal, '<', $path)) {
+        exit system('sync') if $times <= grep { /"$step"/ } <$journal>;
+      }
+      select(undef, undef, undef, 0.02);
+    }`;
   return await Promise.any(
     hostNames
       .filter((host) => host !== home)
       .map(async (host) => {
-        await lab.exec(host, [
-          'timeout',
-          '120',
-          'sh',
-          '-c',
-          watch,
-          'sh',
-          journalOf(home),
-          step,
-          String(times),
-        ]);
+        await lab.exec(host, ['timeout', '120', 'perl', '-e', watch, journalOf(home), step, String(times)]);
         return host;
       }),
   );

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
+import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { memoryNeeded } from '../../../src/contract/host-api/survey.ts';
 import { compareWithEmbedded } from './course.ts';
 import { hasFive, hostNames, type Site } from './site.ts';
@@ -8,7 +10,7 @@ const mebibyte = 1024 * 1024;
 
 /** Failures that exceed the capacity of the survivors, up to a power failure of the whole site. */
 export function manyHostTests(site: () => Site): void {
-  describe('the survivors lack memory for all VMs of a failed host, and one hypervisor is dead', () => {
+  describe('a host fails with a full quorum disk, the survivors lack memory, and one hypervisor is dead', () => {
     test('the VMs with the highest priority run, the others stay down with a reason for each host until there is room', async () => {
       const { lab, wanted } = site();
       await site().setPolicy();
@@ -19,18 +21,31 @@ export function manyHostTests(site: () => Site): void {
         await stopHypervisor(site(), 'n2'),
       ];
       for (const host of hostNames.slice(3)) undo.push(await claimFreeMemory(site(), host, 64 * mebibyte));
+      const freeSpace = await fillQuorumDisk(site(), 'n1');
       site().begin();
       await lab.kill('n1');
+      wanted.delete('mail');
+      await Promise.all([
+        site().until('the failover continues without its journal', ({ hosts }) =>
+          hosts.some(({ sections }) =>
+            sections.failover?.problems.some(({ id }) => id === 'journal-not-written'),
+          ),
+        ),
+        // They take nothing from the memory that n3 claims to have. So mail would fit when it is tried again.
+        untilRunning(site(), 'db', 'web').then(async () => {
+          undo.push(await claimFreeMemory(site(), 'n3', 64 * mebibyte));
+        }),
+      ]);
+      await site().expectExactlyOnce();
+      await freeSpace();
       const record = await site().ended('failover', ['n1']);
-      expect(site().vmIn(record, 'db')).toMatchObject({ outcome: 'running', host: 'n3' });
-      expect(site().vmIn(record, 'web')).toMatchObject({ outcome: 'running', host: 'n3' });
+      for (const vm of ['db', 'web'] as const)
+        expect(site().vmIn(record, vm)).toMatchObject({ outcome: 'running', host: 'n3', handedOver: true });
       const mail = site().vmIn(record, 'mail');
       expect(mail).toMatchObject({ outcome: 'stays-down', attempts: [] });
-      wanted.delete('mail');
       for (const host of hostNames.slice(1))
         expect(mail.reasons.filter((reason) => reason.startsWith(`${host}:`))).toHaveLength(1);
-      expect(mail.reasons.join(' ')).toMatch(/ must( stay free)?\)/);
-      await site().expectExactlyOnce();
+      expect(mail.reasons.join(' ')).toMatch(/n3: .* (would|must) stay free/);
 
       for (const each of undo) await each();
       wanted.add('mail');
@@ -47,7 +62,9 @@ export function manyHostTests(site: () => Site): void {
         'n1',
         `
           at 0s libvirt-dies ${hostNames.filter((host) => host !== 'n1' && host !== 'n3').join(' ')}
-          at 0s kill n1
+          at 0s fill-disk n1
+          at 1s kill n1
+          at 25s repair-disk n1
           at 100s libvirt-returns
           at 150s boot n1
           until 400s
@@ -83,9 +100,16 @@ export function manyHostTests(site: () => Site): void {
     test('every VM runs again on its previous host', async () => {
       const { lab } = site();
       const before = await site().expectExactlyOnce();
+      const bootsOf = ({ hosts }: Snapshot): number[] =>
+        hosts.map(({ sections: { system } }) => system?.bootedAt ?? 0);
+      const boots = bootsOf(await site().console.snapshot());
       site().begin();
       await lab.kill(...hostNames);
       await Promise.all(hostNames.map((host) => lab.boot(host)));
+      // Until then, the console may still show them as they were before.
+      await site().until('the console has heard from all hosts again', (now) =>
+        bootsOf(now).every((at, index) => at > (boots[index] ?? 0) + 1000),
+      );
       await site().untilQuiet();
       expect(await site().expectExactlyOnce()).toEqual(before);
       for (const host of hostNames) {
@@ -100,6 +124,11 @@ export function manyHostTests(site: () => Site): void {
   });
 }
 
+const untilRunning = (site: Site, ...vms: VmName[]): Promise<void> =>
+  site.poll(`${vms.join(' and ')} run`, async () =>
+    (await Promise.all(vms.map((vm) => site.hostsOf(vm)))).every((hosts) => hosts.length === 1),
+  );
+
 /** Bytes of memory that each VM of this host needs, as the console shows them. */
 async function neededOn(site: Site, host: string): Promise<(vm: VmName) => number> {
   const { sections } = await site.console.view(host);
@@ -110,13 +139,29 @@ async function neededOn(site: Site, host: string): Promise<(vm: VmName) => numbe
   };
 }
 
+/** Resolves with a function that frees the space again, on the host that has the disk by then. */
+async function fillQuorumDisk({ lab }: Site, home: string): Promise<() => Promise<void>> {
+  const disk = `${hostPaths.quorumDisks}/${home}`;
+  // Removes the old definitions first: otherwise the host would delete them to make room.
+  const fill =
+    'rm -rf "$1/removed"; for size in 64k 1k; do dd if=/dev/zero of="$1/filler.$size" bs=$size status=none 2>&1; sync; done';
+  await lab.exec(home, ['sh', '-c', fill, 'sh', disk]);
+  return async () => {
+    const freed = hostNames
+      .filter((host) => host !== home)
+      .map((host) => lab.run(host, ['rm', `${disk}/filler.64k`, `${disk}/filler.1k`]));
+    expect((await Promise.all(freed)).filter(({ exitCode }) => exitCode === 0)).toHaveLength(1);
+  };
+}
+
 /** Overrides the free memory that a host reports: by default all lab hosts report that of this machine. */
 async function claimFreeMemory(site: Site, host: string, bytes: number): Promise<() => Promise<void>> {
   const script =
-    'sed "s/^MemAvailable:.*/MemAvailable: $1 kB/" /proc/meminfo >/run/meminfo && mount --bind /run/meminfo /proc/meminfo';
+    'file=$(mktemp) && sed "s/^MemAvailable:.*/MemAvailable: $1 kB/" /proc/meminfo >"$file" && chmod 644 "$file" && mount --bind "$file" /proc/meminfo';
   await site.lab.exec(host, ['sh', '-c', script, 'sh', String(Math.round(bytes / 1024))]);
   return async () => {
-    await site.lab.exec(host, ['umount', '/proc/meminfo']);
+    // Someone may be reading it.
+    await site.lab.exec(host, ['umount', '--lazy', '/proc/meminfo']);
   };
 }
 

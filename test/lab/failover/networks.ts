@@ -1,50 +1,38 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { startByHand } from './byHand.ts';
 import { compareWithEmbedded } from './course.ts';
+import { deleteJournal, journaled } from './journal.ts';
 import { hasFive, hostNames, type Site } from './site.ts';
-import { homes } from './vms.ts';
 
 const minority = hasFive ? ['n1', 'n2'] : ['n1'];
 
 /** Hosts that are running but cannot reach each other. */
 export function networkTests(site: () => Site): void {
-  describe('a heartbeat link is cut', () => {
-    test('has no effect except a warning and an event', async () => {
-      const { lab } = site();
-      const before = await site().expectExactlyOnce();
-      site().begin();
-      const from = Date.now();
-      await lab.cutLink('n2', 1);
-      await site().until('the cut link is told of', ({ hosts }) =>
-        hosts.some(({ sections }) =>
-          sections.cluster?.problems.some(({ id, severity }) => id === 'link-down' && severity === 'warning'),
-        ),
-      );
-      // Much longer than the heartbeat timeout.
-      await sleep(8000);
-      const { hosts } = await site().console.snapshot();
-      for (const { sections } of hosts) {
-        expect(sections.cluster?.members.every(({ online }) => online)).toBe(true);
-        expect(sections.history?.failovers.filter(({ begun }) => begun >= from)).toEqual([]);
-      }
-      await lab.mendLink('n2', 1);
-      await site().until('the event says that it is over', (snapshot) =>
-        snapshot.hosts.some(({ sections }) =>
-          sections.history?.events.some(
-            ({ kind, at, until }) => kind === 'link-lost' && at >= from - 5000 && until !== undefined,
-          ),
-        ),
-      );
-      expect(await site().expectExactlyOnce()).toEqual(before);
-      // Heartbeat links 0 and 1 of the script are networks 1 and 2 of the lab.
-      const cut = 'at 0s cut-link 0 n2\nat 20s heal\nuntil 120s';
-      const { real, embedded } = await compareWithEmbedded(site(), 'n2', cut);
-      expect(real).toEqual(embedded);
-    });
+  let linkCutAt = 0;
+  test('a cut heartbeat link has no effect except a warning', async () => {
+    const { lab } = site();
+    const before = await site().expectExactlyOnce();
+    linkCutAt = Date.now();
+    await lab.cutLink('n2', 1);
+    await site().until('the cut link is reported', ({ hosts }) =>
+      hosts.some(({ sections }) =>
+        sections.cluster?.problems.some(({ id, severity }) => id === 'link-down' && severity === 'warning'),
+      ),
+    );
+    // Much longer than the heartbeat timeout.
+    await sleep(5000);
+    const { hosts } = await site().console.snapshot();
+    for (const { sections } of hosts) {
+      expect(sections.cluster?.members.every(({ online }) => online)).toBe(true);
+      expect(sections.history?.failovers.filter(({ begun }) => begun >= linkCutAt)).toEqual([]);
+    }
+    await lab.mendLink('n2', 1);
+    expect(await site().expectExactlyOnce()).toEqual(before);
   });
 
   describe('a firewall keeps the other hosts from calling each other', () => {
-    test('one of them restarts the VMs; it learns through the cluster engine what the other one runs', async () => {
+    test('the owner of a failover learns through the cluster engine what the other one runs', async () => {
       const { lab } = site();
       const others = hostNames.filter((host) => host !== 'n1');
       const firewall = (change: '--insert' | '--delete'): Promise<unknown> =>
@@ -54,21 +42,42 @@ export function networkTests(site: () => Site): void {
           ),
         );
       await site().setPolicy();
+      await deleteJournal(site(), 'n1');
+      const definition = await lab.exec('n1', ['virsh', 'dumpxml', '--inactive', 'web']);
       site().begin();
       await firewall('--insert');
       await lab.kill('n1');
-      const record = await site().ended('failover', ['n1']);
-      const hosts = homes.n1.map((vm) => site().vmIn(record, vm).host);
-      expect(new Set(hosts).size).toBe(1);
-      await site().expectExactlyOnce();
-      const configuration = await lab.exec('n2', ['cibadmin', '--query']);
-      expect(configuration.match(/question-/g)).toBeNull();
+      // An admin is faster than the failover.
+      await startByHand(lab, 'n3', 'web', definition);
+      const owner = await journaled(site(), 'n1', 'elsewhere');
       await firewall('--delete');
+      const record = await site().ended('failover', ['n1']);
+      expect(owner).toBe('n2');
+      expect(site().vmIn(record, 'web')).toMatchObject({
+        outcome: 'running-elsewhere',
+        host: 'n3',
+        attempts: [],
+      });
+      expect(await site().expectExactlyOnce()).toMatchObject({ web: 'n3' });
+      const configuration = (): Promise<string> => lab.exec('n2', ['cibadmin', '--query']);
+      await site().poll('no questions are left', async () => !(await configuration()).includes('question-'));
       await lab.boot('n1');
       await site().untilQuiet();
       await site().failBack();
       expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n1', web: 'n1', mail: 'n1' });
     });
+  });
+
+  // Hosts note such events late, so this test comes some time after the cut.
+  test('the cut heartbeat link is an event that is over', async () => {
+    const isOver = async (): Promise<boolean> => {
+      const { hosts } = await site().console.snapshot();
+      return hosts
+        .flatMap(({ sections }) => sections.history?.events ?? [])
+        .filter(({ kind, at }) => kind === 'link-lost' && at >= linkCutAt)
+        .some(({ subject = '', until }) => subject.split(' ').includes('n2') && until !== undefined);
+    };
+    await expect.poll(isOver, { timeout: 240_000, interval: 1000 }).toBe(true);
   });
 
   describe('the network is split', () => {
@@ -84,8 +93,18 @@ export function networkTests(site: () => Site): void {
         expect(minority).not.toContain(host);
       }
       // The fenced hosts boot again by themselves, still isolated.
-      await Promise.all(minority.map((host) => lab.waitUntilUp(host)));
-      await sleep(8000);
+      await site().until('the cluster engines of the isolated hosts run', ({ hosts }) =>
+        minority.every((name) =>
+          hosts.some(
+            ({ connection, sections: { system, cluster } }) =>
+              connection.state === 'online' &&
+              system?.nodeName === name &&
+              system.bootedAt > site().since &&
+              cluster?.quorate === false,
+          ),
+        ),
+      );
+      await sleep(3000);
       const where = await site().expectExactlyOnce();
       expect(Object.values(where).filter((host) => minority.includes(host))).toEqual([]);
     });

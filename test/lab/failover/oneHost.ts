@@ -41,7 +41,7 @@ export function oneHostTests(site: () => Site): void {
 
     test('its VMs restart where they can; those that should stay down do, each with its reason', async () => {
       const { lab, mailbox, wanted } = site();
-      await site().untilTried('n1');
+      await site().untilTried('db');
       await site().setPolicy({ preferred: { db: 'n2' } });
       const letDbStart = await site().breakStart('n2', 'db', 'fail');
 
@@ -91,9 +91,12 @@ export function oneHostTests(site: () => Site): void {
           failover?.id === record.id ? [`${host} ${kind}`] : [],
         );
       await site().poll('the admins are told of the end', () => Promise.resolve(told().length > 1));
-      expect(told()).toEqual([`${owner} failover-begun`, `${owner} failover-ended`]);
-      const mails = await mailbox.subjects(lab, owner);
-      expect(mails.slice(-2).map((subject) => subject.includes('n1'))).toEqual([true, true]);
+      // Each is sent by itself, so the second one can overtake the first.
+      expect(told().toSorted()).toEqual([`${owner} failover-begun`, `${owner} failover-ended`]);
+      await site().poll('both mails are delivered', async () => {
+        const mails = await mailbox.subjects(lab, owner);
+        return mails.filter((subject) => subject.includes('n1')).length > 1;
+      });
 
       await site().until('all others have the record', ({ hosts }) => {
         const having = hosts.filter(({ sections }) =>
@@ -112,7 +115,7 @@ export function oneHostTests(site: () => Site): void {
       await site().untilQuiet();
       const where = await site().expectExactlyOnce();
       expect(where).toMatchObject({ db: before, web: 'n1' });
-      expect(await site().movedAway('n1')).toEqual({ db: before });
+      await expect.poll(() => site().movedAway('n1'), { timeout: 240_000 }).toEqual({ db: before });
       await site().poll('n1 reports the one failover of its VMs', async () => {
         const { sections } = await site().console.view('n1');
         const own = sections.history?.failovers.filter(

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { trialVm } from '../../../src/host/linux/libvirt/trial/mark.ts';
 import { compareWithEmbedded } from './course.ts';
 import type { Site } from './site.ts';
 
@@ -26,7 +27,8 @@ export function plannedWorkTests(site: () => Site): void {
       );
       expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n1', web: 'n1', mail: 'n1' });
       expect(await bootsOf(site())).toEqual(boots);
-      expect(await lab.guests.list('n1', 'running')).toHaveLength(3);
+      const running = await lab.guests.list('n1', 'running');
+      expect(running.filter((name) => name !== trialVm.name)).toHaveLength(3);
     });
   });
 
@@ -60,6 +62,7 @@ export function plannedWorkTests(site: () => Site): void {
     test('is rehearsed without changes, then carried out; its VMs run elsewhere before the host is back', async () => {
       const { clusterId, lab } = site();
       await lab.setFirmwareTime('n2', 30);
+      await site().untilTried('wiki');
       // Fixes the target, which would otherwise depend on the current load of the other hosts.
       await site().setPolicy({ preferred: { wiki: 'n3' } });
       const before = await site().expectExactlyOnce();

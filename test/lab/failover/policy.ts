@@ -1,5 +1,5 @@
 import { initialPolicy, type Policy } from '../../../src/contract/cluster/policy.ts';
-import { type VmName, vmNames } from './vms.ts';
+import { homeOf, type VmName, vmNames } from './vms.ts';
 
 const mebibyte = 1024 * 1024;
 /** Differences from a policy that keeps no VM down. */
@@ -7,6 +7,8 @@ export interface PolicyChange {
   preferred?: Partial<Record<VmName, string>>;
   /** A failover does not start these. */
   leaveDown?: readonly VmName[];
+  /** These start nowhere but at home. */
+  onlyAtHome?: readonly VmName[];
   /** Seconds between the first tier (db) and the others. */
   delayS?: number;
   failover?: Partial<Policy['failover']>;
@@ -14,7 +16,7 @@ export interface PolicyChange {
 }
 
 export function policyOf(
-  { preferred = {}, leaveDown = [], delayS, failover, minFreeMemory = {} }: PolicyChange,
+  { preferred = {}, leaveDown = [], onlyAtHome = [], delayS, failover, minFreeMemory = {} }: PolicyChange,
   { revision, uuid }: { revision: number; uuid: (vm: VmName) => string },
 ): Policy {
   return {
@@ -43,6 +45,7 @@ export function policyOf(
       vms: Object.fromEntries([
         ...Object.entries(preferred).map(([vm, host]) => [uuid(vm as VmName), { preferredHosts: [host] }]),
         ...leaveDown.map((vm) => [uuid(vm), { restart: 'leave-down' }]),
+        ...onlyAtHome.map((vm) => [uuid(vm), { allowedHosts: [homeOf(vm)] }]),
       ]),
       groups: [],
     },

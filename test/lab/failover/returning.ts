@@ -8,8 +8,9 @@ export function returningTests(site: () => Site): void {
   describe('a failed host returns during its failover', () => {
     test('after the agent that began it was killed, the failover continues, and nothing starts twice', async () => {
       const { lab } = site();
-      // web hangs on the first host that starts it until n1 has returned.
-      const policy = { preferred: { web: 'n2', db: 'n3' }, failover: { startTimeoutS: 180 } } as const;
+      await site().untilTried('db', 'web');
+      // web hangs on the first host that starts it until n1 has returned, which must take less than the timeout.
+      const policy = { preferred: { web: 'n2', db: 'n3' }, failover: { startTimeoutS: 400 } } as const;
       await site().setPolicy(policy);
       const letWebStart = await site().breakStart('n2', 'web', 'hang');
       await deleteJournal(site(), 'n1');
@@ -48,8 +49,8 @@ export function returningTests(site: () => Site): void {
           at 0s kill n1
           when handed 2 kill-failover
           at 40s boot n1
-          at 300s starts-work n2
-          until 500s
+          at 500s starts-work n2
+          until 700s
         `,
         { ...policy, placed: 'anywhere' },
       );

@@ -12,10 +12,8 @@ import { bootsOf, hostsRunning, whereabouts } from '../runningGuests.ts';
 import { endedFailover } from './ended.ts';
 import { Mailbox } from './mailbox.ts';
 import { type PolicyChange, policyOf } from './policy.ts';
-import { homes, type VmName, vmNames } from './vms.ts';
+import { homeOf, homes, type VmName, vmNames } from './vms.ts';
 
-/** True if `MINIME_LAB_FULL=1` selects all disasters. They take too long for a normal test run. */
-export const isFull = process.env.MINIME_LAB_FULL === '1';
 const hostCount = z.coerce
   .number()
   .int()
@@ -45,6 +43,8 @@ export class Site {
   readonly wanted = new Set<VmName>(vmNames);
   /** Start of the current test in Unix milliseconds. Older records are ignored. */
   since = 0;
+  /** Of the last policy that was set. The hosts may not have reported it yet. */
+  #revision = 0;
 
   private constructor(
     lab: Lab,
@@ -96,9 +96,11 @@ export class Site {
 
   async setPolicy(change: PolicyChange = {}): Promise<void> {
     const { hosts } = await this.console.snapshot();
-    const revision = Math.max(0, ...hosts.map(({ sections }) => sections.policy?.policy?.revision ?? 0));
+    const reported = hosts.map(({ sections }) => sections.policy?.policy?.revision ?? 0);
+    const revision = Math.max(this.#revision, ...reported);
     const policy = policyOf(change, { revision, uuid: (vm) => this.uuid(vm) });
-    await this.console.call('policy.set', { clusterId: this.clusterId, policy });
+    const saved = await this.console.call('policy.set', { clusterId: this.clusterId, policy });
+    this.#revision = saved.revision;
   }
 
   async until(what: string, holds: (snapshot: Snapshot) => boolean, timeoutS = 240): Promise<void> {
@@ -177,18 +179,18 @@ export class Site {
   }
 
   /**
-   * Waits until every other host has tried the VMs of `home`. A failover prefers hosts that have, so before that
-   * its plan would depend on which one was quicker.
+   * Waits until every host but their home has tried these VMs. A failover prefers hosts that have, also to the preferred
+   * host, so before that its plan would depend on which one was quicker.
    */
-  async untilTried(home: keyof typeof homes): Promise<void> {
-    const uuids = homes[home].map((vm) => this.uuid(vm));
+  async untilTried(...vms: VmName[]): Promise<void> {
     await this.until(
-      `the VMs of ${home} were tried on all other hosts`,
+      `${vms.join(', ')} were tried on all other hosts`,
       ({ hosts }) =>
-        hosts.every(
-          ({ sections: { system, trials } }) =>
-            system?.nodeName === home ||
-            uuids.every((uuid) => trials?.trials.some((trial) => trial.uuid === uuid) === true),
+        hosts.every(({ sections: { system, trials } }) =>
+          vms.every(
+            (vm) =>
+              system?.nodeName === homeOf(vm) || trials?.trials.some(({ uuid }) => uuid === this.uuid(vm)),
+          ),
         ),
       600,
     );
@@ -205,34 +207,32 @@ export class Site {
    * just booted, so this retries.
    */
   async failBack(): Promise<void> {
-    await this.poll(
-      'all moved VMs are home',
-      async () => {
-        const { hosts } = await this.console.snapshot();
-        const away = hosts.flatMap(({ sections: { system, failover } }) => {
-          const uuids = (failover?.movedAway ?? []).map(({ uuid }) => uuid);
-          return uuids.length === 0 || system === undefined ? [] : [{ node: system.nodeName, uuids }];
-        });
-        for (const { node, uuids } of away) {
-          const from = Date.now();
-          await this.console.call('failback.start', { clusterId: this.clusterId, node, uuids });
-          await this.until(
-            'the moves have ended',
-            (now) => {
-              const moves = now.hosts.flatMap(({ sections }) => sections.failover?.moves ?? []);
-              const begun = moves.filter(({ startedAt }) => startedAt >= from);
-              return begun.length > 0 && begun.every(({ endedAt }) => endedAt !== undefined);
-            },
-            600,
-          );
-          const isHome = async (): Promise<boolean> => Object.keys(await this.movedAway(node)).length === 0;
-          // If the host refused a VM, try again after some seconds.
-          for (let looks = 0; looks < 10 && !(await isHome()); looks++) await sleep(500);
-        }
-        return away.length === 0;
-      },
-      600,
-    );
+    await this.poll('all moved VMs are home', () => this.#bringHome(), 600);
+  }
+
+  /** True if nothing was left to do. */
+  async #bringHome(): Promise<boolean> {
+    const { hosts } = await this.console.snapshot();
+    const reports = hosts.map(({ sections: { system, failover } }) => ({
+      node: system?.nodeName ?? '',
+      away: failover?.movedAway,
+      isMoving: failover?.moves !== undefined && failover.moves.endedAt === undefined,
+    }));
+    // While its quorum disk is not mounted, a host does not know where its VMs are.
+    if (reports.some(({ away, isMoving }) => away === undefined || isMoving)) return false;
+    const lists = reports.filter(({ away = [] }) => away.length > 0);
+    for (const { node, away = [] } of lists) {
+      const uuids = away.map(({ uuid }) => uuid);
+      await this.console.call('failback.start', { clusterId: this.clusterId, node, uuids });
+    }
+    if (lists.length > 0) {
+      // If a host refused a VM, try again after some seconds.
+      await sleep(5000);
+      return false;
+    }
+    // A host may learn late that another one has its VM.
+    const where = await whereabouts(this.lab);
+    return vmNames.every((vm) => (where.get(vm) ?? []).every((host) => host === homeOf(vm)));
   }
 
   /**
@@ -243,12 +243,13 @@ export class Site {
     // libvirt reports QEMU's error message only if it connected to QEMU before that exited.
     // While it hangs, it must look like the QEMU of this VM, so it cannot become another program.
     const hang = `while [ -e ${hanging} ]; do sleep 0.5; done; exit 1`;
-    const act = how === 'fail' ? `echo "${vm} is not to start here" >&2; sleep 1; exit 1` : hang;
+    const act = how === 'fail' ? `echo "${vm} is not to start here" >&2; sleep 5; exit 1` : hang;
     const script = `#!/bin/sh\ncase "$*" in *guest=${vm},*) ${act} ;; esac\nexec ${qemu}.real "$@"\n`;
     const put = `touch ${hanging} && cp --no-clobber ${qemu} ${qemu}.real && cat >/run/qemu && chmod 755 /run/qemu && mount --bind /run/qemu ${qemu}`;
     await this.lab.exec(host, ['sh', '-c', put], { stdin: script });
     return async () => {
-      await this.lab.run(host, ['umount', qemu]).catch(() => undefined);
+      // The script may still be running.
+      await this.lab.run(host, ['umount', '--lazy', qemu]).catch(() => undefined);
     };
   }
 

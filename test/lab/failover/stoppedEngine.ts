@@ -30,10 +30,13 @@ export function stoppedEngineTests(site: () => Site): void {
     const bootsOfFiles = async (): Promise<number> =>
       new Set((await lab.guests.records('files')).map(({ boot }) => boot)).size;
 
+    // Otherwise another host would restart it if n3 takes long to boot.
+    await site().setPolicy({ onlyAtHome: ['files'] });
     const before = await bootsOfFiles();
     await lab.exec('n1', ['stonith_admin', '--reboot', 'n3']);
     await site().poll('files runs again', async () => (await bootsOfFiles()) > before);
     expect(await site().hostsOf('files')).toEqual(['n3']);
+    await site().setPolicy();
     await lab.exec('n3', ['systemctl', 'stop', 'pacemaker', 'corosync']);
     await waits();
     await sleep(watchedMs);

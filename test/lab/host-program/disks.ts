@@ -13,6 +13,23 @@ export function diskTests(cluster: () => LabCluster): void {
   const run = (...argv: string[]) => cluster().run('n2', ...argv);
   const own = () => client().seen.quorumDisks?.disks.find(({ home }) => home === 'n2');
   const problems = () => own()?.problems.map(({ id }) => id) ?? [];
+  /** Otherwise Pacemaker might repair the disk before we have looked at it. */
+  const unmanaged = async (work: () => Promise<unknown>): Promise<void> => {
+    const manage = (value: boolean) =>
+      run(
+        ...['crm_resource', '--resource', 'quorum-disk-n2', '--meta'],
+        ...['--set-parameter', 'is-managed', '--parameter-value', String(value)],
+      );
+    await manage(false);
+    try {
+      await work();
+    } finally {
+      await manage(true);
+    }
+  };
+  /** Retries, because a process may be writing to the disk. */
+  const changeMount = (what: string, ...argv: string[]) =>
+    until(what, async () => (await cluster().lab.run('n2', argv)).exitCode === 0);
 
   describe.concurrent('a quorum disk', () => {
     // Pacemaker keeps failures on record until they are cleaned up.
@@ -24,10 +41,12 @@ export function diskTests(cluster: () => LabCluster): void {
       const early = await cluster().uuidOf('n2', 'early');
       const saved = () => own()?.definitions.find(({ uuid }) => uuid === early)?.state === 'current';
       await client().until('the first is saved', saved);
+      // What it writes meanwhile would leave room when it is done.
+      await client().call('sync', {});
       // Removes the old definitions first: otherwise the host would delete them to make room.
       await run('rm', '--recursive', '--force', `${disk}/removed`);
       const fill =
-        'for size in 64k 1k; do dd if=/dev/zero of="$1.$size" bs=$size status=none 2>&1; done; true';
+        'for size in 64k 1k; do dd if=/dev/zero of="$1.$size" bs=$size status=none 2>&1; sync; done';
       await cluster().sh('n2', fill, `${disk}/filler`);
       const empty = () => run('rm', '--force', `${disk}/filler.64k`, `${disk}/filler.1k`);
       onTestFinished(async () => void (await empty()));
@@ -47,36 +66,29 @@ export function diskTests(cluster: () => LabCluster): void {
       expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: true });
     });
 
-    test.sequential('that became read-only is reported, and remounted by Pacemaker', async ({
-      onTestFinished,
-    }) => {
-      // Otherwise Pacemaker might repair it before the round trip runs.
-      const managed = ['crm_resource', '--resource', 'quorum-disk-n2', '--meta'];
-      const manage = (value: boolean) =>
-        run(...managed, '--set-parameter', 'is-managed', '--parameter-value', String(value));
-      onTestFinished(async () => void (await manage(true)));
-      await manage(false);
-      await run('mount', '-o', 'remount,ro', disk);
-      await client().until('it is seen to be read-only', () => problems().includes('quorum-disk-read-only'));
-      expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: false });
-      await manage(true);
+    test.sequential('that became read-only is reported, and remounted by Pacemaker', async () => {
+      await unmanaged(async () => {
+        await changeMount('it is read-only', 'mount', '-o', 'remount,ro', disk);
+        await client().until('it is seen to be read-only', () =>
+          problems().includes('quorum-disk-read-only'),
+        );
+        expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: false });
+      });
       await client().until('it can be written again', () => own()?.readOnly === false, mountAnewMs);
       expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: true });
     });
 
     test.sequential('that was unmounted is reported as missing, and remounted by Pacemaker', async () => {
-      // Retries, because a process may be writing to the disk.
-      await until(
-        'it is unmounted',
-        async () => (await cluster().lab.run('n2', ['umount', disk])).exitCode === 0,
-      );
-      const report = await client().call('sync', {});
-      expect(report).toMatchObject({
-        written: 0,
-        removed: 0,
-        problems: [{ id: 'quorum-disk-not-here', severity: 'warning' }],
+      await unmanaged(async () => {
+        await changeMount('it is unmounted', 'umount', disk);
+        const report = await client().call('sync', {});
+        expect(report).toMatchObject({
+          written: 0,
+          removed: 0,
+          problems: [{ id: 'quorum-disk-not-here', severity: 'warning' }],
+        });
+        await client().until('it is seen to be gone', () => own() === undefined);
       });
-      await client().until('it is seen to be gone', () => own() === undefined);
       await client().until('it is there again', () => own()?.readOnly === false, mountAnewMs);
       expect(await client().call('sync', {})).toMatchObject({ problems: [] });
     });

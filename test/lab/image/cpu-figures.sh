@@ -1,6 +1,7 @@
-#!/bin/sh
+#!/bin/bash
 # Gives a lab host CPU figures of its own: what its processes use, of all cores. Containers see their machine's in /proc/stat, so that
 # one busy host would make all look busy, and none would be fit to take a VM.
+# Starts no process while it runs: with ten hosts, two a second on each would take a tenth of a core.
 set -eu
 figures=/run/cpu-figures
 # cgroup v1, in hundredths of a second; cgroup v2, in microseconds.
@@ -31,25 +32,31 @@ now
 user0=$user system0=$system since=$now
 
 # Always of the same length, so that a reader never finds half a file: nothing is cut off before it is written.
-line() { printf '%s %012d 0 %012d %012d 0 0 0 0 0 0\n' "$@"; }
-figures() {
+line() {
+  local line
+  printf -v line '%s %012d 0 %012d %012d 0 0 0 0 0 0\n' "$@"
+  text+=$line
+}
+look() {
   used
   now
   user=$((user - user0)) system=$((system - system0))
   idle=$(((now - since) * cores - user - system))
   [ "$idle" -ge 0 ] || idle=0
+  text=
   line 'cpu ' "$user" "$system" "$idle"
-  core=0
-  while [ "$core" -lt "$cores" ]; do
+  for ((core = 0; core < cores; core++)); do
     line "cpu$core" $((user / cores)) $((system / cores)) $((idle / cores))
-    core=$((core + 1))
   done
-  printf '%s\n' "$rest"
+  text+=$rest
 }
 
-figures >"$figures"
+look
+printf '%s\n' "$text" >"$figures"
 mount --bind "$figures" /proc/stat
-while sleep 1; do
-  text=$(figures)
+# Nothing ever comes from there, so reading it is a pause.
+exec {silence}<> <(:)
+while ! read -r -t 1 -u "$silence"; do
+  look
   printf '%s\n' "$text" 1<>"$figures"
 done

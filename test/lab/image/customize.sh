@@ -47,7 +47,9 @@ rm -rf "$tree" "$guest"
 
 # --- Accounts: root, one who gives a password to sudo, one who need not, one who may not.
 for user in admin ops guest; do chroot "$root" useradd --create-home --shell /bin/bash "$user"; done
-for user in root admin ops guest; do echo "$user:$LAB_PASSWORD"; done | chroot "$root" chpasswd
+# Tests log in thousands of times. By default, each check of a password takes 0.1 s of CPU time.
+for user in root admin ops guest; do echo "$user:$LAB_PASSWORD"; done |
+  chroot "$root" chpasswd --crypt-method SHA512 --sha-rounds 1000
 echo 'admin ALL=(ALL:ALL) ALL' >"$root/etc/sudoers.d/admin"
 echo 'ops ALL=(ALL:ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/ops"
 chmod 440 "$root/etc/sudoers.d/admin" "$root/etc/sudoers.d/ops"

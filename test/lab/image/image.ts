@@ -7,7 +7,7 @@ import { exists } from '../disks.ts';
 import { mountsBelow } from '../leftovers.ts';
 import { withLock } from '../lock.ts';
 import { cacheDirectory, labPassword, lockPath, type Release } from '../names.ts';
-import { listLabs, readState } from '../state.ts';
+import { listLabs, readableState } from '../state.ts';
 
 const suites: Record<Release, string> = { 12: 'bookworm', 13: 'trixie' };
 
@@ -182,14 +182,23 @@ async function inUse(image: Image): Promise<boolean> {
 async function prune(): Promise<void> {
   const used = new Set<string>();
   for (const lab of await listLabs()) {
-    const state = await readState(lab);
+    const state = await readableState(lab);
     if (state !== undefined) used.add(state.image);
   }
   for (const entry of await readdir(cacheDirectory)) {
     const path = join(cacheDirectory, entry);
     const [key = ''] = entry.split('.');
-    if (used.has(key) || Date.now() - (await stat(path)).mtimeMs < keepUnusedMs) continue;
-    await removeTree(path);
+    if (!used.has(key) && (await isOld(path))) await removeTree(path);
+  }
+}
+
+/** False if another process has removed it meanwhile. */
+async function isOld(path: string): Promise<boolean> {
+  try {
+    return Date.now() - (await stat(path)).mtimeMs >= keepUnusedMs;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw error;
   }
 }
 

@@ -13,13 +13,13 @@ import { labPassword } from '../names.ts';
 
 const user = 'admin';
 const firstPort = 6230;
-const answersWithinMs = 15_000;
+const answersWithinMs = 60_000;
 /**
- * Time from power on until a host starts to boot; on many servers this takes minutes. It must not be too
+ * Time from power on until a host starts to boot, in seconds; on many servers this takes minutes. It must not be too
  * short: if a host rejoins the cluster before the fence agent has seen the power return, it is notified of
- * its own fencing, and its Pacemaker then stops for good.
+ * its own fencing, and its Pacemaker then stops for good. Counted, in case this machine stands still meanwhile.
  */
-const firmwareMs = 5_000;
+const firmwareS = 5;
 
 /**
  * The management controllers (BMCs) of a lab's hosts, which work whatever state the host is in. Each is an
@@ -90,7 +90,7 @@ export class Bmcs {
 
   /** Hosts that have not started to boot yet stay off. */
   async stop(): Promise<void> {
-    for (const timer of this.#starting.values()) clearTimeout(timer);
+    for (const timer of this.#starting.values()) clearInterval(timer);
     this.#starting.clear();
     const running = this.#simulators.filter(
       ({ exitCode, signalCode }) => exitCode === null && signalCode === null,
@@ -146,7 +146,8 @@ export class Bmcs {
     const env = { ...process.env, IPMI_PASSWORD: password };
     const until = Date.now() + answersWithinMs;
     while (Date.now() < until) {
-      const argv = ['ipmitool', ...login, '-N', '1', '-R', '1', 'chassis', 'power', 'status'];
+      // For each answer, the simulator starts a program, which takes more than a second on a busy machine.
+      const argv = ['ipmitool', ...login, '-N', '5', '-R', '2', 'chassis', 'power', 'status'];
       const { exitCode, stdout } = await run(argv, { env, timeoutMs: answersWithinMs });
       if (exitCode === 0 && stdout.includes('Chassis Power is')) return;
       await sleep(100);
@@ -174,14 +175,17 @@ export class Bmcs {
   }
 
   async #cutPower(host: string): Promise<void> {
-    clearTimeout(this.#starting.get(host));
+    clearInterval(this.#starting.get(host));
     this.#starting.delete(host);
     await this.#lab.kill(host);
   }
 
   #givePower(host: string): void {
     if (this.#starting.has(host)) return;
+    let leftS = firmwareS;
     const begin = async (): Promise<void> => {
+      if (--leftS > 0) return;
+      clearInterval(this.#starting.get(host));
       try {
         await this.#lab.powerOn(host);
       } catch (error) {
@@ -192,7 +196,7 @@ export class Bmcs {
     };
     this.#starting.set(
       host,
-      setTimeout(() => void begin(), firmwareMs),
+      setInterval(() => void begin(), 1000),
     );
   }
 }

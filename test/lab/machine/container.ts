@@ -199,11 +199,15 @@ export async function waitUntilUp(
 /** What is still missing until a host is up. Undefined if it is up. */
 async function missingToBeUp(lab: string, host: string, address: string): Promise<string | undefined> {
   if (!(await isPowered(lab, host))) return 'its power is off';
-  if ((await initProcess(lab, host)) === undefined) return 'its init has not begun';
   const look = { timeoutMs: lookTimeoutMs };
-  const { stdout, stderr } = await execIn(lab, host, ['systemctl', 'is-system-running'], look);
-  const state = stdout.trim();
-  if (!['running', 'degraded'].includes(state)) return `systemd is "${state || stderr.trim()}"`;
+  // Rejects while the host has no init yet, or none any more: it may reboot once again.
+  const answer = await execIn(lab, host, ['systemctl', 'is-system-running'], look).catch((error: unknown) => {
+    if (toErrorInfo(error).kind !== 'unreachable') throw error;
+    return undefined;
+  });
+  if (answer === undefined) return 'its init has not begun';
+  const state = answer.stdout.trim();
+  if (!['running', 'degraded'].includes(state)) return `systemd is "${state || answer.stderr.trim()}"`;
   return (await answers(address, 22)) ? undefined : 'nothing answers on its port 22';
 }
 

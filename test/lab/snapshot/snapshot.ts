@@ -19,7 +19,7 @@ import {
   sharedPath,
   snapshotDirectory,
 } from '../names.ts';
-import { createState, listLabs, readState, readStateIn, stateFile } from '../state.ts';
+import { createState, listLabs, readableState, readState, readStateIn, stateFile } from '../state.ts';
 import { readdress } from './readdress.ts';
 
 /** What a lab keeps besides the changes of its hosts: shared disks, the shared directory, keys. */
@@ -103,7 +103,7 @@ async function shutDown(lab: string, host: string): Promise<void> {
 
 /** Removes all snapshots except those that a lab runs from. */
 export async function removeSnapshots(): Promise<void> {
-  const states = await Promise.all((await listLabs()).map(readState));
+  const states = await Promise.all((await listLabs()).map(readableState));
   const used = new Set(states.map((state) => state?.snapshot));
   for (const entry of await readdir(cacheDirectory)) {
     if (entry.includes('.deployed-') && !used.has(entry)) {

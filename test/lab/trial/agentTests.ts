@@ -3,6 +3,7 @@ import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import { trialVm } from '../../../src/host/linux/libvirt/trial/mark.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import type { Lab } from '../lab.ts';
+import { alone } from './site.ts';
 import { vm } from './trialTests.ts';
 
 interface Site {
@@ -10,7 +11,11 @@ interface Site {
   console_: LabConsole;
 }
 
-const patienceMs = 240_000;
+/**
+ * An agent tries VMs a minute after the last change of the cluster. If something came in between, it looks again a few
+ * minutes later.
+ */
+const patienceMs = 600_000;
 
 /** `title`: what keeps the VM from starting on n2. */
 const isTold =
@@ -35,7 +40,7 @@ export function agentTrialTest(site: () => Site): void {
       .replace(`<name>${vm}</name>`, `<name>${trialVm.name}</name>`)
       .replace(/<disk type='file'.*?<\/disk>/s, '');
     const create = 'cat >/tmp/left.xml; virsh create --paused /tmp/left.xml';
-    await lab.exec('n2', ['sh', '-c', create], { stdin: left });
+    await lab.exec('n2', [...alone, 'sh', '-c', create], { stdin: left });
     expect(await lab.exec('n2', ['vmcl', 'status', '--json'])).not.toContain('minime-trial');
     await lab.exec('n2', ['ip', 'link', 'add', 'vmbr7', 'type', 'bridge']);
     await lab.exec('n2', ['systemctl', 'restart', 'minime-agent']);
@@ -47,7 +52,7 @@ export function retrialTest(site: () => Site): void {
   test('the agent has tried the VM again after its host was mended, and removed what another agent had left', async () => {
     const { lab, console_ } = site();
     await console_.until('n2 has tried it again', isTold(undefined), patienceMs);
-    expect(await lab.exec('n2', ['virsh', 'list', '--all', '--name'])).not.toContain(trialVm.name);
+    expect(await lab.exec('n2', [...alone, 'virsh', 'list', '--all', '--name'])).not.toContain(trialVm.name);
     await lab.stopVm('n1', vm);
     await lab.guests.remove('n1', vm);
   });

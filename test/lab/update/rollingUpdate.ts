@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { version as older } from '../../../package.json' with { type: 'json' };
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
+import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { needsUpdate } from '../../../src/ui/features/deploy/cluster/updates.ts';
 import { applySnapshot } from '../../../src/ui/store/reduce.ts';
 import { selectClusters } from '../../../src/ui/store/selectors/clusters.ts';
@@ -20,6 +21,8 @@ import { buildNewerVersion } from './newerVersion.ts';
 const homes = { n1: ['db'], n2: ['web', 'mail'], n3: ['files'] };
 const hostNames = Object.keys(homes);
 const vmNames = Object.values(homes).flat();
+/** SBD and Pacemaker wait for most of it, and a busy machine takes as long again. */
+const returnMs = 240_000;
 type Guests = Record<string, { host: string; boots: string[] }>;
 
 /**
@@ -112,11 +115,14 @@ export function rollingUpdateTests(lab: () => Lab): void {
     };
     const comesBack = async (host: string): Promise<void> => {
       await lab().boot(host);
-      await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length));
+      await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length), returnMs);
     };
 
     test('an older host fails, and an updated one restarts its VMs', async () => {
       let operationId = '';
+      // The program on n2 cannot be replaced while it is a mount point. Otherwise the update might be faster than the
+      // power cut, which also removes the mount.
+      await lab().exec('n2', ['mount', '--bind', hostPaths.program, hostPaths.program]);
       await lose('n2', 'n1', async () => {
         ({ operationId } = await console_.call('deploy.updateHostProgram', { clusterId }));
         await console_.until('n1 has the newer program', (now) => isBeingChecked(now, operationId, 'n1'));

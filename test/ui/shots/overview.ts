@@ -18,6 +18,13 @@ export const overviewShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/overview`,
     act: (page) => page.getByRole('button', { name: 'Leave off…' }).first().click(),
   },
+  {
+    name: 'overview-fence-host',
+    scenario: 'silentHost',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => page.getByRole('button', { name: 'Fence kvm2…' }).click(),
+  },
+  { name: 'overview-silent-host', scenario: 'silentHost', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-troubled', scenario: 'troubled', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-large', scenario: 'large', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-recovered', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/overview` },
