@@ -1,3 +1,4 @@
+import { getPriority } from 'node:os';
 import { describe, expect, it, vi } from 'vitest';
 import { workProcesses } from './workProcess.ts';
 
@@ -46,6 +47,16 @@ describe('backup work in its own process', () => {
       say({ result: { points, problems: [] } });
     }, 10);`);
     expect(await work.do('verify', { folder, vm })).toMatchObject({ points: 1000 });
+  });
+
+  it('yields the processor to VMs, unless it has a time limit, which it would miss on a busy host', async () => {
+    // The parent sets the priority before it sends the request.
+    const work = doing(
+      `say({ error: { kind: 'internal', message: 'nice ' + require('node:os').getPriority() + '.' } });`,
+    );
+    await expect(work.do('verify', { folder, vm })).rejects.toThrow('nice 10.');
+    const look = { folder, make: false, onSystemDisk: false };
+    await expect(work.do('look', look)).rejects.toThrow(`nice ${Math.max(0, getPriority())}.`);
   });
 
   it('is cancelled by closing its standard input, which also happens if the agent dies', async () => {

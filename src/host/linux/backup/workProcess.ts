@@ -32,8 +32,11 @@ const quickMs: { [K in BackupWorkName]?: number } = {
  * VM down, gives the guest a minute for that, and has to start it again.
  */
 const cancelMs = (name: BackupWorkName): number => (name === 'restore' ? 180_000 : 60_000);
-/** VMs and their failover have priority. */
-const niceness = 10;
+/**
+ * VMs and their failover have priority over long work. Quick work keeps the normal one: on a busy host it would
+ * otherwise spend its time limit waiting for the processor, and the repository would get the blame.
+ */
+const nicenessOf = (name: BackupWorkName): number => (name in quickMs ? 0 : 10);
 
 /** One line of output, see `vmcl backup work`. */
 const lineSchema = z.union([
@@ -110,8 +113,8 @@ function inProcess(
  */
 function yieldToOthers(pid: number, name: BackupWorkName): void {
   try {
-    setPriority(pid, niceness);
     if (name !== 'restore') writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+    setPriority(pid, nicenessOf(name));
   } catch {
     // It has already exited. Its output has the reason.
   }
