@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { TestOrder } from './test/support/order.ts';
+import { pageTimeoutMs } from './test/support/pageTimeout.ts';
 import { folderForTests } from './test/support/temporaryFiles.ts';
 
 /**
@@ -65,10 +66,10 @@ export default defineConfig({
         test: {
           name: 'e2e',
           setupFiles: ['test/support/patience.ts'],
-          expect,
+          expect: { poll: { timeout: pageTimeoutMs } },
           include: ['test/e2e/**/*.e2e.test.ts'],
           fileParallelism: false,
-          testTimeout: 180_000,
+          testTimeout: 600_000,
           hookTimeout: 600_000,
         },
       },

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { buildHarness } from '../ui/harness.ts';
 import { dragOverPriorities, prioritiesBox } from './dragOverPriorities.ts';
 import { longest, pageTasks } from './pageTasks.ts';
@@ -16,8 +16,7 @@ export async function dragBench(): Promise<object> {
   const harness = await buildHarness(true);
   const browser = await openBrowser();
   try {
-    const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-    page.setDefaultTimeout(120_000);
+    const page = await openPage(browser);
     await harness.open(page, { scenario: 'thousands', hash: PRIORITIES });
     await page.getByRole('grid', { name: 'Restart order' }).waitFor();
     await page.waitForTimeout(3000);

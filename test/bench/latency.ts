@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import pino from 'pino';
 import type { Page } from 'playwright-core';
 import { startWebShell } from '../../electron/web/webShell.ts';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import type { LabConsole } from '../support/labConsole.ts';
 import { withLabConsole } from '../support/withLabConsole.ts';
 import { quantile } from './quantile.ts';
@@ -81,8 +81,7 @@ export async function latencyBench(): Promise<object> {
     });
     const browser = await openBrowser();
     try {
-      const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-      page.setDefaultTimeout(120_000);
+      const page = await openPage(browser);
       await page.goto(web.newAddress());
       await page.getByRole('link', { name: 'Virtual machines' }).click();
       await page.getByRole('row', { name: vmName }).waitFor();

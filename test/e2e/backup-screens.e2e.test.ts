@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { shots } from '../ui/shots/index.ts';
 import { examine, findingsInBothThemes } from './console/look.ts';
@@ -26,7 +26,7 @@ afterAll(async () => {
 async function open(name: string, width: number, height: number): Promise<Page> {
   const shot = backups.find((each) => each.name === name);
   if (shot === undefined) throw new Error(`there is no screen ${name}`);
-  const page = await browser.newPage({ viewport: { width, height }, reducedMotion: 'reduce' });
+  const page = await openPage(browser, { viewport: { width, height }, reducedMotion: 'reduce' });
   await harness.open(page, { scenario: shot.scenario, fail: shot.fail ?? '', hash: shot.hash });
   await shot.act?.(page);
   return page;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Lab } from '../lab/lab.ts';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { acceptProposal, deployNow, untilDeployed } from './console/deployment.ts';
 import { addHost, answerSecret } from './console/hosts.ts';
 import { acknowledge, incidentCard, startFromCard } from './console/incident.ts';
@@ -41,8 +41,7 @@ beforeAll(async () => {
   execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
   lab = await Lab.fresh({ name: 'e2e', hosts: 3 });
   browser = await openBrowser();
-  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  page.setDefaultTimeout(60_000);
+  page = await openPage(browser);
   page.on('console', (message) => {
     if (message.type() === 'error') pageErrors.push(message.text());
   });
@@ -99,7 +98,7 @@ describe('the console in a browser', { concurrent: false }, () => {
   });
 
   // The deployment on embedded hosts shows what an admin sees if a host dies halfway.
-  test('one click deploys the proposal', { timeout: 600_000 }, async () => {
+  test('one click deploys the proposal', async () => {
     const findings: string[] = [];
     const look = async (step: string): Promise<void> => {
       // Wait until the screenshot has something to show.
@@ -116,7 +115,7 @@ describe('the console in a browser', { concurrent: false }, () => {
 
   test('the overview shows a healthy cluster', async () => {
     await page.getByRole('link', { name: 'Open e2e' }).click();
-    await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
+    await page.getByText('3 of 3 online').waitFor();
     await page.getByText('18 of 18 up').waitFor();
     await page.getByText('3 of 3 at home').waitFor();
     expect(await examine(page, 'overview')).toEqual([]);
@@ -218,7 +217,7 @@ describe('the console in a browser', { concurrent: false }, () => {
     await openTab(page, 'Overview');
     await untilRecorded(lab, 'n3', ['shop', 'archive']);
     await lab.kill('n3');
-    await page.getByText(/2 of 3 online/).waitFor({ timeout: 60_000 });
+    await page.getByText(/2 of 3 online/).waitFor();
     await page
       .getByText(/^seen /)
       .first()
@@ -228,7 +227,7 @@ describe('the console in a browser', { concurrent: false }, () => {
 
   test('its card says how it was fenced and what is down, and starts a VM that found no room', async () => {
     const card = incidentCard(page, 'n3');
-    await card.getByText('1 of 2 VMs running again').waitFor({ timeout: 120_000 });
+    await card.getByText('1 of 2 VMs running again').waitFor();
     await card.getByText(/^Fenced /).waitFor();
     await card.getByText(/^No host can take it/).waitFor();
     expect(await examine(page, 'overview-vm-down')).toEqual([]);
@@ -240,6 +239,6 @@ describe('the console in a browser', { concurrent: false }, () => {
   test('the card stays until it is acknowledged, and the host can return', async () => {
     await acknowledge(incidentCard(page, 'n3'));
     await lab.boot('n3');
-    await page.getByText('3 of 3 online').waitFor({ timeout: 120_000 });
+    await page.getByText('3 of 3 online').waitFor();
   });
 });

@@ -15,20 +15,18 @@ describe(`the embedded cluster in the Electron shell (${testedOn})`, () => {
   });
   afterAll(() => shell?.close());
 
-  test('starts, restarts the VMs of a killed host on the others, and is removed', {
-    timeout: 300_000,
-  }, async () => {
+  test('starts, restarts the VMs of a killed host on the others, and is removed', async () => {
     const { page } = shell;
     const errors: string[] = [];
     page.on('pageerror', (error) => errors.push(error.message));
     await startEmbedded(page);
     await breakIt(page, 'Kill embedded-3');
     await openRecord(page, 'embedded-3');
-    await page.getByText('3 of 3', { exact: true }).waitFor({ timeout: 120_000 });
+    await page.getByText('3 of 3', { exact: true }).waitFor();
     await openTab(page, 'Overview');
     await page.getByRole('button', { name: 'Remove the embedded cluster' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Remove the embedded cluster' }).click();
-    await page.getByText('No hosts yet').waitFor({ timeout: 60_000 });
+    await page.getByText('No hosts yet').waitFor();
     expect(errors).toEqual([]);
   });
 });

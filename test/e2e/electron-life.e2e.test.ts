@@ -59,7 +59,7 @@ describe(`lifecycle of the Electron shell (${testedOn})`, () => {
       });
       const loadedAgain = () =>
         shell.app.evaluate(() => (globalThis as { loadedAgain?: boolean }).loadedAgain);
-      await expect.poll(loadedAgain, { timeout: 30_000 }).toBe(true);
+      await expect.poll(loadedAgain).toBe(true);
       const answer = await shell.app.evaluate(({ BrowserWindow }) =>
         BrowserWindow.getAllWindows()[0]?.webContents.executeJavaScript("minime.call('snapshot', {})"),
       );

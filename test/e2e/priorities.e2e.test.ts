@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { headlessPath } from './prerequisites.ts';
 import { carry, order, pointOf, vmRow } from './priorities/drag.ts';
@@ -12,9 +12,6 @@ const initial = [
   ...['First', 'dc01', 'erp-db', 'Normal', 'mail', 'web-1', 'web-2', 'files'],
   ...['Last', 'Büro "Süd"', 'gpu-render', 'test-iso', 'In no tier', 'build-agent', 'monitoring'],
 ];
-
-/** Allows for a busy machine. */
-const patient = { timeout: 60_000 };
 
 let harness: Harness;
 let browser: Browser;
@@ -33,7 +30,7 @@ afterAll(async () => {
 });
 
 beforeEach(async () => {
-  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+  page = await openPage(browser);
   page.on('console', (message) => {
     if (message.type() === 'error') pageErrors.push(message.text());
   });
@@ -107,7 +104,7 @@ describe('priorities by mouse', () => {
     ]);
     await hosts.nth(1).dragTo(hosts.nth(0));
     await expect
-      .poll(() => hosts.allInnerTexts(), patient)
+      .poll(() => hosts.allInnerTexts())
       .toEqual([expect.stringContaining('kvm1'), expect.stringContaining('kvm2')]);
   });
 
@@ -121,16 +118,16 @@ describe('priorities by mouse', () => {
     const first = (await order(page))[1] ?? '';
     await carry(page, vmRow(page, first), { x: box.x + 160, y: box.y + box.height - 8 });
     // The list scrolls by itself while the pointer is at its edge.
-    await expect.poll(() => list.evaluate((element) => element.scrollTop), patient).toBeGreaterThan(300);
+    await expect.poll(() => list.evaluate((element) => element.scrollTop)).toBeGreaterThan(300);
     await page.mouse.move(box.x + 160, box.y + box.height / 2, { steps: 4 });
     await page.locator('.mm-prio-gap').waitFor();
     expect(await rows.count()).toBeLessThan(80);
     await page.mouse.up();
-    await expect.poll(() => status().textContent(), patient).toMatch(new RegExp(`^${first}: tier `));
+    await expect.poll(() => status().textContent()).toMatch(new RegExp(`^${first}: tier `));
     await page.getByText('1 change').first().waitFor();
     await undo();
     await list.evaluate((element) => element.scrollTo(0, 0));
-    await expect.poll(async () => (await order(page))[1], patient).toBe(first);
+    await expect.poll(async () => (await order(page))[1]).toBe(first);
   });
 });
 

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { axeFindings, cutOff } from '../support/pageFindings.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { shots } from '../ui/shots/index.ts';
@@ -32,7 +32,7 @@ describe('in small windows', () => {
   test.each(screens)('%s is whole and accessible', async (name) => {
     const shot = shots.find((one) => one.name === name);
     if (shot === undefined) throw new Error(`There is no shot ${name}.`);
-    const page = await browser.newPage({ viewport: window, reducedMotion: 'reduce' });
+    const page = await openPage(browser, { viewport: window, reducedMotion: 'reduce' });
     await harness.open(page, { ...shot, fail: shot.fail ?? '' });
     await shot.act?.(page);
     expect(await cutOff(page)).toEqual([]);

@@ -1,13 +1,12 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { headlessPath } from './prerequisites.ts';
 
 /** A list of some two thousand VMs in real Chromium. Only the visible rows are in the page. */
 
 const VMS = '#/clusters/c0ffee00-0000-4000-8000-000000000001/vms';
-const patient = { timeout: 60_000 };
 
 let harness: Harness;
 let browser: Browser;
@@ -24,7 +23,7 @@ afterAll(async () => {
 });
 
 beforeEach(async () => {
-  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+  page = await openPage(browser);
   await harness.open(page, { scenario: 'large', hash: VMS });
   await row('app-1-1').waitFor();
 });
@@ -66,7 +65,7 @@ describe('the list of two thousand VMs', () => {
       [0, 'app-1-1'],
     ] as const) {
       await scrollTo(top);
-      await row(name).waitFor(patient);
+      await row(name).waitFor();
       const { places, joined } = await shownRows();
       expect(places.map((place) => place - (places[0] ?? 0))).toEqual(places.map((_, index) => index));
       expect(joined).toBe(true);
@@ -80,7 +79,7 @@ describe('the list of two thousand VMs', () => {
     await row('app-1-3').waitFor({ state: 'detached' });
     expect(await page.getByRole('button', { name: 'Details', expanded: true }).count()).toBe(0);
     await scrollTo(0);
-    await page.getByText('uuid-app-1-3', { exact: true }).waitFor(patient);
+    await page.getByText('uuid-app-1-3', { exact: true }).waitFor();
     expect(await page.getByRole('button', { name: 'Details', expanded: true }).count()).toBe(1);
     expect((await shownRows()).joined).toBe(true);
   });

@@ -14,6 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { openPage } from '../support/browser.ts';
+import { pageTimeoutMs } from '../support/pageTimeout.ts';
 import { chromiumPath } from './prerequisites.ts';
 
 const projectFolder = new URL('../..', import.meta.url).pathname;
@@ -99,7 +101,7 @@ describe('the web shell in an app window', () => {
     shell = startShell([], { MINIME_BROWSER: command }, folder);
     await vi.waitFor(() => expect(windowAddress(port)).resolves.toMatch(/^http:[^#]*$/), {
       // The first start of a browser takes seconds, and many on a busy machine.
-      timeout: 60_000,
+      timeout: pageTimeoutMs,
       interval: 200,
     });
     browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`);
@@ -108,6 +110,7 @@ describe('the web shell in an app window', () => {
       if (found === undefined) throw new Error('no page yet');
       return found;
     });
+    page.setDefaultTimeout(pageTimeoutMs);
     page.on('console', (message) => complaints.push(`${message.type()}: ${message.text()}`));
     page.on('pageerror', (error) => complaints.push(String(error)));
   });
@@ -119,9 +122,7 @@ describe('the web shell in an app window', () => {
   });
 
   const isStarted = async (one: Page) => {
-    await expect
-      .poll(() => one.locator('body').innerText({ timeout: 5_000 }), { timeout: 60_000 })
-      .toContain('Welcome to Minime');
+    await expect.poll(() => one.locator('body').innerText({ timeout: 5_000 })).toContain('Welcome to Minime');
   };
 
   test('shows the console and removes the key from the address', async () => {
@@ -160,11 +161,10 @@ describe('the web shell in an app window', () => {
   });
 
   test('does not let in another page of the same browser', async () => {
-    const other = await browser.newContext();
-    const stranger = await other.newPage();
+    const stranger = await openPage(browser);
     await stranger.goto(page.url());
     await expect(stranger.getByText('This page may not use Minime').waitFor()).resolves.toBeUndefined();
-    await other.close();
+    await stranger.close();
   });
 
   test('ends when its window is closed, and leaves nothing behind', async () => {

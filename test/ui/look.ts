@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { openBrowser } from '../support/browser.ts';
+import { openBrowser, openPage } from '../support/browser.ts';
 import { axeFindings, cutOff } from '../support/pageFindings.ts';
 import { buildHarness } from './harness.ts';
 import { shots } from './shots/index.ts';
@@ -37,7 +37,7 @@ let findings = 0;
 for (const [width = 1440, height = 900] of sizes) {
   for (const theme of themes) {
     for (const shot of shots.filter(({ name }) => wanted.some((part) => name.includes(part)))) {
-      const page = await browser.newPage({ viewport: { width, height }, reducedMotion: 'reduce' });
+      const page = await openPage(browser, { viewport: { width, height }, reducedMotion: 'reduce' });
       page.on('pageerror', (error) => console.log(`${shot.name}: ${error.message}`));
       page.on('console', (message) => {
         if (message.type() === 'error') console.log(`${shot.name}: ${message.text()}`);

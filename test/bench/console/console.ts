@@ -3,7 +3,7 @@ import { loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import type { EmbeddedSite } from '../../../src/contract/console-api/embedded.ts';
-import { openBrowser } from '../../support/browser.ts';
+import { openBrowser, openPage } from '../../support/browser.ts';
 import { dragOverPriorities } from '../dragOverPriorities.ts';
 import { longest, pageTasks } from '../pageTasks.ts';
 import { quantile } from '../quantile.ts';
@@ -95,8 +95,7 @@ async function measure(browser: Browser, hosts: number, vms: number): Promise<ob
 }
 
 async function openVms(browser: Browser, address: string, probe: Probe): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  page.setDefaultTimeout(120_000);
+  const page = await openPage(browser);
   await page.goto(address);
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
   await page.evaluate((id) => {

@@ -31,7 +31,7 @@ export async function untilChanging(page: Page): Promise<void> {
     .getByRole('main')
     .getByText(/^Download .*corosync/)
     .first()
-    .waitFor({ state: 'attached', timeout: 90_000 });
+    .waitFor({ state: 'attached' });
 }
 
 const runAgain = (page: Page) => page.getByRole('button', { name: 'Run again', exact: true });
@@ -45,7 +45,7 @@ export async function failAndRunAgain(
   look: Look,
   mend: () => Promise<void>,
 ): Promise<void> {
-  await runAgain(page).waitFor({ timeout: 180_000 });
+  await runAgain(page).waitFor();
   await page
     .getByRole('main')
     .getByText(new RegExp(`\\b${host}\\b.*(cannot be reached|lost|closed|answer)`))
@@ -53,7 +53,7 @@ export async function failAndRunAgain(
     .waitFor();
   await look('deploy-failed');
   await mend();
-  await runAgain(page).click({ timeout: 180_000 });
+  await runAgain(page).click();
   await runAgain(page).waitFor({ state: 'detached' });
 }
 

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
+import { pageTimeoutMs } from '../../support/pageTimeout.ts';
 
 const lookEveryMs = 500;
-const patienceMs = 60_000;
 
 /** The pixels of the VM screen, and their number of colours. A black screen has one. */
 async function picture(page: Page): Promise<{ text: string; colours: number }> {
@@ -16,7 +16,7 @@ async function picture(page: Page): Promise<{ text: string; colours: number }> {
 /** Waits until the screen of a VM shows something, presses a key, and waits until the picture changes. */
 export async function seesKey(page: Page, key: string): Promise<void> {
   const until = async (what: string, isSo: (now: Awaited<ReturnType<typeof picture>>) => boolean) => {
-    for (let waited = 0; waited < patienceMs; waited += lookEveryMs) {
+    for (let waited = 0; waited < pageTimeoutMs; waited += lookEveryMs) {
       const now = await picture(page);
       if (isSo(now)) return now;
       await page.waitForTimeout(lookEveryMs);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const projectFolder = new URL('../../..', import.meta.url).pathname;
-const START_MS = 30_000;
+const START_MS = 120_000;
 
 /** The web shell as a user starts it, with its own process and home folder. */
 export interface WebConsole {

@@ -30,7 +30,7 @@ export const passwordsGoToTheHostOnly: Check = async (shell) => {
     const secret = (answer: string) => ({ kind: 'secret' as const, answers: [answer], remember: false });
     const first = await answerPrompt(shell, 'secret', secret(wrong));
     await answerPrompt(shell, 'secret', secret(right), first);
-    await expect.poll(() => server.tried, { timeout: 30_000 }).toEqual([wrong, right]);
+    await expect.poll(() => server.tried).toEqual([wrong, right]);
     const places = {
       page: await pageContents(shell),
       disk: await shellTraces(shell),
@@ -76,7 +76,7 @@ async function answerPrompt(
     const { prompts } = await snapshot(page);
     return prompts.find((prompt) => prompt.kind === kind && prompt.id !== before?.id);
   };
-  await expect.poll(open, { timeout: 30_000 }).toBeDefined();
+  await expect.poll(open).toBeDefined();
   const prompt = await open();
   if (prompt === undefined) throw new Error('the prompt went away');
   const given = await page.evaluate((input) => minime.call('prompts.answer', input), {

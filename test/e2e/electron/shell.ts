@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { _electron, type ElectronApplication, type Page } from 'playwright-core';
 import { within } from '../../../src/host/util/within.ts';
+import { pageTimeoutMs } from '../../support/pageTimeout.ts';
 
 export const projectFolder = join(import.meta.dirname, '../../..');
 const doubleFolder = join(projectFolder, 'test/electron-double');
@@ -80,7 +81,7 @@ export async function launchShell(options: ShellOptions = {}): Promise<Shell> {
   try {
     const page = await Promise.race([openedPage(app), ended.then(() => null)]);
     if (page === null) throw new Error('its process ended');
-    const { patientMs = 30_000 } = options;
+    const { patientMs = pageTimeoutMs } = options;
     return { app, page, dataFolder, patientMs, output: () => said.join(''), close };
   } catch (error) {
     await close();
@@ -90,6 +91,7 @@ export async function launchShell(options: ShellOptions = {}): Promise<Shell> {
 
 async function openedPage(app: ElectronApplication): Promise<Page> {
   const page = await app.firstWindow({ timeout: 120_000 });
+  page.setDefaultTimeout(pageTimeoutMs);
   await page.waitForLoadState('load');
   await page.waitForFunction(() => document.querySelector('#root')?.hasChildNodes());
   return page;

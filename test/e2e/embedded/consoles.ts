@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
-import { openBrowser } from '../../support/browser.ts';
+import { openBrowser, openPage } from '../../support/browser.ts';
 import { startWebConsole, type WebConsole } from '../console/webConsole.ts';
 
 /** Web consoles that were started for the first time, each with its own data folder. */
@@ -27,10 +27,8 @@ export function freshConsoles(): Consoles {
 
   const start = async (name: string): Promise<void> => {
     const web = await startWebConsole();
-    const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-    const page = await context.newPage();
+    const page = await openPage(browser);
     open.push({ name, page, web });
-    page.setDefaultTimeout(60_000);
     page.on('console', (message) => {
       if (message.type() === 'error') pageErrors.push(message.text());
     });

@@ -48,9 +48,7 @@ export function theDeployment(): void {
       await page.getByText('embedded-1, embedded-2, embedded-3', { exact: true }).waitFor();
     });
 
-    test('a host that dies halfway is named, and a second run finishes', {
-      timeout: 300_000,
-    }, async () => {
+    test('a host that dies halfway is named, and a second run finishes', async () => {
       const { page } = consoles;
       await acceptProposal(page, look);
       // Not looked at yet: that takes seconds, in which the deployment could end.
@@ -62,33 +60,31 @@ export function theDeployment(): void {
       await failAndRunAgain(page, second, look, async () => {
         await toBreaking();
         await breakIt(page, `Boot ${second}`);
-        await page.getByRole('button', { name: `Kill ${second}` }).waitFor({ timeout: 60_000 });
+        await page.getByRole('button', { name: `Kill ${second}` }).waitFor();
         await openTab(page, 'Deploy');
       });
       await look('deploy-running');
       await untilDeployed(page, look);
       await page.getByRole('link', { name: 'Open e2e' }).click();
-      await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
-      await page.getByText('3 of 3 at home').waitFor({ timeout: 60_000 });
+      await page.getByText('3 of 3 online').waitFor();
+      await page.getByText('3 of 3 at home').waitFor();
     });
 
-    test('the deployed cluster restarts the VMs of a killed host', { timeout: 180_000 }, async () => {
+    test('the deployed cluster restarts the VMs of a killed host', async () => {
       const { page } = consoles;
       // The VMs of embedded-3 are on its quorum disk. Until then no other host knows of them.
-      await page.getByText('3 of 3 current', { exact: true }).waitFor({ timeout: 60_000 });
+      await page.getByText('3 of 3 current', { exact: true }).waitFor();
       await breakIt(page, 'Kill embedded-3');
       await openRecord(page, 'embedded-3');
-      await page.getByText('3 of 3', { exact: true }).waitFor({ timeout: 120_000 });
-      await page.getByText('Completed', { exact: true }).first().waitFor({ timeout: 60_000 });
+      await page.getByText('3 of 3', { exact: true }).waitFor();
+      await page.getByText('Completed', { exact: true }).first().waitFor();
       await breakIt(page, 'Boot embedded-3');
       await openTab(page, 'Overview');
-      await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
-      await page.getByText('3 of 3 at home').waitFor({ timeout: 60_000 });
+      await page.getByText('3 of 3 online').waitFor();
+      await page.getByText('3 of 3 at home').waitFor();
     });
 
-    test('the cluster is removed from all hosts, which are then bare again', {
-      timeout: 180_000,
-    }, async () => {
+    test('the cluster is removed from all hosts, which are then bare again', async () => {
       const { page } = consoles;
       // A host that is back in the cluster may not be connected yet, and would keep its part.
       await page.getByText('all connected to Minime').waitFor();
@@ -99,7 +95,7 @@ export function theDeployment(): void {
       await look('remove-cluster');
       await dialog.getByRole('button', { name: 'Remove cluster' }).click();
       await heading(page, 'Remove e2e');
-      await page.getByRole('status').getByText('Done', { exact: true }).first().waitFor({ timeout: 120_000 });
+      await page.getByRole('status').getByText('Done', { exact: true }).first().waitFor();
       await openTab(page, 'Embedded cluster');
       await heading(page, 'High availability is not set up yet');
     });

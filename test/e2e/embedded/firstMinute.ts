@@ -13,7 +13,7 @@ export function theFirstMinute(): void {
   describe('the first minute', { concurrent: false }, () => {
     const consoles = freshConsoles();
 
-    test('two clicks start a cluster with a dozen VMs', { timeout: 120_000 }, async () => {
+    test('two clicks start a cluster with a dozen VMs', async () => {
       const { page } = consoles;
       await page.getByText('No hosts yet').waitFor();
       await startEmbedded(page);
@@ -35,9 +35,7 @@ export function theFirstMinute(): void {
 
     twoAdminsEditPriorities(consoles);
 
-    test('rules, thresholds, failover, fire drill, notifications and a virtual IP are on the screen', {
-      timeout: 120_000,
-    }, async () => {
+    test('rules, thresholds, failover, fire drill, notifications and a virtual IP are on the screen', async () => {
       const { page } = consoles;
       const findings: string[] = [];
       const look = async (name: string) => void findings.push(...(await examine(page, name)));
@@ -71,16 +69,14 @@ export function theFirstMinute(): void {
       expect(findings).toEqual([]);
     });
 
-    test('all VMs are backed up, and one with a deleted disk is restored', {
-      timeout: 240_000,
-    }, async () => {
+    test('all VMs are backed up, and one with a deleted disk is restored', async () => {
       const { page } = consoles;
       await openTab(page, 'Backups');
       await page.getByRole('button', { name: 'Set up backups' }).click();
       expect(await examine(page, 'backups-set-up')).toEqual([]);
       await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
       // A host that misses the request to begin looks for itself within a minute.
-      await page.getByText('12 of 12 VMs up to date').waitFor({ timeout: 120_000 });
+      await page.getByText('12 of 12 VMs up to date').waitFor();
       expect(await findingsInBothThemes(page, 'backups')).toEqual([]);
       await openTab(page, 'Overview');
       await page.getByLabel('VM to break').selectOption({ label: 'ci-runner, 8 GiB, on embedded-1' });
@@ -92,7 +88,7 @@ export function theFirstMinute(): void {
       // A new VM is selected, since a rollback discards what the VM has written since.
       await page.getByRole('radio', { name: 'Roll back ci-runner' }).check();
       await page.getByRole('dialog').getByRole('button', { name: 'Roll back ci-runner' }).click();
-      await page.getByText('ci-runner is restored on embedded-1 and runs.').waitFor({ timeout: 60_000 });
+      await page.getByText('ci-runner is restored on embedded-1 and runs.').waitFor();
       expect(await findingsInBothThemes(page, 'restore-points')).toEqual([]);
     });
 
@@ -103,7 +99,7 @@ export function theFirstMinute(): void {
       await openTab(page, 'Overview');
       await page.getByRole('button', { name: 'Verify' }).click();
       await page.getByRole('heading', { name: 'Verify embedded' }).waitFor();
-      await page.getByRole('status').getByText('Done', { exact: true }).first().waitFor({ timeout: 60_000 });
+      await page.getByRole('status').getByText('Done', { exact: true }).first().waitFor();
       await page.getByRole('button', { name: /^Checks passed/ }).click();
       await page.getByText('The fence device fence-sbd answers').waitFor();
       expect(await examine(page, 'verify')).toEqual([]);
@@ -114,7 +110,7 @@ export function theFirstMinute(): void {
       await openTab(page, 'Overview');
       await page.getByRole('button', { name: 'Remove the embedded cluster' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Remove the embedded cluster' }).click();
-      await page.getByText('No hosts yet').waitFor({ timeout: 60_000 });
+      await page.getByText('No hosts yet').waitFor();
     });
   });
 }

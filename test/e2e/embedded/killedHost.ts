@@ -5,9 +5,7 @@ import { applyPriorities, breakIt, openRecord, openTab } from './steps.ts';
 
 /** Steps from the death of a host to its return, with all VMs running at the end. */
 export function aHostIsKilled(consoles: Consoles): void {
-  test('a third click kills a host; one place shows what happens to its VMs, and those without room are started by hand', {
-    timeout: 240_000,
-  }, async () => {
+  test('a third click kills a host; one place shows what happens to its VMs, and those without room are started by hand', async () => {
     const { page } = consoles;
     // From now on only one of its three VMs fits elsewhere.
     await openTab(page, 'Priorities');
@@ -19,10 +17,10 @@ export function aHostIsKilled(consoles: Consoles): void {
     await page.getByText(/Applied as revision/).waitFor();
     await openTab(page, 'Overview');
     await breakIt(page, 'Kill embedded-3');
-    await page.getByText(/^Fencing embedded-3: \d+ s of about \d+ s/).waitFor({ timeout: 60_000 });
+    await page.getByText(/^Fencing embedded-3: \d+ s of about \d+ s/).waitFor();
     expect(await page.getByRole('button', { name: /^Confirm that embedded-3 is off/ }).count()).toBe(0);
     const card = page.getByRole('region', { name: /^embedded-3 failed/ });
-    await card.getByText('2 VMs are down', { exact: true }).waitFor({ timeout: 60_000 });
+    await card.getByText('2 VMs are down', { exact: true }).waitFor();
     expect(await examine(page, 'overview-failover')).toEqual([]);
     for (const [vm, host] of [
       ['erp', 'embedded-2'],
@@ -35,7 +33,7 @@ export function aHostIsKilled(consoles: Consoles): void {
       await dialog.waitFor({ state: 'detached' });
       await card.getByRole('button', { name: `Start on: ${vm}` }).waitFor({ state: 'detached' });
     }
-    await card.getByText('3 of 3 VMs running again').waitFor({ timeout: 60_000 });
+    await card.getByText('3 of 3 VMs running again').waitFor();
     await openTab(page, 'Virtual machines');
     await page.getByRole('button', { name: 'Away from home (3)' }).click();
     await page
@@ -49,8 +47,8 @@ export function aHostIsKilled(consoles: Consoles): void {
       .getByText(/^(In progress|Completed)/)
       .first()
       .waitFor();
-    await page.getByText('3 of 3', { exact: true }).waitFor({ timeout: 120_000 });
-    await page.getByText('Completed', { exact: true }).first().waitFor({ timeout: 60_000 });
+    await page.getByText('3 of 3', { exact: true }).waitFor();
+    await page.getByText('Completed', { exact: true }).first().waitFor();
   });
 
   test('the run record shows where each VM went, when and why', async () => {
@@ -67,17 +65,15 @@ export function aHostIsKilled(consoles: Consoles): void {
     expect(await examine(page, 'history')).toEqual([]);
   });
 
-  test('the host is booted and its VMs return home', { timeout: 180_000 }, async () => {
+  test('the host is booted and its VMs return home', async () => {
     const { page } = consoles;
     await breakIt(page, 'Boot embedded-3');
     await openTab(page, 'Overview');
-    await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
-    await page.getByText('3 of 3 at home').waitFor({ timeout: 60_000 });
+    await page.getByText('3 of 3 online').waitFor();
+    await page.getByText('3 of 3 at home').waitFor();
     await openTab(page, 'Hosts');
     await page.getByRole('link', { name: 'embedded-3', exact: true }).click();
-    await page.getByRole('button', { name: 'Move 3 VMs home' }).click({ timeout: 60_000 });
-    await page
-      .getByRole('button', { name: 'Move 3 VMs home' })
-      .waitFor({ state: 'detached', timeout: 120_000 });
+    await page.getByRole('button', { name: 'Move 3 VMs home' }).click();
+    await page.getByRole('button', { name: 'Move 3 VMs home' }).waitFor({ state: 'detached' });
   });
 }

@@ -28,14 +28,12 @@ export async function startEmbedded(page: Page, { speed, bare = false }: Beginni
   if (bare) await dialog.getByLabel('High availability').selectOption({ label: bareLabel });
   await dialog.getByRole('button', { name: 'Start it' }).click();
   if (bare) {
-    await page
-      .getByRole('heading', { name: 'High availability is not set up yet' })
-      .waitFor({ timeout: 60_000 });
+    await page.getByRole('heading', { name: 'High availability is not set up yet' }).waitFor();
     return;
   }
-  await page.getByText('3 of 3 online').waitFor({ timeout: 60_000 });
-  await page.getByText('12 running', { exact: true }).waitFor({ timeout: 60_000 });
-  await page.getByText('3 of 3 at home').waitFor({ timeout: 60_000 });
+  await page.getByText('3 of 3 online').waitFor();
+  await page.getByText('12 running', { exact: true }).waitFor();
+  await page.getByText('3 of 3 at home').waitFor();
 }
 
 export async function openTab(page: Page, name: string): Promise<void> {
@@ -68,7 +66,7 @@ export async function openRecord(page: Page, host: string): Promise<void> {
     .getByRole('main')
     .getByRole('link', { name: `Failover of ${host}` })
     .first()
-    .click({ timeout: 60_000 });
+    .click();
   await page.getByRole('heading', { name: `Failover of ${host}`, level: 1 }).waitFor();
 }
 
