@@ -192,6 +192,16 @@ describe('the bridge of a web page', () => {
     expect(session.size).toBe(0);
   });
 
+  test('reports the end at once, without waiting until the socket has closed', async () => {
+    const shell = await testShell();
+    const { page, sockets } = testPage(shell.newAddress());
+    const bridge = await connectWebBridge(page);
+    for (const socket of sockets) socket.removeAllListeners('close');
+    const end = new Promise((resolve) => bridge.onLink((_connected, why) => resolve(why?.message)));
+    await shell.close();
+    expect(await Promise.race([end, delay(20_000, 'no report', { ref: false })])).toBe('Minime was closed.');
+  });
+
   test('trusts no other program on the port of a web shell that has ended, and sends it nothing secret', async () => {
     const shell = await testShell();
     const { page, sockets, session } = testPage(shell.newAddress());

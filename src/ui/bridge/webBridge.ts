@@ -245,6 +245,8 @@ class WebLink {
     this.#page.sessionStorage.removeItem(SESSION_ITEM);
     this.#first.refused(error);
     socket.close();
+    // The other end decides when the socket closes, and may take its time.
+    this.#closed();
   }
 
   #closed(): void {
