@@ -98,13 +98,14 @@ describe('the console and the embedded cluster', { timeout: 300_000 }, () => {
     expect(site(taken).faults).toMatchObject([
       { title: 'embedded-1 is switched off.', undo: { kind: 'boot-host', host: 'embedded-1' } },
     ]);
-    const recorded = await until('a record of it', ({ hosts }) =>
-      hosts.some(({ sections }) => sections.history?.failovers.some(({ ended }) => ended !== undefined)),
-    );
-    const failover = recorded.hosts.flatMap(({ sections }) => sections.history?.failovers ?? [])[0];
+    const failoverIn = ({ hosts }: Snapshot) =>
+      hosts
+        .flatMap(({ sections }) => sections.history?.failovers ?? [])
+        .find(({ failed, ended }) => failed.includes('embedded-1') && ended !== undefined);
+    const recorded = await until('a record of it', (now) => failoverIn(now) !== undefined);
     const { record } = await core.call('history.get', {
       clusterId: site(recorded).clusters[0]?.id ?? '',
-      id: failover?.id ?? '',
+      id: failoverIn(recorded)?.id ?? '',
     });
     expect(record.vms.map(({ name }) => name).sort()).toEqual(onFirst.map(({ name }) => name).sort());
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { RealClock } from './realClock.ts';
 
 it('never calls early, however fast time passes', async () => {
@@ -15,10 +15,32 @@ it('never calls early, however fast time passes', async () => {
       });
     }),
   );
+  clock.stop();
   expect(early).toEqual([]);
 });
 
 it('continues from a given time', () => {
   const clock = new RealClock(1, 5_000);
   expect(clock.now()).toBeGreaterThanOrEqual(5_000);
+});
+
+it('is no faster than real time while its process is busy, so that hosts do not time out', () => {
+  const clock = new RealClock(100);
+  const began = performance.now();
+  let last = 0;
+  while (performance.now() - began < 100) {
+    expect(clock.elapsed()).toBeGreaterThanOrEqual(last);
+    last = clock.elapsed();
+  }
+  clock.stop();
+  expect(last).toBeLessThan(performance.now() - began + 1000);
+});
+
+it('is fast while nothing waits for it', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = new RealClock(20);
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(clock.elapsed()).toBe(60_000);
+  clock.stop();
 });
