@@ -1,8 +1,6 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { resolveConfig } from 'electron-vite';
 import { build as esbuild } from 'esbuild';
-import { build as viteBuild } from 'vite';
 import { buildHostProgram } from './hostProgram.ts';
 import { withBuildLock } from './lock.ts';
 import { inputsHash, isCurrent, markCurrent } from './stamp.ts';
@@ -48,6 +46,13 @@ async function buildTarget(target: Target): Promise<void> {
 }
 
 async function buildForElectron({ name }: Target, directory: string): Promise<void> {
+  // With any other value, such as that of a test, Vite bundles React's development build.
+  process.env.NODE_ENV = 'production';
+  // Loading these takes longer than finding out that nothing is out of date.
+  const [{ resolveConfig }, { build: viteBuild }] = await Promise.all([
+    import('electron-vite'),
+    import('vite'),
+  ]);
   const { config } = await resolveConfig({ root, logLevel: 'warn' }, 'build', 'production');
   const section = config?.[name as 'main' | 'preload' | 'renderer'];
   if (section === undefined) throw new Error(`electron.vite.config.ts says nothing of ${name}`);

@@ -36,6 +36,8 @@ const types: Record<string, string> = {
 export async function buildHarness(minify = false): Promise<Harness> {
   const root = path.resolve(import.meta.dirname, '../..');
   const site = await mkdtemp(path.join(tmpdir(), 'minime-harness-'));
+  // Vitest sets it to "test". Vite then bundles React's development build, which is several times slower.
+  process.env.NODE_ENV = 'production';
   await build({
     root: path.join(root, 'src/ui'),
     base: './',
