@@ -18,6 +18,7 @@ import {
 } from './console/virtualMachines.ts';
 import { startWebConsole, type WebConsole } from './console/webConsole.ts';
 import { openTab } from './embedded/steps.ts';
+import { headlessPath } from './prerequisites.ts';
 
 /**
  * What an admin does with three bare hosts, in a real browser on real hosts. Each step builds on the one
@@ -40,7 +41,7 @@ const host = (name: string): Lab['hosts'][number] => {
 beforeAll(async () => {
   execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
   lab = await Lab.fresh({ name: 'e2e', hosts: 3 });
-  browser = await openBrowser();
+  browser = await openBrowser(headlessPath);
   page = await openPage(browser);
   page.on('console', (message) => {
     if (message.type() === 'error') pageErrors.push(message.text());

@@ -1,26 +1,36 @@
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 
-interface AxeResult {
-  violations: { id: string; help: string; nodes: { html: string; failureSummary?: string }[] }[];
+interface Violation {
+  id: string;
+  help: string;
+  nodes: { html: string; failureSummary?: string }[];
 }
+
+/** The rules of axe whose result depends on the theme. */
+export const colourRules = ['color-contrast', 'link-in-text-block'];
 
 /**
  * Runs in the page. Colours in transition belong to no state: a button that has just become usable has too little
  * contrast for a moment. Spinners are excluded because they never end.
  */
-const runAxe = `(() => {
+const runAxe = (options: axe.RunOptions): string => `(async () => {
   for (const animation of document.getAnimations())
     if (animation.effect?.getComputedTiming().endTime !== Infinity) animation.finish();
-  return window.axe.run();
+  return (await window.axe.run(${JSON.stringify(options)})).violations;
 })()`;
 
-/** What axe reports for the page in its current state, one entry each. */
-export async function axeFindings(page: Page): Promise<string[]> {
+/** What axe reports for the page in its current state, one entry each. `rules`: only these. */
+export async function axeFindings(page: Page, rules?: string[]): Promise<string[]> {
   // Evaluated through the debugger, because the page's content security policy does not apply to it.
   if ((await page.evaluate('typeof window.axe')) === 'undefined') await page.evaluate(axe.source);
-  const result = (await page.evaluate(runAxe)) as AxeResult;
-  return result.violations.flatMap(({ id, help, nodes }) =>
+  // To describe all the elements that pass takes longer than to check them.
+  const options: axe.RunOptions = {
+    resultTypes: ['violations'],
+    ...(rules === undefined ? {} : { runOnly: rules }),
+  };
+  const violations = (await page.evaluate(runAxe(options))) as Violation[];
+  return violations.flatMap(({ id, help, nodes }) =>
     nodes.map(
       ({ html, failureSummary }) => `${id}: ${help}\n  ${html.slice(0, 300)}\n  ${failureSummary ?? ''}`,
     ),

@@ -1,20 +1,21 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { axeFindings } from '../../support/pageFindings.ts';
+import { axeFindings, colourRules } from '../../support/pageFindings.ts';
 
 const screenshots = new URL('../../../docs/screenshots/', import.meta.url).pathname;
 
-export type Theme = 'light' | 'dark';
+type Theme = 'light' | 'dark';
 
-/** Waits until all animations have ended, then saves a screenshot for the documentation. */
-export async function takeScreenshot(page: Page, name: string, theme: Theme): Promise<void> {
+/** With `SCREENSHOTS=1`, waits until all animations have ended, then saves a screenshot for the documentation. */
+async function takeScreenshot(page: Page, name: string, theme: Theme): Promise<void> {
+  if (process.env.SCREENSHOTS === undefined) return;
   mkdirSync(screenshots, { recursive: true });
   await page.screenshot({ path: join(screenshots, `${name}-${theme}.png`), animations: 'disabled' });
 }
 
 /** By default the page follows the system's theme. */
-export async function useTheme(page: Page, theme: Theme): Promise<void> {
+async function useTheme(page: Page, theme: Theme): Promise<void> {
   await page.emulateMedia({ colorScheme: theme });
   await page.waitForFunction(
     (dark) => document.documentElement.classList.contains('pf-v6-theme-dark') === dark,
@@ -36,7 +37,8 @@ export async function findingsInBothThemes(
   for (const theme of ['dark', 'light'] as const) {
     await useTheme(page, theme);
     await onTheme(theme);
-    for (const finding of await axeFindings(page)) findings.push(`${name}, ${theme}: ${finding}`);
+    const rules = theme === 'dark' ? colourRules : undefined;
+    for (const finding of await axeFindings(page, rules)) findings.push(`${name}, ${theme}: ${finding}`);
   }
   return findings;
 }

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { openBrowser, openPage } from '../../support/browser.ts';
 import { startWebConsole, type WebConsole } from '../console/webConsole.ts';
+import { headlessPath } from '../prerequisites.ts';
 
 /** Web consoles that were started for the first time, each with its own data folder. */
 export interface Consoles {
@@ -43,7 +44,7 @@ export function freshConsoles(): Consoles {
 
   beforeAll(async () => {
     execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
-    browser = await openBrowser();
+    browser = await openBrowser(headlessPath);
     await start('');
   });
   afterAll(async () => {
