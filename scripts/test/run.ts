@@ -149,6 +149,8 @@ const inTurn = async (all: readonly Suite[]): Promise<void> => {
 const ofPace = (pace: Suite['pace']): Suite[] => suites.filter((suite) => suite.pace === pace);
 // Suites run at the same time, so each needs a lab of its own name.
 delete process.env.MINIME_LAB;
+// With this, each start of Node loads all certificates, which takes four times as long. Tests stay on this machine.
+delete process.env.NODE_EXTRA_CA_CERTS;
 try {
   await Promise.all([inTurn(ofPace(undefined)), ...ofPace('beside').map(carryOut)]);
   const left = suitesWithHosts(suites);

@@ -4,5 +4,5 @@ import { allSuites, suitesWithHosts } from './suites.ts';
 it('knows the names of the longest suites with real hosts', () => {
   const names = suitesWithHosts(allSuites()).map(({ name }) => name);
   expect(names.slice(0, 3)).toEqual(['lab failover', 'lab deployment', 'e2e console']);
-  expect(names.indexOf('lab backup')).toBe(6);
+  expect(names.indexOf('lab pointFiles')).toBe(7);
 });

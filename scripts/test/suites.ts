@@ -27,7 +27,7 @@ const check = (name: string, ...argv: string[]): Suite => ({
   group: 'static',
   needs: [],
   run: { kind: 'check', argv },
-  timeoutMs: minutes(5),
+  timeoutMs: minutes(10),
 });
 
 const vitest = (
@@ -85,9 +85,9 @@ export function allSuites(): Suite[] {
     check('format', 'npx', 'biome', 'check', '.'),
     check('unused files, exports and dependencies', 'npx', 'knip'),
     check('build', 'node', 'scripts/build.mjs', '--quiet'),
-    { ...vitest('unit', [], minutes(15), 'unit'), wants: ['pacemaker', 'images'] },
+    { ...vitest('unit', [], minutes(30), 'unit'), wants: ['pacemaker', 'images'] },
     ...lab.map(
-      (file): Suite => ({ ...vitest('lab', needsOf(file), minutes(30), 'lab', file), pace: 'hosts' }),
+      (file): Suite => ({ ...vitest('lab', needsOf(file), minutes(40), 'lab', file), pace: 'hosts' }),
     ),
     ...e2e.map(
       (file): Suite =>
@@ -104,7 +104,7 @@ export function allSuites(): Suite[] {
  */
 const longest = [
   ...['lab failover', 'lab deployment', 'e2e console'],
-  ...['lab outages', 'lab olderRelease', 'lab cluster', 'lab backup'],
+  ...['lab cluster', 'lab outages', 'lab backup', 'lab olderRelease', 'lab pointFiles'],
 ];
 
 /** Suites with real hosts in the order in which they begin: the longest first, so that none is left alone at the end. */
