@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { trialVm } from '../../src/host/linux/libvirt/trial/mark.ts';
 import type { Lab } from './lab.ts';
 
 const longestSilenceMs = 120_000;
@@ -10,8 +11,9 @@ export async function whereabouts(lab: Lab): Promise<Map<string, string[]>> {
   const look = async (host: string): Promise<void> => {
     const argv = ['pgrep', '--full', '--list-full', 'guest='];
     const { stdout } = await lab.run(host, argv).catch(() => ({ stdout: '' }));
+    // Agents try the VMs of other hosts whenever they like. Such a trial is no VM.
     for (const [, vm = ''] of stdout.matchAll(/^.*?guest=([^,]+),/gm))
-      where.set(vm, [...(where.get(vm) ?? []), host]);
+      if (vm !== trialVm.name) where.set(vm, [...(where.get(vm) ?? []), host]);
   };
   await Promise.all(lab.hosts.map(({ name }) => look(name)));
   return where;
