@@ -1,3 +1,4 @@
+import { quickWorkMs } from '../../../src/contract/backups/backupWork.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type {
   HostCallName,
@@ -14,6 +15,8 @@ import { isOnline } from './clusterState.ts';
  * Time for a host to answer. What the call starts continues on the host, which reports it in its sections.
  */
 const ANSWER_MS = 30_000;
+/** A host that waits for a repository gives up first, and reports why. */
+const answerMsOf = (name: HostCallName): number => (name.startsWith('backup.') ? quickWorkMs : 0) + ANSWER_MS;
 
 export interface MemberSession {
   name: string;
@@ -95,5 +98,5 @@ export async function ask<K extends HostCallName>(
   params: HostCallParams<K>,
   options: HostCallOptions = {},
 ): Promise<HostCallResult<K>> {
-  return await session.vmcl().call(name, params, { timeoutMs: ANSWER_MS, ...options });
+  return await session.vmcl().call(name, params, { timeoutMs: answerMsOf(name), ...options });
 }

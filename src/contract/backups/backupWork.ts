@@ -8,6 +8,12 @@ import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
  * backup work`).
  */
 
+/**
+ * Time limit for work that a console waits for. It takes about a second unless the storage hangs. But it starts a program,
+ * perhaps on another machine too, and a host whose processors are all busy can need half a minute for that.
+ */
+export const quickWorkMs = 60_000;
+
 const bytes = z.number().int().nonnegative();
 const count = z.number().int().nonnegative();
 const nothing = z.object({});

@@ -59,6 +59,20 @@ describe('backup work in its own process', () => {
     await expect(work.do('look', look)).rejects.toThrow(`nice ${Math.max(0, getPriority())}.`);
   });
 
+  it('has time to start on a busy host, but is given up if the repository hangs', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    try {
+      const late = doing(`say({ result: { publicKey: 'ssh-ed25519 AAAA' } });`).do('ssh-key', { folder });
+      vi.advanceTimersByTime(45_000);
+      await expect(late).resolves.toEqual({ publicKey: 'ssh-ed25519 AAAA' });
+      const hanging = doing('').do('ssh-key', { folder });
+      vi.advanceTimersByTime(60_000);
+      await expect(hanging).rejects.toThrow('no answer within 60 s');
+    } finally {
+      vi.useRealTimers();
+    }
+  });
+
   it('is cancelled by closing its standard input, which also happens if the agent dies', async () => {
     const work = doing(
       `process.stdin.on('end', () => say({ error: { kind: 'cancelled', message: 'It was cancelled.' } }));`,

@@ -4,26 +4,28 @@ import { setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { z } from 'zod';
-import { type BackupWorkName, backupWork, workProgressSchema } from '../../../contract/backups/backupWork.ts';
+import {
+  type BackupWorkName,
+  backupWork,
+  quickWorkMs,
+  workProgressSchema,
+} from '../../../contract/backups/backupWork.ts';
 import { errorInfoSchema, MinimeError } from '../../../contract/errors.ts';
 import type { BackupWork, BackupWorkOptions } from '../../ports/backupWork.ts';
 import { parseJson } from '../../util/json.ts';
 
-/**
- * Work that is quick unless the storage hangs, and its timeout: a console waits for 30 s. All other work
- * monitors its storage itself.
- */
+/** Work that is quick unless the storage hangs, and its time limit. All other work monitors its storage itself. */
 const quickMs: { [K in BackupWorkName]?: number } = {
-  look: 20_000,
+  look: quickWorkMs,
   queue: 20_000,
   'leave-queue': 10_000,
-  points: 25_000,
-  trust: 25_000,
-  changes: 25_000,
-  screen: 20_000,
-  'ssh-key': 20_000,
-  keep: 20_000,
-  delete: 25_000,
+  points: quickWorkMs,
+  trust: quickWorkMs,
+  changes: quickWorkMs,
+  screen: quickWorkMs,
+  'ssh-key': quickWorkMs,
+  keep: quickWorkMs,
+  delete: quickWorkMs,
   // A repository can hold thousands of VMs.
   survey: 120_000,
 };
