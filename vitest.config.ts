@@ -21,10 +21,11 @@ export default defineConfig({
             'test/scenarios/*.test.ts',
             'test/embedded/*.test.ts',
             'test/support/*.test.ts',
+            'test/released/**/*.test.ts',
             'electron/**/*.test.ts',
             'scripts/**/*.test.ts',
           ],
-          exclude: ['**/*.sshd.test.ts'],
+          exclude: ['**/*.{sshd,system}.test.ts'],
           setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
           env: { TMPDIR: folderForTests() },
           expect,
@@ -33,6 +34,20 @@ export default defineConfig({
           // One for each core; Vitest's default is one less.
           maxWorkers: '100%',
           // Files share their modules: loading them took as long as the tests.
+          isolate: false,
+        },
+      },
+      {
+        // Need root, mounts, or the tools of QEMU and Pacemaker.
+        test: {
+          name: 'system',
+          include: ['{src,electron,scripts,test}/**/*.system.test.ts'],
+          setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
+          env: { TMPDIR: folderForTests() },
+          expect,
+          testTimeout: 60_000,
+          hookTimeout: 60_000,
+          maxWorkers: '100%',
           isolate: false,
         },
       },
