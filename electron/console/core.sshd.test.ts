@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { ConsoleEvent } from '../../src/contract/console-api/consoleApi.ts';
 import { memorySecrets } from './secrets/memorySecrets.ts';
-import { isRoot, TestSshd } from './ssh/testing/sshd.ts';
+import { TestSshd } from './ssh/testing/sshd.ts';
 import { TestHome, TestUser } from './ssh/testing/users.ts';
 import { acceptKey, secret, TestCore } from './testing/testCore.ts';
 
-describe.skipIf(!isRoot)('the core and a real sshd (needs root to create accounts)', () => {
+describe('the core and a real sshd', () => {
   let sshd: TestSshd;
   let user: TestUser;
   let home: TestHome;

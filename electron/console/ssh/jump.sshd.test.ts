@@ -2,11 +2,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ScriptedAdmin } from './testing/console.ts';
-import { needsRoot, useFixture } from './testing/fixture.ts';
-import { freePort, isRoot, TestSshd } from './testing/sshd.ts';
+import { useFixture } from './testing/fixture.ts';
+import { freePort, TestSshd } from './testing/sshd.ts';
 import { TestUser } from './testing/users.ts';
 
-describe.skipIf(!isRoot)(`through jump hosts (${needsRoot})`, () => {
+describe('through jump hosts', () => {
   const t = useFixture();
   let jump: TestSshd;
   let closed: TestSshd;

@@ -5,8 +5,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import type { HostConnection } from './hostConnection.ts';
 import type { HostState } from './state.ts';
 import { ScriptedAdmin, TestConsole } from './testing/console.ts';
-import { needsRoot, useFixture } from './testing/fixture.ts';
-import { freePort, isRoot, until } from './testing/sshd.ts';
+import { useFixture } from './testing/fixture.ts';
+import { freePort, until } from './testing/sshd.ts';
 import { TestHome } from './testing/users.ts';
 
 function portOf(server: Server): number {
@@ -25,7 +25,7 @@ function becomes(host: HostConnection, wanted: HostState['state']): Promise<Host
   });
 }
 
-describe.skipIf(!isRoot)(`the life of a connection (${needsRoot})`, () => {
+describe('the life of a connection', () => {
   const t = useFixture();
   const lose = async (host: HostConnection) => {
     const reconnecting = becomes(host, 'reconnecting');

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { ChildRunner } from '../../host/linux/runner/childRunner.ts';
 import { systemClock } from '../../host/ports/clock.ts';
 import type { VmContent } from '../../host/ports/hypervisor.ts';
@@ -20,7 +19,6 @@ import { MemoryDisk } from './memoryDisk.ts';
 
 export const runner = new ChildRunner();
 export const images = qemuImages(runner);
-export const hasQemu = existsSync('/usr/bin/qemu-img') && existsSync('/usr/bin/qemu-nbd');
 export const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
 export const mib = 2 ** 20;
 export const signal = new AbortController().signal;

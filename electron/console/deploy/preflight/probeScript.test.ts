@@ -1,9 +1,6 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { runProbeScript } from './probeScript.ts';
-import { TCP_PROBE } from './tcpProbe.ts';
-import { UDP_PROBE } from './udpProbe.ts';
 
 const signal = new AbortController().signal;
 /** The error of perl-base on Debian 13. */
@@ -39,21 +36,5 @@ describe('a probe', () => {
         remedy: expect.stringContaining('python3 on n1'),
       },
     });
-  });
-});
-
-const has = (command: string) => spawnSync(command, ['--version']).status === 0;
-
-describe.each([
-  ['UDP', UDP_PROBE],
-  ['TCP', TCP_PROBE],
-])('the %s probe', (_, { perl, python }) => {
-  it.skipIf(!has('perl'))('is valid perl', () => {
-    expect(spawnSync('perl', ['-c', '-'], { input: perl, encoding: 'utf8' }).stderr).toContain('syntax OK');
-  });
-
-  it.skipIf(!has('python3'))('is valid python', () => {
-    const check = 'import ast, sys; ast.parse(sys.stdin.read()); print("fine")';
-    expect(execFileSync('python3', ['-c', check], { input: python, encoding: 'utf8' })).toBe('fine\n');
   });
 });

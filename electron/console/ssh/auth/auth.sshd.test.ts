@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ScriptedAdmin } from '../testing/console.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot, until } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
+import { until } from '../testing/sshd.ts';
 
 const wrong = ['wrong-one', 'wrong-two', 'wrong-three', 'wrong-four'];
 
-describe.skipIf(!isRoot)(`logging in (${needsRoot})`, () => {
+describe('logging in', () => {
   const t = useFixture();
   afterEach(() => t.sshd.authorize(t.user.name, []));
 
@@ -134,7 +134,7 @@ describe.skipIf(!isRoot)(`logging in (${needsRoot})`, () => {
   });
 });
 
-describe.skipIf(!isRoot)(`keyboard-interactive through PAM (${needsRoot})`, () => {
+describe('keyboard-interactive through PAM', () => {
   const t = useFixture({ config: ['KbdInteractiveAuthentication yes', 'PasswordAuthentication no'] });
 
   it('asks the questions of the host', async () => {
@@ -160,7 +160,7 @@ describe.skipIf(!isRoot)(`keyboard-interactive through PAM (${needsRoot})`, () =
   });
 });
 
-describe.skipIf(!isRoot)(`with both a key and a password (${needsRoot})`, () => {
+describe('with both a key and a password', () => {
   const t = useFixture({ config: ['AuthenticationMethods publickey,password'] });
 
   it('uses both', async () => {
@@ -173,7 +173,7 @@ describe.skipIf(!isRoot)(`with both a key and a password (${needsRoot})`, () => 
   });
 });
 
-describe.skipIf(!isRoot)(`an SSH agent (${needsRoot})`, () => {
+describe('an SSH agent', () => {
   const t = useFixture({ config: ['PasswordAuthentication no'] });
   let socket: string;
   let stop: () => void;
@@ -247,7 +247,7 @@ describe.skipIf(!isRoot)(`an SSH agent (${needsRoot})`, () => {
   });
 });
 
-describe.skipIf(!isRoot)(`a host with a short login time (${needsRoot})`, () => {
+describe('a host with a short login time', () => {
   const t = useFixture({ config: ['LoginGraceTime 5'] });
 
   it('is connected to again if the admin took too long to answer', async () => {
@@ -266,7 +266,7 @@ describe.skipIf(!isRoot)(`a host with a short login time (${needsRoot})`, () => 
   });
 });
 
-describe.skipIf(!isRoot)(`a host that allows few attempts (${needsRoot})`, () => {
+describe('a host that allows few attempts', () => {
   const t = useFixture({ config: ['MaxAuthTries 2'] });
 
   it('is connected to again', async () => {
@@ -276,7 +276,7 @@ describe.skipIf(!isRoot)(`a host that allows few attempts (${needsRoot})`, () =>
   });
 });
 
-describe.skipIf(!isRoot)(`an expired account (${needsRoot})`, () => {
+describe('an expired account', () => {
   const t = useFixture();
 
   it("is reported in the host's own words", async () => {
@@ -289,7 +289,7 @@ describe.skipIf(!isRoot)(`an expired account (${needsRoot})`, () => {
   });
 });
 
-describe.skipIf(!isRoot)(`an account that must change its password (${needsRoot})`, () => {
+describe('an account that must change its password', () => {
   const t = useFixture();
 
   it('is reported as such', async () => {

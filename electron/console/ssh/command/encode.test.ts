@@ -1,18 +1,8 @@
-import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { argumentsArrive } from '../testing/shells.ts';
 import { commandLine } from './commandLine.ts';
 import { encodeArgument } from './encode.ts';
 
-const shells = ['/bin/sh', '/bin/bash', '/bin/dash'].filter((shell) => existsSync(shell));
-
 describe('arguments', () => {
-  it.each(shells)('arrive unchanged through %s', (shell) => expect(argumentsArrive([shell])).toBe(true));
-
-  it.runIf(existsSync('/bin/bash'))('arrive unchanged if /bin/sh is bash', () => {
-    expect(argumentsArrive(['/bin/bash'], 'bash --posix')).toBe(true);
-  });
-
   it('are refused if they cannot be passed to a program', () => {
     expect(() => encodeArgument('a\0b')).toThrow(/NUL/);
     expect(() => commandLine([], 'none')).toThrow(/no program/);

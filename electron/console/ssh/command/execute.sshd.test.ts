@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { HostConnection } from '../hostConnection.ts';
 import { ScriptedAdmin } from '../testing/console.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot, until } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
+import { until } from '../testing/sshd.ts';
 
-describe.skipIf(!isRoot)(`cancelling (${needsRoot})`, () => {
+describe('cancelling', () => {
   const t = useFixture();
   const isRunning = async (host: HostConnection, mark: string) =>
     (await host.run(['sh', '-c', 'ps -eo args'])).stdout
@@ -81,7 +81,7 @@ describe.skipIf(!isRoot)(`cancelling (${needsRoot})`, () => {
   });
 });
 
-describe.skipIf(!isRoot)(`commands (${needsRoot})`, () => {
+describe('commands', () => {
   const t = useFixture();
 
   it('report lines as they arrive', async () => {
@@ -136,7 +136,7 @@ describe.skipIf(!isRoot)(`commands (${needsRoot})`, () => {
   });
 });
 
-describe.skipIf(!isRoot)(`a host that allows few sessions (${needsRoot})`, () => {
+describe('a host that allows few sessions', () => {
   const t = useFixture({ config: ['MaxSessions 2'] });
 
   it('still runs all commands, within its limit', async () => {

@@ -13,10 +13,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { HostConnection } from '../hostConnection.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
 
-describe.skipIf(!isRoot)(`files on the host (${needsRoot})`, () => {
+describe('files on the host', () => {
   const t = useFixture();
   let folder: string;
   let small: string;

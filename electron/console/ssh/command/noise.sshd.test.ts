@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { HostConnection } from '../hostConnection.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
 
 const FLOOD = 8_000_000;
 
@@ -26,7 +25,7 @@ async function answers(host: HostConnection): Promise<typeof CLEAN> {
   };
 }
 
-describe.skipIf(!isRoot)(`a host with noisy start-up files (${needsRoot})`, () => {
+describe('a host with noisy start-up files', () => {
   const banner = join(tmpdir(), `minime-banner-${process.pid}`);
   const t = useFixture({ config: [`Banner ${banner}`] });
   beforeAll(() => writeFileSync(banner, 'UNAUTHORISED ACCESS\nwill be\n\u0007prosecuted\n'));
@@ -73,18 +72,16 @@ describe.skipIf(!isRoot)(`a host with noisy start-up files (${needsRoot})`, () =
 });
 
 describe.each(['/usr/bin/fish', '/bin/tcsh', '/bin/zsh', '/bin/dash'])('the login shell %s', (shell) => {
-  describe.skipIf(!isRoot)(`(${needsRoot})`, () => {
-    const t = useFixture({ shell });
+  const t = useFixture({ shell });
 
-    it('works like any other', async () => {
-      t.user.write('.tcshrc', 'echo noise\n');
-      t.user.write('.zshenv', 'echo noise\n');
-      expect(await answers(await t.connected())).toEqual(CLEAN);
-    });
+  it('works like any other', async () => {
+    t.user.write('.tcshrc', 'echo noise\n');
+    t.user.write('.zshenv', 'echo noise\n');
+    expect(await answers(await t.connected())).toEqual(CLEAN);
   });
 });
 
-describe.skipIf(!isRoot)(`an account that may not run commands (${needsRoot})`, () => {
+describe('an account that may not run commands', () => {
   const t = useFixture({ shell: '/usr/sbin/nologin' });
 
   it('is reported as such', async () => {

@@ -2,8 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { HostConnection } from '../hostConnection.ts';
 import type { RemoteStream } from '../remoteHost.ts';
 import { ScriptedAdmin } from '../testing/console.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
 
 const PREAMBLE = 'the-program-speaks-1';
 
@@ -19,7 +18,7 @@ async function read({ stream }: RemoteStream, length = Infinity): Promise<Buffer
   return Buffer.concat(chunks);
 }
 
-describe.skipIf(!isRoot)(`a stream (${needsRoot})`, () => {
+describe('a stream', () => {
   const t = useFixture();
   let host: HostConnection;
   const start = (script: string, options?: { signal?: AbortSignal; timeoutMs?: number }) =>

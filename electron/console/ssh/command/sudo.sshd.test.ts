@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ScriptedAdmin } from '../testing/console.ts';
-import { needsRoot, useFixture } from '../testing/fixture.ts';
-import { isRoot } from '../testing/sshd.ts';
+import { useFixture } from '../testing/fixture.ts';
 import { TestUser } from '../testing/users.ts';
 
-describe.skipIf(!isRoot)(`root access (${needsRoot})`, () => {
+describe('root access', () => {
   const t = useFixture();
   afterEach(() => t.user.denySudo());
 

@@ -1,6 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostAddress } from '../../../../src/contract/console-api/inventory.ts';
@@ -118,18 +117,6 @@ describe('known_hosts files', () => {
     config(`Host *\n UserKnownHostsFile ${file}`);
     expect((await resolve('a')).knownHosts[0]).toBe(ssh('known_hosts'));
   });
-
-  it.skipIf(!existsSync('/usr/bin/ssh'))('are the same as in ssh', async () => {
-    config(
-      'Host b\n HostName %h.example\n HostKeyAlias al\n Port 23\n User u\nHost *\n UserKnownHostsFile /%k /%n/%h/%p/%r/%u/%i/%l/%L/%% /%C',
-    );
-    environment = { ...environment, localUser: userInfo().username };
-    for (const host of ['a', 'b']) {
-      const told = execFileSync('/usr/bin/ssh', ['-G', '-F', ssh('config'), host], { encoding: 'utf8' });
-      const files = /^userknownhostsfile (.*)$/m.exec(told)?.[1]?.split(' ') ?? [];
-      expect((await resolve(host)).knownHosts.slice(0, 3)).toEqual(files);
-    }
-  });
 });
 
 describe('a group-writable file', () => {
@@ -150,13 +137,6 @@ describe('a group-writable file', () => {
   ])('is accepted or refused if the group is %s', (_, group, known, expected) => {
     const gid = Number(group.split(':')[2]);
     expect(hasOnlyMember(group, known, gid, 1000)).toBe(expected);
-  });
-
-  // Tested as root, whose group has no other members on a plain system.
-  it.skipIf(process.getuid?.() !== 0)('is used', async () => {
-    config(fixture('one-host'));
-    chmodSync(ssh('config'), 0o664);
-    expect((await resolve('kvm1')).hostname).toBe('192.0.2.11');
   });
 });
 

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -110,18 +109,6 @@ describe('a known_hosts file', () => {
     await appendKnownHost(file, { name: 'db', port: 2222 }, ed2, { hashed: false });
     const { entries: read } = await readKnownHosts([file]);
     expect(read.map(({ names }) => names)).toEqual(['web', '[db]:2222']);
-  });
-
-  it('is readable for ssh-keygen, plain and hashed', async () => {
-    const pair = join(folder, 'key');
-    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', pair]);
-    const blob = Buffer.from(readFileSync(`${pair}.pub`, 'utf8').split(' ')[1] ?? '', 'base64');
-    await appendKnownHost(file, { name: 'web', port: 2222 }, blob, { hashed: true });
-    expect(execFileSync('ssh-keygen', ['-F', '[web]:2222', '-f', file]).toString()).toContain(
-      blob.toString('base64'),
-    );
-    execFileSync('ssh-keygen', ['-R', '[web]:2222', '-f', file], { stdio: 'ignore' });
-    expect((await readKnownHosts([file])).entries).toEqual([]);
   });
 
   it('causes `storage` if it cannot be written', async () => {

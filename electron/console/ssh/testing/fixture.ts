@@ -2,12 +2,10 @@ import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import type { HostAddress } from '../../../../src/contract/console-api/inventory.ts';
 import type { HostConnection, HostConnectionOptions } from '../hostConnection.ts';
 import { ScriptedAdmin, TestConsole } from './console.ts';
-import { isRoot, type SshdOptions, TestSshd } from './sshd.ts';
+import { type SshdOptions, TestSshd } from './sshd.ts';
 import { TestHome, TestUser } from './users.ts';
 
 /** Part of a suite's title: why it may be skipped. */
-export const needsRoot = 'needs root, for it makes accounts';
-
 export interface Fixture {
   readonly sshd: TestSshd;
   readonly user: TestUser;
@@ -63,7 +61,6 @@ export function useFixture(options: SshdOptions & { shell?: string } = {}): Fixt
   };
 
   beforeAll(async () => {
-    if (!isRoot) return;
     parts.sshd = await TestSshd.start(options);
     parts.user = new TestUser(options.shell === undefined ? {} : { shell: options.shell });
     parts.home = new TestHome();

@@ -7,8 +7,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode } from '../errors.ts';
 import { fingerprint } from '../knownHosts/parse.ts';
 
-export const isRoot = process.getuid?.() === 0;
-
 export interface SshdOptions {
   /** Lines placed before the defaults, since sshd uses the first value of each keyword. */
   config?: string[];
@@ -63,7 +61,7 @@ export class TestSshd {
   }
 
   async start(): Promise<void> {
-    if (isRoot) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
+    mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
     const file = join(this.folder, 'sshd_config');
     writeFileSync(file, `${this.#config().join('\n')}\n`);
     const child = spawn('/usr/sbin/sshd', ['-D', '-e', '-f', file], { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -123,7 +121,7 @@ export class TestSshd {
       'PidFile none',
       `AuthorizedKeysFile ${this.folder}/authorized_keys_%u`,
       'StrictModes no',
-      `UsePAM ${isRoot ? 'yes' : 'no'}`,
+      'UsePAM yes',
       'PermitRootLogin yes',
       'PasswordAuthentication yes',
       'KbdInteractiveAuthentication no',

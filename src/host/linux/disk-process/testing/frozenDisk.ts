@@ -1,11 +1,8 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { truncate, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
-
-export const mayFreeze = process.getuid?.() === 0 && existsSync('/dev/loop-control');
 
 /**
  * A separate file system that can be frozen to behave like dead storage: processes that write to it then wait

@@ -5,8 +5,6 @@ import { LinuxMachine } from '../../machine/linuxMachine.ts';
 import { ChildRunner } from '../../runner/childRunner.ts';
 import { Ext4QuorumDisks } from '../ext4QuorumDisks.ts';
 
-export const mayMount = process.getuid?.() === 0 && spawnSync('losetup', ['--find']).status === 0;
-
 /** Creates an image with the same file system as deployment does. Returns its path. */
 export async function makeImage(folder: string): Promise<string> {
   const image = join(folder, 'minime-n1.img');
