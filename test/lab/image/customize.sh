@@ -1,5 +1,6 @@
 #!/bin/sh
 # Run by mmdebstrap with the new root as $1, while it can still reach the Debian archive.
+# Whatever differs from a stock Debian here can hide a fault: list it in docs/lab.md.
 # From the environment: LAB_OUT (directory for what is not part of the root), LAB_COMMON, LAB_PACKAGES, LAB_PASSWORD.
 set -eu
 root=$1
@@ -58,23 +59,14 @@ cat >"$root/etc/ssh/sshd_config.d/lab.conf" <<'CONF'
 PermitRootLogin yes
 PasswordAuthentication yes
 KbdInteractiveAuthentication yes
-UseDNS no
 CONF
 # Each host gets its own when it is made.
 rm -f "$root"/etc/ssh/ssh_host_* "$root/etc/machine-id" "$root/etc/hostname"
 
-# --- libvirt in a container: it can neither make control groups nor a mount namespace per guest.
-cat >>"$root/etc/libvirt/qemu.conf" <<'CONF'
-cgroup_controllers = []
-security_driver = "none"
-namespaces = []
-user = "root"
-group = "root"
-CONF
+# With cgroup v1, a container cannot make control groups for guests. All else in qemu.conf is as Debian ships it.
+echo 'cgroup_controllers = []' >>"$root/etc/libvirt/qemu.conf"
 
 echo 'deb [trusted=yes] file:/srv/packages ./' >"$root/etc/apt/sources.list"
-# Hosts live shorter than the page cache of this machine: waiting for the disk gains nothing.
-echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/lab"
 # Python compiles what it needs when it first runs it; compiling all of it takes longer than the whole installation.
 chroot "$root" dpkg-divert --quiet --local --rename --divert /usr/bin/py3compile.real --add /usr/bin/py3compile
 ln -s /bin/true "$root/usr/bin/py3compile"

@@ -128,8 +128,11 @@ async function build(release: Release, key: string, onProgress: (message: string
     [
       'mmdebstrap',
       '--mode=root',
+      '--verbose',
       '--variant=minbase',
       `--include=${basePackages.join(',')}`,
+      // Also on the hosts. They live shorter than this machine's page cache, so waiting for the disk gains nothing.
+      '--dpkgopt=force-unsafe-io',
       '--dpkgopt=path-exclude=/usr/share/doc/*',
       '--dpkgopt=path-exclude=/usr/share/man/*',
       '--dpkgopt=path-exclude=/usr/share/locale/*',
