@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { TestOrder } from './test/support/order.ts';
 import { pageTimeoutMs } from './test/support/pageTimeout.ts';
+import { stallLimitS } from './test/support/progress.ts';
 import { folderForTests } from './test/support/temporaryFiles.ts';
 
 /**
@@ -68,12 +69,13 @@ export default defineConfig({
         // Against real hosts; one file at a time, since a host has only one set of cores.
         test: {
           name: 'lab',
-          setupFiles: ['test/support/patience.ts'],
-          expect,
+          setupFiles: ['test/support/patience.ts', 'test/support/stalls.ts'],
+          expect: { poll: { timeout: stallLimitS * 1000 } },
           include: ['test/lab/**/*.lab.test.ts'],
           fileParallelism: false,
-          testTimeout: 900_000,
-          hookTimeout: 900_000,
+          // No limit on the duration: stalls.ts ends what makes no progress.
+          testTimeout: 0,
+          hookTimeout: 0,
         },
       },
       {

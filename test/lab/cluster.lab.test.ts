@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -70,7 +69,6 @@ describe('the console core and a cluster of three hosts', () => {
   };
 
   beforeAll(async () => {
-    execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
     ({ lab, console_ } = await openDeployedLab({ name: process.env.MINIME_LAB ?? 'core', hosts: 3 }));
     console_.core.onEvent((event) => events.push(event));
   });
@@ -276,7 +274,7 @@ describe('the console core and a cluster of three hosts', () => {
       const step = operation?.steps.find(({ id }) => id === 'n1/unmount/n1');
       return step?.state === 'running' || operation?.endedAt !== undefined;
     };
-    await console_.until('the quorum disk of n1 is to be unmounted', unmounting, 240_000);
+    await console_.until('the quorum disk of n1 is to be unmounted', unmounting);
     await sleep(2000);
     await lab.exec('n1', ['systemctl', 'stop', 'reader.service']);
     const removal = await console_.finished(operationId);

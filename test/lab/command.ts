@@ -1,6 +1,8 @@
+import { AsyncResource } from 'node:async_hooks';
 import { join } from 'node:path';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { startThroughLauncher } from '../../src/host/linux/runner/launcher.ts';
+import { noteProgress } from '../support/progress.ts';
 
 export interface CommandOptions {
   stdin?: string;
@@ -34,6 +36,9 @@ const variables = (env: NodeJS.ProcessEnv): string[] =>
  */
 export function run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
   const { stdin: input = '', signal, timeoutMs, env } = options;
+  noteProgress(`began ${argv.join(' ')}`);
+  // Callbacks of the launcher run in the context of its first caller, not in that of this one.
+  const noteOutput = AsyncResource.bind(() => noteProgress(`output of ${argv.join(' ')}`));
   return new Promise((resolve, reject) => {
     const written = { stdout: new Array<Buffer>(), stderr: new Array<Buffer>() };
     const text = (stream: keyof typeof written): string => Buffer.concat(written[stream]).toString();
@@ -45,7 +50,10 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
     const tool = start(
       { argv: env === undefined ? argv : ['env', '-i', ...variables(env), ...argv], input },
       {
-        output: (stream, chunk) => written[stream].push(chunk),
+        output: (stream, chunk) => {
+          noteOutput();
+          written[stream].push(chunk);
+        },
         cannotStart: (error) =>
           settle(() => reject(error.code === 'ENOENT' ? programMissing(argv[0] ?? '', error) : error)),
         ended: (code) =>

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { cpuPercent, parseStat } from '../../src/host/util/proc.ts';
+import { waitUntil } from '../support/progress.ts';
 import { must, run } from './command.ts';
 import { Lab } from './lab.ts';
 import { mountsBelow } from './leftovers.ts';
@@ -38,14 +39,6 @@ const ssh = (host: string, user: string, command: string, stdin = '') => {
 const reaches = async (host: string, address: string): Promise<boolean> =>
   (await lab.run(host, ['ping', '-c', '1', '-W', '1', address])).exitCode === 0;
 
-async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`Waited a minute in vain until ${what}.`);
-    await sleep(200);
-  }
-}
-
 describe('bare hosts', () => {
   test('answer SSH with their known host keys', async () => {
     expect(await ssh('n1', 'root', 'hostname')).toMatchObject({ exitCode: 0, stdout: 'n1\n' });
@@ -78,7 +71,7 @@ describe('bare hosts', () => {
     await lab.exec('n1', ['systemd-run', '--collect', '--unit=busy', 'sh', '-c', 'while :; do :; done']);
     let [n1, n2] = [0, 0];
     // If this machine stands still meanwhile, the figures do too.
-    await until('the figures change', async () => {
+    await waitUntil('the figures change', async () => {
       [n1, n2] = await Promise.all([busy('n1'), busy('n2')]);
       return n1 > 0;
     });
@@ -122,7 +115,7 @@ describe('networks', () => {
     expect(await reaches('n1', second)).toBe(true);
     expect(await lab.exec('n1', ['cat', '/sys/class/net/hb1/carrier'])).toBe('0\n');
     await lab.mendLink('n1', 1);
-    await until('the link is back', () => reaches('n1', first));
+    await waitUntil('the link is back', () => reaches('n1', first));
   });
 
   test('a partition separates hosts on every network, but not from this machine', async () => {
@@ -132,7 +125,7 @@ describe('networks', () => {
     for (const host of ['n1', 'n2']) expect((await ssh(host, 'root', 'true')).exitCode).toBe(0);
     await lab.heal();
     for (const other of [address, ...heartbeatAddresses]) {
-      await until(`${other} is back`, () => reaches('n1', other));
+      await waitUntil(`${other} is back`, () => reaches('n1', other));
     }
   });
 
@@ -200,7 +193,7 @@ describe('guests', () => {
     await lab.addVm('n1', { name: guest, bridge: 'vmbr0' });
     await lab.startVm('n1', guest);
     expect(await lab.guests.list('n1', 'running')).toEqual([guest]);
-    await until('the guest has counted', async () => (await lab.guests.records(guest)).length >= 2);
+    await waitUntil('the guest has counted', async () => (await lab.guests.records(guest)).length >= 2);
     await lab.addVm('n2', { name: guest, bridge: 'vmbr0' });
     await expect(lab.startVm('n2', guest)).rejects.toThrow('Failed to get "write" lock');
   });
@@ -242,7 +235,10 @@ describe('power', () => {
 
     const before = (await lab.guests.records(guest)).length;
     await lab.startVm('n2', guest);
-    await until('the guest goes on counting', async () => (await lab.guests.records(guest)).length > before);
+    await waitUntil(
+      'the guest goes on counting',
+      async () => (await lab.guests.records(guest)).length > before,
+    );
     const boots = (await lab.guests.records(guest)).map((record) => record.boot);
     expect(new Set(boots).size).toBe(2);
     await lab.stopVm('n2', guest);
@@ -259,7 +255,7 @@ describe('power', () => {
   test('a host boots again after all its processes were killed at once, including its power supply', async () => {
     const processes = await groupProcesses(machineName(name, 'n2'));
     for (const pid of processes) signal(pid, 'SIGKILL');
-    await until('all are gone', async () => !(await lab.isPowered('n2')));
+    await waitUntil('all are gone', async () => !(await lab.isPowered('n2')));
     expect(await mountsBelow(labDirectory(name))).toContain(`${labDirectory(name)}/hosts/n2/netns`);
     await Lab.up({ name, hosts: 3 });
     expect(await reaches('n1', lab.host('n2').address)).toBe(true);
@@ -273,11 +269,11 @@ describe('power', () => {
     await lab.exec('n1', ['sbd', '-d', device, 'allocate', 'n1']);
     // -W -W: there is no watchdog.
     await lab.exec('n1', ['sbd', '-W', '-W', '-d', device, '-n', 'n1', 'watch']);
-    await until('sbd watches the disk', async () =>
+    await waitUntil('sbd watches the disk', async () =>
       (await lab.exec('n1', ['ps', 'ax'])).includes('sbd: watcher: /dev'),
     );
     await lab.run('n1', ['sbd', '-d', device, 'message', 'n1', 'reset']);
-    await until('it is up again', async () => {
+    await waitUntil('it is up again', async () => {
       const now = await lab.run('n1', startOfInit).catch(() => undefined);
       return now !== undefined && now.exitCode === 0 && now.stdout !== before;
     });

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { noteProgress } from '../support/progress.ts';
 
 /**
  * Runs `work` while holding an exclusive flock(2) on `path`. The kernel releases the lock when the process
@@ -15,11 +16,14 @@ export async function withLock<T>(path: string, onWait: () => void, work: () => 
   });
   const exited = once(holder, 'exit');
   const patience = setTimeout(onWait, 1000);
+  // The holder watches its own progress.
+  const waiting = setInterval(() => noteProgress(`waited for ${path}`), 10_000);
   try {
     const won = await Promise.race([once(holder.stdout, 'data').then(() => true), exited.then(() => false)]);
     if (!won) throw new Error(`flock could not lock ${path}.`);
   } finally {
     clearTimeout(patience);
+    clearInterval(waiting);
   }
   try {
     return await work();

@@ -2,14 +2,10 @@ import { describe } from 'vitest';
 import { fencingTests } from './failover/fencing.ts';
 import { manyHostTests } from './failover/manyHosts.ts';
 import { networkTests } from './failover/networks.ts';
-import { ownerTests } from './failover/owners.ts';
 import { quorumDiskTests } from './failover/quorumDisks.ts';
 import { siteOfSuite } from './failover/siteOfSuite.ts';
 
-/**
- * Hosts fail, and so do the networks, shared disks or other hosts that the failover needs. `MINIME_LAB_HOSTS=5`
- * adds tests that need five hosts.
- */
+/** Hosts fail, and so do the networks, shared disks or other hosts that the failover needs. */
 describe.sequential('outages', () => {
   const site = siteOfSuite('outages');
 
@@ -17,5 +13,4 @@ describe.sequential('outages', () => {
   manyHostTests(site);
   quorumDiskTests(site);
   fencingTests(site);
-  ownerTests(site);
 });

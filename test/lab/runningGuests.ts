@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { trialVm } from '../../src/host/linux/libvirt/trial/mark.ts';
+import { waitUntil } from '../support/progress.ts';
+import type { GuestRecord } from './guests.ts';
 import type { Lab } from './lab.ts';
-
-const longestSilenceMs = 120_000;
 
 /** By the name of a VM, the host of each of its processes. Hosts that are off have none. */
 export async function whereabouts(lab: Lab): Promise<Map<string, string[]>> {
@@ -29,14 +29,13 @@ export const hostsRunning = async (lab: Lab, vm: string): Promise<string[]> =>
  */
 export async function bootsOf(lab: Lab, vm: string): Promise<string[]> {
   const before = (await lab.guests.records(vm)).at(-1)?.tick ?? 0;
-  const end = Date.now() + longestSilenceMs;
-  let records = await lab.guests.records(vm);
-  while ((records.at(-1)?.tick ?? 0) <= before) {
-    if (Date.now() > end) throw new Error(`${vm} has written nothing for ${longestSilenceMs / 1000} s.`);
-    // A guest writes once a second.
-    await sleep(600);
+  let records: GuestRecord[] = [];
+  const hasWritten = async (): Promise<boolean> => {
     records = await lab.guests.records(vm);
-  }
+    return (records.at(-1)?.tick ?? 0) > before;
+  };
+  // A guest writes once a second.
+  await waitUntil(`${vm} writes to its disk`, hasWritten, { pause: () => sleep(600) });
   assert.deepEqual(
     records.map(({ tick }) => tick),
     records.map((_, index) => index + 1),

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +18,8 @@ import type { Operation } from '../../src/contract/console-api/operation.ts';
 import type { DeploymentSpec } from '../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../src/contract/errors.ts';
 import type { Lab } from '../lab/lab.ts';
+import { noteProgress, stateOf, waitUntil } from './progress.ts';
+import { wizardDefaults } from './wizardDefaults.ts';
 
 /** Events come in bursts, so wait a moment before looking again. */
 const lookAgainMs = 50;
@@ -81,6 +84,7 @@ export class LabConsole {
   }
 
   async call<K extends ConsoleCallName>(name: K, input: CallInput<K>): Promise<CallOutput<K>> {
+    noteProgress(`called ${name}`);
     const result = await this.core.call(name, input);
     if (!result.ok) throw new MinimeError(result.error);
     // The core validates its answers against the contract here (checkOutputs).
@@ -133,36 +137,48 @@ export class LabConsole {
     return view;
   }
 
-  /** Checks the condition again after events until it holds. Rejects with `what` after the timeout. */
-  async until(what: string, holds: (snapshot: Snapshot) => boolean, timeoutMs = 120_000): Promise<void> {
-    const end = Date.now() + timeoutMs;
+  /**
+   * Checks the condition again after events until it holds. Rejects with `what` once the console has shown nothing new
+   * for 90 s, plus `timerMs` for which the product does nothing by design.
+   */
+  async until(
+    what: string,
+    holds: (snapshot: Snapshot) => boolean | Promise<boolean>,
+    timerMs = 0,
+  ): Promise<void> {
     let happened = (): void => undefined;
     const stop = this.core.onEvent(() => happened());
+    const pause = (): Promise<void> =>
+      new Promise((resolve) => {
+        // Changes without an event are noticed within a second.
+        const timer = setTimeout(resolve, 1000);
+        happened = () => {
+          clearTimeout(timer);
+          setTimeout(resolve, lookAgainMs);
+        };
+      });
     try {
-      while (!holds(await this.snapshot())) {
-        if (Date.now() > end) {
-          const states = this.#views.map(
-            (view) => `${view.entry.address}: ${JSON.stringify(view.connection)}`,
-          );
-          throw new Error(`Waited ${timeoutMs / 1000} s in vain until ${what}.\n${states.join('\n')}`);
-        }
-        await new Promise<void>((resolve) => {
-          // Changes without an event are noticed within a second.
-          const timer = setTimeout(resolve, 1000);
-          happened = () => {
-            clearTimeout(timer);
-            setTimeout(resolve, lookAgainMs);
-          };
-        });
-      }
+      await waitUntil(what, async () => await holds(await this.snapshot()), {
+        pause,
+        timerS: timerMs / 1000,
+        state: () => this.state(),
+        explain: () =>
+          this.#views.map((view) => `\n${view.entry.address}: ${JSON.stringify(view.connection)}`).join(''),
+      });
     } finally {
       stop();
     }
   }
 
+  /** Changes when something happens on the hosts or in an operation. */
+  async state(): Promise<string> {
+    const { hosts, operations } = await this.snapshot();
+    return createHash('sha1').update(stateOf({ hosts, operations })).digest('hex');
+  }
+
   /** Waits until the operation has ended, successfully or not. */
-  async finished(operationId: string, timeoutMs = 600_000): Promise<Operation> {
-    await this.until('the operation has ended', () => this.#ended.has(operationId), timeoutMs);
+  async finished(operationId: string, timerMs = 0): Promise<Operation> {
+    await this.until('the operation has ended', () => this.#ended.has(operationId), timerMs);
     const operation = this.#ended.get(operationId);
     if (operation === undefined) throw new Error('unreachable: until() has seen the operation');
     return operation;
@@ -183,8 +199,7 @@ export class LabConsole {
         nodeName: name,
         linkAddresses: [...this.host(name).heartbeatAddresses],
       })),
-      transport: { kind: 'knet' },
-      tokenMs: 1000,
+      ...wizardDefaults,
       quorumDisks: {
         kind: 'device',
         devices: Object.fromEntries(names.map((name) => [name, this.lab.devices.quorum[name] ?? ''])),

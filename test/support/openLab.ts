@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { ensureImage } from '../lab/image/image.ts';
 import { Lab } from '../lab/lab.ts';
@@ -23,7 +24,11 @@ interface Wanted {
 
 const say = (line: string): void => console.error(line);
 const [release] = releases;
-const healthyMs = 180_000;
+
+/** Builds what is out of date, so that a suite can be run by itself. */
+export function buildProduct(): void {
+  execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
+}
 
 /** New hosts, without a cluster. */
 export const openBareLab = async (wanted: Wanted): Promise<OpenLab> =>
@@ -36,6 +41,7 @@ export const openBareLab = async (wanted: Wanted): Promise<OpenLab> =>
  */
 export async function openDeployedLab(wanted: Wanted): Promise<OpenLab> {
   await requirePrerequisites();
+  buildProduct();
   try {
     const image = await ensureImage(release, say);
     const snapshot = await deployedKey(image, wanted.hosts);
@@ -67,7 +73,7 @@ async function openKept({ name, hosts }: Wanted, snapshot: string): Promise<Open
   try {
     const lab = await restoreLab(name, snapshot, say);
     return await connected(lab, async (console_) => {
-      await console_.until('the hosts are healthy', (now) => isHealthy(now, hosts), healthyMs);
+      await console_.until('the hosts are healthy', (now) => isHealthy(now, hosts));
       await console_.confirmMembers();
       await hurryElection(lab, false);
     });

@@ -1,5 +1,4 @@
-/**
- * Lab hosts take precedence over the browser, which can then be ten times slower than alone. Tests find what hangs, not
- * what is slow.
- */
-export const pageTimeoutMs = 180_000;
+import { stallLimitS } from './progress.ts';
+
+/** For each single thing that a test waits for in a page. Tests find what hangs, not what is slow. */
+export const pageTimeoutMs = stallLimitS * 1000;

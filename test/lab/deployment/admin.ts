@@ -8,6 +8,8 @@ import { HostConnection } from '../../../electron/console/ssh/hostConnection.ts'
 import type { OperationStep } from '../../../src/contract/console-api/operation.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { noteProgress } from '../../support/progress.ts';
+import { wizardDefaults } from '../../support/wizardDefaults.ts';
 import type { Lab } from '../lab.ts';
 
 const projectFolder = new URL('../../..', import.meta.url).pathname;
@@ -18,6 +20,7 @@ export class Report {
   onStep: (id: string, state: OperationStep['state']) => void = () => undefined;
 
   step(id: string, patch: Partial<OperationStep>): void {
+    noteProgress(`step ${id}: ${JSON.stringify(patch)}`);
     this.steps.set(id, { ...this.steps.get(id), ...patch });
     if (patch.state !== undefined) this.onStep(id, patch.state);
   }
@@ -111,8 +114,7 @@ export class LabAdmin {
         nodeName: name,
         linkAddresses: [...this.lab.host(name).heartbeatAddresses],
       })),
-      transport: { kind: 'knet' },
-      tokenMs: 1000,
+      ...wizardDefaults,
       quorumDisks: {
         kind: 'device',
         devices: Object.fromEntries(names.map((name) => [name, devices.quorum[name] ?? ''])),

@@ -70,7 +70,7 @@ export function deployingTests(site: () => DeploymentSite): void {
     // Removing the cluster now would interrupt the quorum disk's return to n3.
     const isHome = async () =>
       (await lab.run('n3', ['mountpoint', '--quiet', `${hostPaths.quorumDisks}/n3`])).exitCode === 0;
-    await expect.poll(isHome, { timeout: 120_000, interval: 1000 }).toBe(true);
+    await expect.poll(isHome, { interval: 1000 }).toBe(true);
     await removeCluster(ref, admin.context(new Report()), { keepPackages: true });
     expect(await images()).toEqual([]);
     // Another process that opens the device, such as udev, can keep it for a moment.

@@ -132,7 +132,7 @@ export function membershipTests(site: () => DeploymentSite): void {
     await lab.addVm('n3', { name: 'web' });
     await lab.startVm('n3', 'web');
     const saved = async () => await lab.exec('n3', ['cat', `${hostPaths.quorumDisks}/n3/running.json`]);
-    await expect.poll(saved, { timeout: 60_000, interval: 1000 }).toContain('"web"');
+    await expect.poll(saved, { interval: 1000 }).toContain('"web"');
 
     // The command fails while the host is off.
     const bootOf = async () => await lab.exec('n3', ['stat', '--format=%Y', '/proc/1']).catch(() => 'none');
@@ -143,18 +143,18 @@ export function membershipTests(site: () => DeploymentSite): void {
     };
     expect(await holder()).toBe('n3');
     await lab.partition(['n3']);
-    await expect.poll(bootOf, { timeout: 120_000, interval: 1000 }).not.toBe(boot);
-    await expect.poll(holder, { timeout: 120_000, interval: 1000 }).toMatch(/n[12]/);
+    await expect.poll(bootOf, { interval: 1000 }).not.toBe(boot);
+    await expect.poll(holder, { interval: 1000 }).toMatch(/n[12]/);
     const events = () => lab.exec('n1', ['cat', '/var/lib/minime/events.log']);
     await expect.poll(events).toMatch(/\tfencing\tn3\t0\t/);
     const running = async (...hosts: string[]) =>
       (await Promise.all(hosts.map((host) => lab.guests.list(host, 'running')))).flat();
-    await expect.poll(() => running('n1', 'n2'), { timeout: 120_000, interval: 1000 }).toEqual(['web']);
+    await expect.poll(() => running('n1', 'n2'), { interval: 1000 }).toEqual(['web']);
 
     await lab.heal();
     await lab.waitUntilUp('n3');
     await reconnect('n3');
-    await expect.poll(holder, { timeout: 240_000, interval: 1000 }).toBe('n3');
+    await expect.poll(holder, { interval: 1000 }).toBe('n3');
     expect(await running(...three)).toEqual(['web']);
   });
 }

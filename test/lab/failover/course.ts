@@ -7,7 +7,7 @@ import { parseCommands } from '../../scenarios/run/commands.ts';
 import { outcomeOf } from '../../scenarios/run/outcome.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from '../../scenarios/run/scenario.ts';
 import type { PolicyChange } from './policy.ts';
-import { hostNames, type Site } from './site.ts';
+import { type Site } from './site.ts';
 import { homes, vmNames } from './vms.ts';
 
 /** What happened to hosts and their VMs. */
@@ -116,7 +116,7 @@ export async function compareWithEmbedded(
   scripts: string | readonly string[],
   { placed = 'as-planned', ...policy }: CourseOptions = {},
 ): Promise<{ real: string[]; embedded: string[] }> {
-  const any = hostNames.filter((name) => name !== host || placed === 'anywhere');
+  const any = site.hostNames.filter((name) => name !== host || placed === 'anywhere');
   const hosts = new RegExp(`\\b(${any.join('|')})\\b`, 'g');
   const shown = (course: string[]): string[] =>
     placed === 'as-planned'
@@ -125,7 +125,8 @@ export async function compareWithEmbedded(
           .map((line) => line.replaceAll(hosts, 'a host'))
           .map((line) => (placed === 'anywhere' ? firstFailedStartOnly(line) : line));
   const courses: string[][] = [];
-  for (const commands of [scripts].flat()) courses.push(shown(await embeddedCourse(host, policy, commands)));
+  for (const commands of [scripts].flat())
+    courses.push(shown(await embeddedCourse(site.hostNames, host, policy, commands)));
   let real: string[] = [];
   let happening: Happening = { records: [], events: [] };
   // The last events of a host may take a moment to arrive. If it missed them, it notes them with its next sync.
@@ -157,6 +158,7 @@ function firstFailedStartOnly(line: string): string {
 }
 
 async function embeddedCourse(
+  hostNames: readonly string[],
   host: string,
   { preferred = {}, failover = {}, memory = {} }: CourseOptions,
   commands: string,

@@ -17,26 +17,21 @@ export async function endedFailover(
   console_: LabConsole,
   clusterId: string,
   { kind, failed, since }: WantedFailover,
-  timeoutS = 300,
 ): Promise<FailoverRecord> {
   let id: string | undefined;
-  await console_.until(
-    `the ${kind} of ${failed.join(' and ')} has ended`,
-    ({ hosts }) => {
-      const found = hosts
-        .flatMap(({ sections }) => sections.history?.failovers ?? [])
-        .find(
-          (one) =>
-            one.kind === kind &&
-            one.begun >= since &&
-            one.ended !== undefined &&
-            failed.every((host) => one.failed.includes(host)),
-        );
-      id = found?.id;
-      return found !== undefined;
-    },
-    timeoutS * 1000,
-  );
+  await console_.until(`the ${kind} of ${failed.join(' and ')} has ended`, ({ hosts }) => {
+    const found = hosts
+      .flatMap(({ sections }) => sections.history?.failovers ?? [])
+      .find(
+        (one) =>
+          one.kind === kind &&
+          one.begun >= since &&
+          one.ended !== undefined &&
+          failed.every((host) => one.failed.includes(host)),
+      );
+    id = found?.id;
+    return found !== undefined;
+  });
   if (id === undefined) throw new Error('until() has seen it');
   for (const end = Date.now() + handoverMs; ; await sleep(1000)) {
     const { record } = await console_.call('history.get', { clusterId, id });

@@ -1,5 +1,6 @@
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
-import { hostNames, type Site } from './site.ts';
+import { stallLimitS } from '../../support/progress.ts';
+import { type Site } from './site.ts';
 
 const journalOf = (home: string): string => `${hostPaths.quorumDisks}/${home}/failover/journal.jsonl`;
 
@@ -12,7 +13,12 @@ export async function deleteJournal({ lab }: Site, home: string): Promise<void> 
  * Waits until the journal on the quorum disk of `home` contains the step `times` times. Resolves with the
  * host that has the disk mounted, once all of it has been synced to disk.
  */
-export async function journaled({ lab }: Site, home: string, step: string, times = 1): Promise<string> {
+export async function journaled(
+  { lab, hostNames }: Site,
+  home: string,
+  step: string,
+  times = 1,
+): Promise<string> {
   // One process that looks often: starting a new one each time would take a tenth of this machine.
   const watch = `
     my ($path, $step, $times) = @ARGV;
@@ -26,7 +32,16 @@ export async function journaled({ lab }: Site, home: string, step: string, times
     hostNames
       .filter((host) => host !== home)
       .map(async (host) => {
-        await lab.exec(host, ['timeout', '120', 'perl', '-e', watch, journalOf(home), step, String(times)]);
+        await lab.exec(host, [
+          'timeout',
+          String(stallLimitS),
+          'perl',
+          '-e',
+          watch,
+          journalOf(home),
+          step,
+          String(times),
+        ]);
         return host;
       }),
   );

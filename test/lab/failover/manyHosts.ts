@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { memoryNeeded } from '../../../src/contract/host-api/survey.ts';
 import { compareWithEmbedded } from './course.ts';
-import { hasFive, hostNames, type Site } from './site.ts';
+import { type Site } from './site.ts';
 import type { VmName } from './vms.ts';
 
 const mebibyte = 1024 * 1024;
@@ -12,7 +12,7 @@ const mebibyte = 1024 * 1024;
 export function manyHostTests(site: () => Site): void {
   describe('a host fails with a full quorum disk, the survivors lack memory, and one hypervisor is dead', () => {
     test('the VMs with the highest priority run, the others stay down with a reason for each host until there is room', async () => {
-      const { lab, wanted } = site();
+      const { lab, hostNames, wanted } = site();
       await site().setPolicy();
       const needed = await neededOn(site(), 'n1');
       const forTwo = needed('db') + needed('web') + needed('mail') / 2;
@@ -20,7 +20,6 @@ export function manyHostTests(site: () => Site): void {
         await claimFreeMemory(site(), 'n3', 64 * mebibyte + forTwo),
         await stopHypervisor(site(), 'n2'),
       ];
-      for (const host of hostNames.slice(3)) undo.push(await claimFreeMemory(site(), host, 64 * mebibyte));
       const freeSpace = await fillQuorumDisk(site(), 'n1');
       site().begin();
       await lab.kill('n1');
@@ -61,7 +60,7 @@ export function manyHostTests(site: () => Site): void {
         site(),
         'n1',
         `
-          at 0s libvirt-dies ${hostNames.filter((host) => host !== 'n1' && host !== 'n3').join(' ')}
+          at 0s libvirt-dies n2
           at 0s fill-disk n1
           at 1s kill n1
           at 25s repair-disk n1
@@ -77,28 +76,9 @@ export function manyHostTests(site: () => Site): void {
     });
   });
 
-  describe.runIf(hasFive)('two of five hosts lose their power', () => {
-    test('the others restart their VMs', async () => {
-      const { lab } = site();
-      await site().setPolicy();
-      site().begin();
-      await lab.kill('n2', 'n3');
-      const record = await site().ended('failover', ['n2', 'n3']);
-      for (const vm of ['wiki', 'files'] as const) expect(site().vmIn(record, vm).outcome).toBe('running');
-      await site().expectExactlyOnce();
-      await Promise.all([lab.boot('n2'), lab.boot('n3')]);
-      await site().untilQuiet();
-      const lost = 'at 0s kill n2 n3\nat 120s boot n2 n3\nuntil 400s';
-      const { real, embedded } = await compareWithEmbedded(site(), 'n2', lost, { placed: 'elsewhere' });
-      await site().failBack();
-      expect(await site().expectExactlyOnce()).toMatchObject({ wiki: 'n2', files: 'n3' });
-      expect(real).toEqual(embedded);
-    });
-  });
-
   describe('the whole site loses its power', () => {
     test('every VM runs again on its previous host', async () => {
-      const { lab } = site();
+      const { lab, hostNames } = site();
       const before = await site().expectExactlyOnce();
       const bootsOf = ({ hosts }: Snapshot): number[] =>
         hosts.map(({ sections: { system } }) => system?.bootedAt ?? 0);
@@ -140,7 +120,7 @@ async function neededOn(site: Site, host: string): Promise<(vm: VmName) => numbe
 }
 
 /** Resolves with a function that frees the space again, on the host that has the disk by then. */
-async function fillQuorumDisk({ lab }: Site, home: string): Promise<() => Promise<void>> {
+async function fillQuorumDisk({ lab, hostNames }: Site, home: string): Promise<() => Promise<void>> {
   const disk = `${hostPaths.quorumDisks}/${home}`;
   // Removes the old definitions first: otherwise the host would delete them to make room.
   const fill =

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { startByHand } from './byHand.ts';
 import { compareWithEmbedded } from './course.ts';
 import { deleteJournal, journaled } from './journal.ts';
-import { hasFive, hostNames, type Site } from './site.ts';
+import { type Site, syncTimerS } from './site.ts';
 
-const minority = hasFive ? ['n1', 'n2'] : ['n1'];
+const minority = ['n1'];
 
 /** Hosts that are running but cannot reach each other. */
 export function networkTests(site: () => Site): void {
@@ -34,7 +34,7 @@ export function networkTests(site: () => Site): void {
   describe('a firewall keeps the other hosts from calling each other', () => {
     test('the owner of a failover learns through the cluster engine what the other one runs', async () => {
       const { lab } = site();
-      const others = hostNames.filter((host) => host !== 'n1');
+      const others = site().hostNames.filter((host) => host !== 'n1');
       const firewall = (change: '--insert' | '--delete'): Promise<unknown> =>
         Promise.all(
           others.map((host) =>
@@ -77,7 +77,8 @@ export function networkTests(site: () => Site): void {
         .filter(({ kind, at }) => kind === 'link-lost' && at >= linkCutAt)
         .some(({ subject = '', until }) => subject.split(' ').includes('n2') && until !== undefined);
     };
-    await expect.poll(isOver, { timeout: 240_000, interval: 1000 }).toBe(true);
+    await site().poll('the event is over', isOver, syncTimerS);
+    expect(await isOver()).toBe(true);
   });
 
   describe('the network is split', () => {
@@ -116,7 +117,7 @@ export function networkTests(site: () => Site): void {
       expect(where).toHaveLength(site().wanted.size);
     });
 
-    test.skipIf(hasFive)('embedded hosts behave in the same way', async () => {
+    test('embedded hosts behave in the same way', async () => {
       const split = 'at 0s partition n1\nat 60s heal\nuntil 300s';
       const { real, embedded } = await compareWithEmbedded(site(), 'n1', split, { placed: 'elsewhere' });
       expect(real).toEqual(embedded);

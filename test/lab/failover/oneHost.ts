@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { compareWithEmbedded } from './course.ts';
-import { hasFive, hostNames, type Site } from './site.ts';
+import { type Site } from './site.ts';
 
 /** One host loses its power while several other things are wrong. Then it returns. */
 export function oneHostTests(site: () => Site): void {
@@ -18,7 +18,7 @@ export function oneHostTests(site: () => Site): void {
 
   describe('a host loses its power', () => {
     test('before that, every host can notify the admins by e-mail and webhook', async () => {
-      const { lab, clusterId, console: console_, mailbox } = site();
+      const { lab, hostNames, clusterId, console: console_, mailbox } = site();
       const { sections } = await console_.view('n1');
       await console_.call('notifications.set', {
         clusterId,
@@ -40,7 +40,7 @@ export function oneHostTests(site: () => Site): void {
     });
 
     test('its VMs restart where they can; those that should stay down do, each with its reason', async () => {
-      const { lab, mailbox, wanted } = site();
+      const { lab, hostNames, mailbox, wanted } = site();
       await site().untilTried('db');
       await site().setPolicy({ preferred: { db: 'n2' } });
       const letDbStart = await site().breakStart('n2', 'db', 'fail');
@@ -115,7 +115,7 @@ export function oneHostTests(site: () => Site): void {
       await site().untilQuiet();
       const where = await site().expectExactlyOnce();
       expect(where).toMatchObject({ db: before, web: 'n1' });
-      await expect.poll(() => site().movedAway('n1'), { timeout: 240_000 }).toEqual({ db: before });
+      await expect.poll(() => site().movedAway('n1')).toEqual({ db: before });
       await site().poll('n1 reports the one failover of its VMs', async () => {
         const { sections } = await site().console.view('n1');
         const own = sections.history?.failovers.filter(
@@ -139,8 +139,8 @@ export function oneHostTests(site: () => Site): void {
           at 200s boot n1
           until 400s
         `,
-        // n2 cannot start db. With three hosts that leaves one target, with five there are several.
-        { preferred: { db: 'n2' }, placed: hasFive ? 'elsewhere' : 'as-planned' },
+        // n2 cannot start db. That leaves one target.
+        { preferred: { db: 'n2' } },
       );
       expect(real).toEqual(embedded);
     });
@@ -189,7 +189,7 @@ async function cutShort(site: Site, home: string, uuid: string): Promise<void> {
 /** A free address in the management network. */
 const virtualAddress = ({ lab }: Site): string => lab.host('n1').address.replace(/\d+$/, '200');
 
-async function hostsWith({ lab }: Site, address: string): Promise<string[]> {
+async function hostsWith({ lab, hostNames }: Site, address: string): Promise<string[]> {
   const asked = await Promise.all(
     hostNames.map(async (host) => {
       const { stdout } = await lab.run(host, ['ip', '-brief', 'address']).catch(() => ({ stdout: '' }));

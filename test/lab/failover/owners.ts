@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { compareWithEmbedded } from './course.ts';
 import { deleteJournal, journaled } from './journal.ts';
-import { hasFive, hostNames, type Site } from './site.ts';
+import { type Site } from './site.ts';
 
 /**
  * Journal steps after which the owner of a failover is killed. This needs five hosts: of three, losing two
@@ -11,9 +11,9 @@ const steps = ['begun', 'surveyed', 'planned', 'starting', 'started', 'handed'];
 
 /** The host that runs a failover dies too. */
 export function ownerTests(site: () => Site): void {
-  describe.runIf(hasFive)('the owner of a failover loses its power', () => {
+  describe('the owner of a failover loses its power', () => {
     test.each(steps)('after “%s” is in its journal, while the start of a VM hangs', async (step) => {
-      const { lab } = site();
+      const { lab, hostNames } = site();
       // web hangs on the first host that starts it, so the failover is not over before its owner dies. In the
       // later steps that start has already been requested, so it must outlast the change of owner. No VM may
       // be started on the owner, because it would die with it.

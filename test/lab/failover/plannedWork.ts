@@ -14,7 +14,7 @@ export function plannedWorkTests(site: () => Site): void {
       const bootedAt = (await core.view('n1')).sections.system?.bootedAt ?? 0;
       const order = { clusterId, node: 'n1', action: 'reboot', withVms: false } as const;
       const { operationId } = await core.call('host.power', order);
-      const operation = await core.finished(operationId, 900_000);
+      const operation = await core.finished(operationId);
       expect(operation.error).toBeUndefined();
       expect(operation.findings).toEqual([]);
       expect((await core.view('n1')).sections.system?.bootedAt).toBeGreaterThan(bootedAt + 1000);

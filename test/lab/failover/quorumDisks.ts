@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { compareWithEmbedded } from './course.ts';
-import { hostNames, type Site } from './site.ts';
+import { type Site } from './site.ts';
 
 /** The disk that lists the VMs to restart has a fault itself. */
 export function quorumDiskTests(site: () => Site): void {
@@ -28,7 +28,7 @@ export function quorumDiskTests(site: () => Site): void {
         await lab.mendDisk('qd-n3');
       }
       // This time no admin helps. The cluster engine alone would wait two minutes.
-      const record = await site().ended('failover', ['n3'], 100);
+      const record = await site().ended('failover', ['n3']);
       expect(site().vmIn(record, 'files')).toMatchObject({ outcome: 'running', handedOver: true });
       await site().expectExactlyOnce();
       await lab.boot('n3');
@@ -55,7 +55,7 @@ export function quorumDiskTests(site: () => Site): void {
  * Resolves with a function that runs the command that it suggests.
  */
 async function notMounted(site: Site, home: string, reason: RegExp): Promise<() => Promise<unknown>> {
-  const others = hostNames.filter((host) => host !== home);
+  const others = site.hostNames.filter((host) => host !== home);
   let command: string[] = [];
   await site.until(`no host can mount the quorum disk of ${home}: ${reason}`, ({ hosts }) =>
     hosts.some(({ connection, sections }) => {

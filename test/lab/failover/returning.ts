@@ -31,7 +31,7 @@ export function returningTests(site: () => Site): void {
         ),
       );
       await site().endHanging('n2');
-      const record = await site().ended('failover', ['n1'], 500);
+      const record = await site().ended('failover', ['n1']);
       await letWebStart();
       expect(record.owners.map(({ host }) => host)).toEqual([owner, 'n1']);
       expect(await agent()).not.toBe(killed);

@@ -1,11 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { z } from 'zod';
 import type { FailoverRecord, FailoverVm } from '../../../src/contract/cluster/failover.ts';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import { isHealthy } from '../../support/goodOrder.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
-import { openDeployedLab } from '../../support/openLab.ts';
+import type { OpenLab } from '../../support/openLab.ts';
+import { waitUntil } from '../../support/progress.ts';
 import { hostLogs } from '../hostLogs.ts';
 import type { Lab } from '../lab.ts';
 import { bootsOf, hostsRunning, whereabouts } from '../runningGuests.ts';
@@ -14,15 +13,10 @@ import { Mailbox } from './mailbox.ts';
 import { type PolicyChange, policyOf } from './policy.ts';
 import { homeOf, homes, type VmName, vmNames } from './vms.ts';
 
-const hostCount = z.coerce
-  .number()
-  .int()
-  .min(3)
-  .max(8)
-  .parse(process.env.MINIME_LAB_HOSTS ?? 3);
-export const hostNames = Array.from({ length: hostCount }, (_, index) => `n${index + 1}`);
-/** With five hosts, two can fail. */
-export const hasFive = hostCount >= 5;
+/** Hosts sync, and note what they have missed, at this interval. */
+export const syncTimerS = 120;
+/** Agents look for VMs to try at this interval. */
+const trialTimerS = 180;
 
 const qemu = '/usr/bin/qemu-system-x86_64';
 /** Exists while starts hang that are meant to. */
@@ -60,10 +54,8 @@ export class Site {
     this.#uuids = uuids;
   }
 
-  /** In a lab of this name. */
-  static async open(name: string): Promise<Site> {
-    execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
-    const { lab, console_ } = await openDeployedLab({ name, hosts: hostNames.length });
+  /** Starts the VMs on the hosts of a deployed lab. */
+  static async open({ lab, console_ }: OpenLab): Promise<Site> {
     const clusterId = await clusterOf(console_);
     const uuids = new Map<VmName, string>();
     const define = async (host: string, names: readonly VmName[]): Promise<void> => {
@@ -81,6 +73,10 @@ export class Site {
     await this.console.close();
     await this.mailbox.close();
     await this.lab.down();
+  }
+
+  get hostNames(): string[] {
+    return this.lab.hosts.map(({ name }) => name);
   }
 
   uuid(vm: VmName): string {
@@ -103,30 +99,23 @@ export class Site {
     this.#revision = saved.revision;
   }
 
-  async until(what: string, holds: (snapshot: Snapshot) => boolean, timeoutS = 240): Promise<void> {
-    await this.console.until(what, holds, timeoutS * 1000);
+  /** `timerS`: see `WaitOptions`. */
+  async until(what: string, holds: (snapshot: Snapshot) => boolean, timerS = 0): Promise<void> {
+    await this.console.until(what, holds, timerS * 1000);
   }
 
   /** Polls `holds` every half second until it is true. For states that the console does not report. */
-  async poll(what: string, holds: () => Promise<boolean>, timeoutS = 240): Promise<void> {
-    const end = Date.now() + timeoutS * 1000;
-    while (!(await holds())) {
-      if (Date.now() > end) throw new Error(`Waited ${timeoutS} s in vain until ${what}.`);
-      await sleep(500);
-    }
+  async poll(what: string, holds: () => Promise<boolean>, timerS = 0): Promise<void> {
+    await waitUntil(what, holds, { timerS, state: () => this.console.state(), pause: () => sleep(500) });
   }
 
   /**
    * Waits until the failover of these hosts that began in this test has ended. Resolves with its complete
    * record.
    */
-  async ended(
-    kind: FailoverRecord['kind'],
-    failed: readonly string[],
-    timeoutS = 300,
-  ): Promise<FailoverRecord> {
+  async ended(kind: FailoverRecord['kind'], failed: readonly string[]): Promise<FailoverRecord> {
     const wanted = { kind, failed, since: this.since };
-    return await endedFailover(this.console, this.clusterId, wanted, timeoutS);
+    return await endedFailover(this.console, this.clusterId, wanted);
   }
 
   async untilVirtualIp(name: string, ...hosts: string[]): Promise<void> {
@@ -162,7 +151,7 @@ export class Site {
       where = await whereabouts(this.lab);
       return vmNames.every((vm) => (where.get(vm)?.length ?? 0) === (this.wanted.has(vm) ? 1 : 0));
     };
-    await this.poll('every VM runs once', looksRight, 120).catch((error: unknown) => {
+    await this.poll('every VM runs once', looksRight).catch((error: unknown) => {
       throw new Error(`${String(error)} ${JSON.stringify([...where])}`);
     });
     await Promise.all([...this.wanted].map((vm) => bootsOf(this.lab, vm)));
@@ -170,12 +159,8 @@ export class Site {
   }
 
   /** Waits until all hosts are up with their quorum disks, and no failover is in progress. */
-  async untilQuiet(timeoutS = 400): Promise<void> {
-    await this.until(
-      'all hosts are in good order',
-      (snapshot) => isHealthy(snapshot, hostNames.length),
-      timeoutS,
-    );
+  async untilQuiet(): Promise<void> {
+    await this.until('all hosts are in good order', (snapshot) => isHealthy(snapshot, this.hostNames.length));
   }
 
   /**
@@ -192,7 +177,7 @@ export class Site {
               system?.nodeName === homeOf(vm) || trials?.trials.some(({ uuid }) => uuid === this.uuid(vm)),
           ),
         ),
-      600,
+      trialTimerS,
     );
   }
 
@@ -207,7 +192,7 @@ export class Site {
    * just booted, so this retries.
    */
   async failBack(): Promise<void> {
-    await this.poll('all moved VMs are home', () => this.#bringHome(), 600);
+    await this.poll('all moved VMs are home', () => this.#bringHome());
   }
 
   /** True if nothing was left to do. */

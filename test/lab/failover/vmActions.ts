@@ -41,7 +41,7 @@ export function vmActionTests(site: () => Site): void {
     expect(await site().hostsOf('web')).toEqual([]);
     await act('start', 'n2');
     expect(await site().hostsOf('web')).toEqual(['n2']);
-    await expect.poll(() => site().movedAway('n1'), { timeout: 240_000 }).toEqual({ web: 'n2' });
+    await expect.poll(() => site().movedAway('n1')).toEqual({ web: 'n2' });
     await site().failBack();
 
     await sleep(Math.max(0, offSince + restartedByThenMs - Date.now()));

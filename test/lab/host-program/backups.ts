@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { BackupTask } from '../../../src/contract/backups/backup.ts';
-import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import type { SnapshotChange } from '../../../src/contract/vm/vmSnapshot.ts';
+import { runBackupTask } from '../../support/backupTasks.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import { overdueOnce } from '../../support/schedule.ts';
 import { ballastOf, Recorder, recordsOf } from '../backup/recorder.ts';
@@ -25,19 +25,6 @@ interface Site {
 
 const clusterIdOf = async ({ console_ }: Site): Promise<string> =>
   (await console_.view('n1')).sections.cluster?.id ?? '';
-
-/** Resolves with the sentence that reports the result. */
-async function carriedOut(site: Site, node: string, request: BackupRequest): Promise<string> {
-  const clusterId = await clusterIdOf(site);
-  const { id } = await site.console_.call('backups.ask', { clusterId, node, request });
-  let task: BackupTask | undefined;
-  const hasEnded = ({ hosts }: Snapshot): boolean => {
-    task = hosts.flatMap(({ sections }) => sections.backups?.tasks ?? []).find((each) => each.id === id);
-    return task?.endedAt !== undefined;
-  };
-  await site.console_.until(`the ${request.kind} has ended`, hasEnded, 180_000);
-  return task?.state === 'done' ? (task.result ?? '') : JSON.stringify(task);
-}
 
 async function pointsOf(site: Site, vm: string) {
   const clusterId = await clusterIdOf(site);
@@ -99,8 +86,12 @@ export function backupTests(site: () => Site): void {
     const uuid = (await lab.exec('n2', ['virsh', 'domuuid', vmName])).trim();
     const of = { vm: { uuid, name: vmName }, repository: name };
     for (let count = 0; count < 2; count++)
-      expect(await carriedOut(site(), 'n2', { kind: 'back-up', ...of })).toMatch(/read, .* stored/);
-    expect(await carriedOut(site(), 'n2', { kind: 'verify', ...of })).toContain('All blocks of 2');
+      expect(await runBackupTask(site().console_, 'n2', { kind: 'back-up', ...of })).toMatch(
+        /read, .* stored/,
+      );
+    expect(await runBackupTask(site().console_, 'n2', { kind: 'verify', ...of })).toContain(
+      'All blocks of 2',
+    );
     const { points } = await console_.call('backups.points', {
       ...{ clusterId, node: 'n3', folder: place, vm: uuid },
     });
@@ -109,7 +100,9 @@ export function backupTests(site: () => Site): void {
     const copy = 'recorder-outside';
     const to = { kind: 'new-vm', name: copy, start: 'no' } as const;
     const point = points[1]?.name ?? '';
-    expect(await carriedOut(site(), 'n2', { kind: 'restore', ...of, point, to })).toContain('is restored');
+    expect(await runBackupTask(site().console_, 'n2', { kind: 'restore', ...of, point, to })).toContain(
+      'is restored',
+    );
     const raw = async (vm: string, disk: string): Promise<string> => {
       const [from, result] = ['qcow2', 'raw'].map((ending) =>
         join(lab.sharedDirectory, `${vm}-${disk}.${ending}`),
@@ -191,22 +184,18 @@ export function backupsAfterFailover(site: () => Site): void {
     const { lab, console_ } = site();
     let host = '';
     let uuid = '';
-    await console_.until(
-      'the VM runs on another host',
-      ({ hosts }) => {
-        const found = hosts.find(
-          ({ entry, sections }) =>
-            entry.id !== console_.hostIds.get('n3') &&
-            sections.vms?.vms.some(({ name, state }) => name === vmName && state === 'running'),
-        );
-        host = found?.sections.system?.nodeName ?? '';
-        uuid = found?.sections.vms?.vms.find(({ name }) => name === vmName)?.uuid ?? '';
-        return found !== undefined;
-      },
-      240_000,
-    );
+    await console_.until('the VM runs on another host', ({ hosts }) => {
+      const found = hosts.find(
+        ({ entry, sections }) =>
+          entry.id !== console_.hostIds.get('n3') &&
+          sections.vms?.vms.some(({ name, state }) => name === vmName && state === 'running'),
+      );
+      host = found?.sections.system?.nodeName ?? '';
+      uuid = found?.sections.vms?.vms.find(({ name }) => name === vmName)?.uuid ?? '';
+      return found !== undefined;
+    });
     const of = { vm: { uuid, name: vmName }, repository };
-    expect(await carriedOut(site(), host, { kind: 'back-up', ...of })).toMatch(/read, .* stored/);
+    expect(await runBackupTask(site().console_, host, { kind: 'back-up', ...of })).toMatch(/read, .* stored/);
     const points = await pointsOf(site(), uuid);
     expect(points.map((point) => point.host)).toEqual(['n2', 'n3', host]);
     // QEMU was killed with its host, so it is unknown what has changed and everything is read. Still, little
@@ -214,10 +203,12 @@ export function backupsAfterFailover(site: () => Site): void {
     expect(points[2]?.disks[0]?.readAll).toBeDefined();
     // Not a fixed size, because the guest keeps writing while other tests run.
     expect(points[2]?.stored).toBeLessThan((points[0]?.stored ?? 0) / 2);
-    expect(await carriedOut(site(), host, { kind: 'verify', ...of })).toContain('All blocks of 3');
+    expect(await runBackupTask(site().console_, host, { kind: 'verify', ...of })).toContain(
+      'All blocks of 3',
+    );
 
     const to = { kind: 'new-vm', name: 'recorder-copy', start: 'at-once' } as const;
-    const restored = await carriedOut(site(), host, {
+    const restored = await runBackupTask(site().console_, host, {
       kind: 'restore',
       ...of,
       point: points[1]?.name ?? '',

@@ -99,7 +99,6 @@ export function definitionTests(cluster: () => LabCluster): void {
           placement()?.mountedOn === null &&
           // Until then, the home host has only noticed the fault and has not released the disk yet.
           /quorum disk of n1 could not be mounted/.test(placement()?.failure ?? ''),
-        240_000,
       );
       // Whether or not Pacemaker has released the disk by now, the sync must report nothing as saved or
       // removed.
@@ -108,7 +107,7 @@ export function definitionTests(cluster: () => LabCluster): void {
       expect(failed.problems[0]?.id).toMatch(/^quorum-disk-/);
       await lab.mendDisk('qd-n1');
       await run('crm_resource', '--cleanup', '--resource', 'quorum-disk-n1');
-      await clients.n1.until('the disk is at home', () => placement()?.mountedOn === 'n1', 240_000);
+      await clients.n1.until('the disk is at home', () => placement()?.mountedOn === 'n1');
       expect(await clients.n1.call('sync', {})).toMatchObject({ removed: 0, problems: [] });
       await clients.n1.until('nothing is lost', () => stateOf(cluster(), uuid) === 'current');
     });

@@ -1,11 +1,9 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
-import { type LabCluster, until } from './labCluster.ts';
+import { waitUntil } from '../../support/progress.ts';
+import type { LabCluster } from './labCluster.ts';
 
 const disk = `${hostPaths.quorumDisks}/n2`;
-
-/** Pacemaker checks every 15 s, and postpones the repair while it is busy elsewhere in the cluster. */
-const mountAnewMs = 240_000;
 
 /** What the host program does if its quorum disk fails. Uses n2. */
 export function diskTests(cluster: () => LabCluster): void {
@@ -29,7 +27,7 @@ export function diskTests(cluster: () => LabCluster): void {
   };
   /** Retries, because a process may be writing to the disk. */
   const changeMount = (what: string, ...argv: string[]) =>
-    until(what, async () => (await cluster().lab.run('n2', argv)).exitCode === 0);
+    waitUntil(what, async () => (await cluster().lab.run('n2', argv)).exitCode === 0);
 
   describe.concurrent('a quorum disk', () => {
     // Pacemaker keeps failures on record until they are cleaned up.
@@ -74,7 +72,7 @@ export function diskTests(cluster: () => LabCluster): void {
         );
         expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: false });
       });
-      await client().until('it can be written again', () => own()?.readOnly === false, mountAnewMs);
+      await client().until('it can be written again', () => own()?.readOnly === false);
       expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: true });
     });
 
@@ -89,7 +87,7 @@ export function diskTests(cluster: () => LabCluster): void {
         });
         await client().until('it is seen to be gone', () => own() === undefined);
       });
-      await client().until('it is there again', () => own()?.readOnly === false, mountAnewMs);
+      await client().until('it is there again', () => own()?.readOnly === false);
       expect(await client().call('sync', {})).toMatchObject({ problems: [] });
     });
   });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
-import { type HostName, type LabCluster, until } from './labCluster.ts';
+import { waitUntil } from '../../support/progress.ts';
+import type { HostName, LabCluster } from './labCluster.ts';
 
 const journalOf = (cluster: LabCluster, host: HostName): Promise<string> =>
   cluster.run(host, 'journalctl', '--boot', '--output=cat', '--no-pager');
@@ -69,14 +70,14 @@ export function deadHostTests(cluster: () => LabCluster): void {
     );
     const isSurvivor = (name: string | null | undefined): name is 'n1' | 'n2' =>
       name === 'n1' || name === 'n2';
-    await client().until('the disk is on a survivor', () => isSurvivor(cluster().placement('n3')), 240_000);
+    await client().until('the disk is on a survivor', () => isSurvivor(cluster().placement('n3')));
     const survivor = cluster().placement('n3');
     if (!isSurvivor(survivor)) throw new Error('until() has seen it');
     expect(cluster().problems()).toContain('warning quorum-disk-not-home');
     expect(await journalOf(cluster(), survivor)).toContain(
       'quorum disk of n3: in-use, last held by n3: clear',
     );
-    await until(
+    await waitUntil(
       'the agent has noted it',
       async () => (await cluster().run(survivor, 'ls', '/var/lib/minime/away')) === 'n3\n',
     );

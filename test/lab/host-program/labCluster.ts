@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type HostStatus, hostStatusSchema } from '../../../src/contract/host-api/hostState.ts';
 import { LabAdmin } from '../deployment/admin.ts';
 import type { Lab } from '../lab.ts';
@@ -70,11 +69,7 @@ export class LabCluster {
   async untilHealthy(): Promise<void> {
     const home = (): boolean => hostNames.every((name) => this.placement(name) === name);
     try {
-      await this.clients.n1.until(
-        'the cluster is whole',
-        () => home() && this.problems().length === 0,
-        240_000,
-      );
+      await this.clients.n1.until('the cluster is whole', () => home() && this.problems().length === 0);
     } catch (error) {
       console.log(
         'not whole',
@@ -99,12 +94,4 @@ async function openClient(admin: LabAdmin, name: HostName): Promise<ServeClient>
   const client = await ServeClient.open(connection);
   await client.subscribe();
   return client;
-}
-
-export async function until(what: string, test: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 30_000;
-  while (!(await test())) {
-    if (Date.now() > deadline) throw new Error(`not within 30 s: ${what}`);
-    await sleep(200);
-  }
 }

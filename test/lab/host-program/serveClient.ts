@@ -16,6 +16,7 @@ import {
 } from '../../../src/contract/host-api/hostProtocol.ts';
 import { type SectionName, type Sections, sectionSchemas } from '../../../src/contract/host-api/hostState.ts';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { noteProgress, stateOf, waitUntil } from '../../support/progress.ts';
 
 export type Seen = { [K in SectionName]?: Sections[K] };
 
@@ -49,6 +50,7 @@ export class ServeClient {
   }
 
   async call<K extends HostCallName>(name: K, params: HostCallParams<K>): Promise<HostCallResult<K>> {
+    noteProgress(`called ${name} on a host`);
     const answer: unknown = await this.#connection.sendRequest(name, params);
     return hostCalls[name].result.parse(answer) as HostCallResult<K>;
   }
@@ -60,20 +62,12 @@ export class ServeClient {
     Object.assign(this.seen, { ...sections, ...this.seen });
   }
 
-  /**
-   * Waits until `fits` accepts the reported state, and resolves with the milliseconds that took. Rejects
-   * after `timeoutMs`.
-   */
-  async until(what: string, fits: (seen: Seen) => boolean, timeoutMs = 120_000): Promise<number> {
+  /** Waits until `fits` accepts the reported state, and resolves with the milliseconds that took. */
+  async until(what: string, fits: (seen: Seen) => boolean, timerS = 0): Promise<number> {
     const started = performance.now();
-    const passed = (): number => performance.now() - started;
-    while (!fits(this.seen)) {
-      if (passed() > timeoutMs) {
-        throw new Error(`the host did not tell within ${timeoutMs / 1000} s: ${what}`);
-      }
-      await this.#news(timeoutMs - passed());
-    }
-    return Math.round(passed());
+    const options = { timerS, state: () => stateOf(this.seen), pause: () => this.#news() };
+    await waitUntil(what, () => fits(this.seen), options);
+    return Math.round(performance.now() - started);
   }
 
   close(): void {
@@ -81,14 +75,14 @@ export class ServeClient {
     this.#remote.close();
   }
 
-  #news(timeoutMs: number): Promise<void> {
+  #news(): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         clearTimeout(timer);
         this.#waiting.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, Math.max(0, timeoutMs) + 1);
+      const timer = setTimeout(wake, 1000);
       this.#waiting.add(wake);
     });
   }

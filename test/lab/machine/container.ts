@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
+import { stallLimitS } from '../../support/progress.ts';
 import { type CommandOptions, type CommandResult, run } from '../command.ts';
 import type { Image } from '../image/image.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from '../names.ts';
 import { groupProcesses, makeGroup, readIfThere, removeGroup, signal } from './cgroups.ts';
 
-const bootTimeoutMs = 180_000;
+const bootTimeoutMs = stallLimitS * 1000;
 const lookTimeoutMs = 10_000;
 const powerOffTimeoutMs = 5_000;
 

@@ -15,7 +15,7 @@ interface Site {
  * An agent tries VMs a minute after the last change of the cluster. If something came in between, it looks again a few
  * minutes later.
  */
-const patienceMs = 600_000;
+const trialTimersMs = 240_000;
 
 /** `title`: what keeps the VM from starting on n2. */
 const isTold =
@@ -31,7 +31,7 @@ const isTold =
 export function agentTrialTest(site: () => Site): void {
   test('the agent of a host tries the VMs of other hosts, and the console shows what it found', async () => {
     const { lab, console_ } = site();
-    await console_.until('n2 has tried the VM', isTold('no bridge vmbr7'), patienceMs);
+    await console_.until('n2 has tried the VM', isTold('no bridge vmbr7'), trialTimersMs);
     // What an agent leaves behind if it dies during a trial start.
     const xml = await lab.exec('n1', ['virsh', 'dumpxml', vm, '--inactive', '--security-info']);
     const left = xml
@@ -51,7 +51,7 @@ export function agentTrialTest(site: () => Site): void {
 export function retrialTest(site: () => Site): void {
   test('the agent has tried the VM again after its host was mended, and removed what another agent had left', async () => {
     const { lab, console_ } = site();
-    await console_.until('n2 has tried it again', isTold(undefined), patienceMs);
+    await console_.until('n2 has tried it again', isTold(undefined), trialTimersMs);
     expect(await lab.exec('n2', [...alone, 'virsh', 'list', '--all', '--name'])).not.toContain(trialVm.name);
     await lab.stopVm('n1', vm);
     await lab.guests.remove('n1', vm);
