@@ -177,9 +177,10 @@ describe('the console core and a cluster of three hosts', () => {
       await lab.kill('n3');
       const gone = await reached(idOf('n3'), 'reconnecting');
       expect(gone.connection.error?.kind).toBe('unreachable');
-      expect(gone.lastHeardAt).toBeGreaterThanOrEqual(view.lastHeardAt ?? 0);
+      expect(gone.lastHeardAt).toBeGreaterThanOrEqual(Number(view.lastHeardAt));
       // Compares identities only: the VM's state may have been updated at the last moment.
       const known = ({ sections: { vms } }: HostView) => vms?.vms.map(({ uuid, name }) => ({ uuid, name }));
+      expect(known(view)).toBeDefined();
       expect(known(gone)).toEqual(known(view));
       await reached(
         idOf('n1'),

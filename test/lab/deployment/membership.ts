@@ -137,6 +137,7 @@ export function membershipTests(site: () => DeploymentSite): void {
     // The command fails while the host is off.
     const bootOf = async () => await lab.exec('n3', ['stat', '--format=%Y', '/proc/1']).catch(() => 'none');
     const boot = await bootOf();
+    expect(boot).not.toBe('none');
     const holder = async () => {
       const resource = ['crm_resource', '--resource', 'quorum-disk-n3', '--locate', '--quiet'];
       return (await lab.run('n1', resource)).stdout.trim();

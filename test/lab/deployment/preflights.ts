@@ -11,14 +11,15 @@ export function preflightTests(site: () => DeploymentSite): void {
   test('shows the wizard the hardware and networks of a bare host', async () => {
     const { lab, admin } = site();
     const facts = await hostFacts('n1', admin.remote('n1'));
-    const content = (alias: string) =>
-      facts.blockDevices.find((one) => [one.path, ...one.aliases].includes(alias))?.content;
+    const device = (alias: string) =>
+      facts.blockDevices.find((one) => [one.path, ...one.aliases].includes(alias));
     expect(facts).toMatchObject({ hostname: 'n1', distribution: { family: 'debian', tested: true } });
     expect(facts.addresses.map((one) => one.address)).toEqual(
       expect.arrayContaining([...lab.host('n1').heartbeatAddresses]),
     );
-    expect(content(lab.devices.withData)).toBe('ext4 “accounts”');
-    expect(content(lab.devices.poisonPill)).toBeUndefined();
+    expect(device(lab.devices.withData)?.content).toBe('ext4 “accounts”');
+    expect(device(lab.devices.poisonPill)).toBeDefined();
+    expect(device(lab.devices.poisonPill)?.content).toBeUndefined();
     expect(facts.existingCluster).toBeUndefined();
   });
 

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { compareWithEmbedded } from './course.ts';
 import type { Site } from './site.ts';
 
@@ -22,7 +22,10 @@ export function fencingTests(site: () => Site): void {
             ),
           ),
         );
-        await sleep(3000);
+        await site().poll('an attempt to fence n3 has failed', async () => {
+          const logs = ['n1', 'n2'].map((host) => lab.exec(host, ['cat', `${hostPaths.state}/events.log`]));
+          return (await Promise.all(logs)).some((log) => /\tfencing\tn3\t(?!0\t)/.test(log));
+        });
         expect(await site().hostsOf('files')).toEqual([]);
         await expect(
           site().console.call('failover.confirmFenced', {
@@ -31,6 +34,7 @@ export function fencingTests(site: () => Site): void {
             confirm: 'n2',
           }),
         ).rejects.toMatchObject({ kind: 'conflict' });
+        const confirmedAt = Date.now();
         await site().console.call('failover.confirmFenced', {
           clusterId: site().clusterId,
           target: 'n3',
@@ -38,7 +42,9 @@ export function fencingTests(site: () => Site): void {
         });
         const record = await site().ended('failover', ['n3']);
         expect(record.fencing['n3']).toContain('by hand');
-        expect(site().vmIn(record, 'files')).toMatchObject({ outcome: 'running', handedOver: true });
+        const files = site().vmIn(record, 'files');
+        expect(files).toMatchObject({ outcome: 'running', handedOver: true });
+        expect(files.attempts[0]?.startedAt, 'no start before the confirmation').toBeGreaterThan(confirmedAt);
         await site().expectExactlyOnce();
       } finally {
         await lab.mendDisk('sbd');

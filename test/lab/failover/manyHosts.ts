@@ -83,6 +83,7 @@ export function manyHostTests(site: () => Site): void {
       const bootsOf = ({ hosts }: Snapshot): number[] =>
         hosts.map(({ sections: { system } }) => system?.bootedAt ?? 0);
       const boots = bootsOf(await site().console.snapshot());
+      expect(boots.filter((at) => at > 0)).toHaveLength(hostNames.length);
       site().begin();
       await lab.kill(...hostNames);
       await Promise.all(hostNames.map((host) => lab.boot(host)));

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { startByHand } from './byHand.ts';
 import { compareWithEmbedded } from './course.ts';
@@ -20,11 +19,11 @@ export function networkTests(site: () => Site): void {
         sections.cluster?.problems.some(({ id, severity }) => id === 'link-down' && severity === 'warning'),
       ),
     );
-    // Much longer than the heartbeat timeout.
-    await sleep(5000);
+    await untilAllHear(site(), 'n2');
     const { hosts } = await site().console.snapshot();
+    expect(hosts).toHaveLength(hostNames.length);
     for (const { sections } of hosts) {
-      expect(sections.cluster?.members.every(({ online }) => online)).toBe(true);
+      expect(sections.cluster?.members.map(({ online }) => online)).toEqual(hostNames.map(() => true));
       expect(sections.history?.failovers.filter(({ begun }) => begun >= linkCutAt)).toEqual([]);
     }
     await lab.mendLink('n2', 1);
@@ -105,7 +104,8 @@ export function networkTests(site: () => Site): void {
           ),
         ),
       );
-      await sleep(3000);
+      // At the end of a boot, libvirt has started the VMs that it starts by itself.
+      for (const host of minority) await lab.waitUntilUp(host);
       const where = await site().expectExactlyOnce();
       expect(Object.values(where).filter((host) => minority.includes(host))).toEqual([]);
     });
@@ -128,4 +128,17 @@ export function networkTests(site: () => Site): void {
       expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n1', web: 'n1', mail: 'n1', wiki: 'n2' });
     });
   });
+}
+
+/** Waits until a new message of this host has gone round the cluster, which needs a working heartbeat. */
+async function untilAllHear(site: Site, from: string): Promise<void> {
+  const value = String(Date.now());
+  const attribute = ['attrd_updater', '--name', 'lab-echo'];
+  await site.lab.exec(from, [...attribute, '--update', value, '--private']);
+  for (const host of hostNames) {
+    await site.poll(`${host} has heard from ${from}`, async () => {
+      const { stdout } = await site.lab.run(host, [...attribute, '--query', '--node', from]);
+      return stdout.includes(value);
+    });
+  }
 }

@@ -77,10 +77,10 @@ export function oneHostTests(site: () => Site): void {
       expect(site().vmIn(record, 'web')).toMatchObject({ outcome: 'refused', attempts: [] });
       expect(record.findings.map(({ id }) => id)).toContain('definition-unreadable');
       expect(Object.keys(record.fencing)).toEqual(['n1']);
-      const { detected = 0, fenced = 0, mounted = 0, begun, planned = 0, ended = 0 } = record.times;
-      expect([detected, fenced, mounted, begun, planned, ended]).toEqual(
-        [detected, fenced, mounted, begun, planned, ended].toSorted((a, b) => a - b),
-      );
+      const steps = ['detected', 'fenced', 'mounted', 'begun', 'planned', 'ended'] as const;
+      const times = steps.map((step) => Number(record.times[step]));
+      for (const [index, step] of steps.entries())
+        expect(times[index], `the time ${step}`).toBeGreaterThanOrEqual(times[index - 1] ?? site().since);
       expect((await site().expectExactlyOnce())['db']).toBe(db.host);
       await site().untilVirtualIp('web', 'n2', 'n3');
       expect(await hostsWith(site(), spec.address)).toHaveLength(1);
@@ -192,8 +192,9 @@ const virtualAddress = ({ lab }: Site): string => lab.host('n1').address.replace
 async function hostsWith({ lab, hostNames }: Site, address: string): Promise<string[]> {
   const asked = await Promise.all(
     hostNames.map(async (host) => {
-      const { stdout } = await lab.run(host, ['ip', '-brief', 'address']).catch(() => ({ stdout: '' }));
-      return stdout.includes(`${address}/`) ? [host] : [];
+      if (!(await lab.isPowered(host))) return [];
+      const addresses = await lab.exec(host, ['ip', '-brief', 'address']);
+      return addresses.includes(`${address}/`) ? [host] : [];
     }),
   );
   return asked.flat();

@@ -11,13 +11,13 @@ export function plannedWorkTests(site: () => Site): void {
       const { lab, clusterId, console: core } = site();
       await site().setPolicy();
       const boots = await bootsOf(site());
-      const bootedAt = (await core.view('n1')).sections.system?.bootedAt ?? 0;
+      const bootedAt = (await core.view('n1')).sections.system?.bootedAt;
       const order = { clusterId, node: 'n1', action: 'reboot', withVms: false } as const;
       const { operationId } = await core.call('host.power', order);
       const operation = await core.finished(operationId);
       expect(operation.error).toBeUndefined();
       expect(operation.findings).toEqual([]);
-      expect((await core.view('n1')).sections.system?.bootedAt).toBeGreaterThan(bootedAt + 1000);
+      expect((await core.view('n1')).sections.system?.bootedAt).toBeGreaterThan(Number(bootedAt) + 1000);
       // Without an order of an admin: the host leaves maintenance, which the reboot began.
       await site().until('its VMs are home', ({ hosts }) =>
         hosts.some(
@@ -94,5 +94,6 @@ export function plannedWorkTests(site: () => Site): void {
 async function bootsOf({ lab }: Site): Promise<string[]> {
   const boots: string[] = [];
   for (const vm of ['db', 'web', 'mail']) boots.push((await lab.guests.records(vm)).at(-1)?.boot ?? '');
+  expect(boots).not.toContain('');
   return boots;
 }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { compareWithEmbedded } from './course.ts';
 import { type Site } from './site.ts';
@@ -13,6 +12,7 @@ export function quorumDiskTests(site: () => Site): void {
       await lab.kill('n3');
       // Long before the host is fenced.
       await lab.breakDisk('qd-n3', 'unwritable');
+      let mendedAt: number;
       try {
         // Not mended between its faults: the hosts look every few seconds, and would mount it.
         const tryAgain = await notMounted(site(), 'n3', /cannot be written/);
@@ -22,14 +22,16 @@ export function quorumDiskTests(site: () => Site): void {
         await lab.breakDisk('qd-n3', 'gone');
         await tryAgain();
         await notMounted(site(), 'n3', /cannot be read.* Invalid argument/);
-        await sleep(3000);
         expect(await site().hostsOf('files')).toEqual([]);
       } finally {
+        mendedAt = Date.now();
         await lab.mendDisk('qd-n3');
       }
       // This time no admin helps. The cluster engine alone would wait two minutes.
       const record = await site().ended('failover', ['n3']);
-      expect(site().vmIn(record, 'files')).toMatchObject({ outcome: 'running', handedOver: true });
+      const files = site().vmIn(record, 'files');
+      expect(files).toMatchObject({ outcome: 'running', handedOver: true });
+      expect(files.attempts[0]?.startedAt, 'no start before the repair').toBeGreaterThan(mendedAt);
       await site().expectExactlyOnce();
       await lab.boot('n3');
       await site().untilQuiet();

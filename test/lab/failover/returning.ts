@@ -34,7 +34,7 @@ export function returningTests(site: () => Site): void {
       const record = await site().ended('failover', ['n1']);
       await letWebStart();
       expect(record.owners.map(({ host }) => host)).toEqual([owner, 'n1']);
-      expect(await agent()).not.toBe(killed);
+      expect([killed.trim(), '0']).not.toContain((await agent()).trim());
       expect(site().vmIn(record, 'db')).toMatchObject({ outcome: 'running', host: 'n3' });
       const web = site().vmIn(record, 'web');
       expect(web).toMatchObject({ outcome: 'running', attempts: expect.anything() });

@@ -1,13 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import type { Site } from './site.ts';
-
-/**
- * If the survivors wrongly treated the host as dead, they would start its VMs some 7 s after its engine
- * stopped.
- */
-const watchedMs = 12_000;
 
 /**
  * An admin stops the cluster engine of a host, for example for an update. Its VMs keep running and must not
@@ -38,16 +31,26 @@ export function stoppedEngineTests(site: () => Site): void {
     expect(await site().hostsOf('files')).toEqual(['n3']);
     await site().setPolicy();
     await lab.exec('n3', ['systemctl', 'stop', 'pacemaker', 'corosync']);
+    // They report it in place of a failover, once they have its quorum disk and have decided.
     await waits();
-    await sleep(watchedMs);
     expect(await bootsOfFiles()).toBe(before + 1);
 
     // The survivors must not depend on their event log or on the agent's memory to know when n3 was lost.
-    for (const host of ['n1', 'n2']) {
+    const survivors = ['n1', 'n2'];
+    // Removed, so that only a decision of the new agents can be found in it.
+    const decided = '/run/minime/activity-failover.json';
+    for (const host of survivors) {
       const log = `${hostPaths.state}/events.log`;
-      await lab.exec(host, ['sh', '-c', `: >${log}; systemctl restart minime-agent.service`]);
+      await lab.exec(host, [
+        'sh',
+        '-c',
+        `: >${log}; rm -f ${decided}; systemctl restart minime-agent.service`,
+      ]);
     }
-    await sleep(watchedMs);
+    await site().poll('a restarted agent has decided to wait', async () => {
+      const read = await Promise.all(survivors.map((host) => lab.run(host, ['cat', decided])));
+      return read.some(({ stdout }) => stdout.includes('failover-host-runs-on'));
+    });
     await waits();
     expect(await bootsOfFiles()).toBe(before + 1);
 

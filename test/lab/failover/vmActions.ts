@@ -1,10 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import type { PowerAction } from '../../../src/contract/vm/vmPower.ts';
 import type { Site } from './site.ts';
-
-/** Longer than the agent takes to restart a crashed VM. */
-const restartedByThenMs = 20_000;
 
 /** Actions of admins on single VMs, with real libvirt and QEMU. */
 export function vmActionTests(site: () => Site): void {
@@ -22,7 +19,12 @@ export function vmActionTests(site: () => Site): void {
 
     // Must still be off at the end of this test.
     await act('shut-down', 'n2', wiki);
-    const offSince = Date.now();
+    // The agent restarts only VMs that are in the run record.
+    const runRecord = ['cat', `${hostPaths.quorumDisks}/n2/running.json`];
+    await site().poll(
+      'n2 noted that wiki is off',
+      async () => !(await lab.exec('n2', runRecord)).includes(wiki),
+    );
 
     const before = await boots();
     await act('reboot', 'n1');
@@ -44,7 +46,6 @@ export function vmActionTests(site: () => Site): void {
     await expect.poll(() => site().movedAway('n1')).toEqual({ web: 'n2' });
     await site().failBack();
 
-    await sleep(Math.max(0, offSince + restartedByThenMs - Date.now()));
     expect(await site().hostsOf('wiki')).toEqual([]);
     await act('start', 'n2', wiki);
     expect(await site().expectExactlyOnce()).toMatchObject({ web: 'n1' });

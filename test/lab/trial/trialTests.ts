@@ -29,7 +29,7 @@ export function trialTests(site: () => Lab): void {
     const device = (text: string): string => xml.replace('<devices>', `<devices>${text}`);
     const titles = async (...domains: string[]): Promise<string[]> =>
       (await tryOn(lab, 'n2', domains)).map(
-        ({ obstacles, error }) => error ?? obstacles?.map(({ title }) => title).join('; ') ?? '',
+        ({ obstacles, error }) => error ?? obstacles?.map(({ title }) => title).join('; ') ?? 'no result',
       );
 
     test('finds what a host lacks, and leaves nothing behind', async () => {
