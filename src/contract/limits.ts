@@ -1,0 +1,63 @@
+export interface Limit {
+  value: number;
+  unit: 'bytes' | 'count';
+  /** What is limited, and what happens past the limit. The reference prints it. */
+  description: string;
+}
+
+const KiB = 2 ** 10;
+const MiB = 2 ** 20;
+
+const bytes = (value: number, description: string): Limit => ({ value, unit: 'bytes', description });
+const count = (value: number, description: string): Limit => ({ value, unit: 'count', description });
+
+/** Limits on input that someone else may have written: files, messages and documents. */
+export const limits = {
+  quorumDiskFile: bytes(64 * MiB, 'A file on a quorum disk. A larger one is reported and not read.'),
+  vmStateFile: bytes(80 * MiB, 'The UEFI variables or one TPM file of a VM. A larger one is not saved.'),
+  repositoryMark: bytes(
+    64 * KiB,
+    '`repository.json`, a file in `.in-use`, or the `keep` or `manifest.hmac` of a restore point. A larger one is not read.',
+  ),
+  pointFile: bytes(
+    8 * MiB,
+    'The manifest, the definition or another small file of a restore point. A larger one counts as damaged.',
+  ),
+  pointStateFile: bytes(
+    128 * MiB,
+    'The UEFI variables or one TPM file in a restore point. A larger one counts as damaged.',
+  ),
+  pointsAtOnce: count(8, 'Restore points of a VM that are read at the same time. The others wait.'),
+  backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
+  xmlDepth: count(300, 'Levels of elements in an XML document. libvirt itself accepts fewer.'),
+  peerMessages: bytes(
+    96 * MiB,
+    'Unprocessed messages from another host. With more, its connection is closed.',
+  ),
+  hostMessage: bytes(32 * MiB, 'One message from a host to the console. A larger one closes the connection.'),
+  readOnlyMessages: bytes(
+    1 * MiB,
+    'Unprocessed messages from a read-only account. With more, its connection is closed.',
+  ),
+  readOnlyCallsAtOnce: count(4, 'Calls of all read-only accounts that a host works on at the same time.'),
+  readOnlyCallsWaiting: count(
+    64,
+    'Unanswered calls on one connection of a read-only account. With more, the connection is closed.',
+  ),
+  webhookReason: bytes(300, 'The part of the answer that is shown when a server refuses a webhook.'),
+  sshConfig: bytes(
+    4 * MiB,
+    'An SSH configuration (`~/.ssh/config`, or that of the system) with all that it includes. More is refused.',
+  ),
+  sshConfigFiles: count(1000, 'Files that an SSH configuration includes. More are refused.'),
+  sshIncludeDepth: count(16, 'Levels of `Include` in an SSH configuration, as in ssh. More are refused.'),
+  knownHosts: bytes(64 * MiB, 'A `known_hosts` file. A larger one is refused.'),
+  sshKeyFile: bytes(1 * MiB, 'A private or public SSH key file. A larger one is not used.'),
+} satisfies Record<string, Limit>;
+
+/** For messages: `64 KiB`, `8 MiB`, `300 bytes`, `16`. */
+export function shownLimit({ value, unit }: Limit): string {
+  if (unit === 'count') return String(value);
+  if (value % MiB === 0) return `${value / MiB} MiB`;
+  return value % KiB === 0 ? `${value / KiB} KiB` : `${value} bytes`;
+}
