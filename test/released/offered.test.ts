@@ -1,0 +1,122 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { ZodType } from 'zod';
+import { backupTaskSchema } from '../../src/contract/backups/backup.ts';
+import { failoverRecordSchema } from '../../src/contract/cluster/failover.ts';
+import { notificationKinds } from '../../src/contract/cluster/notifications.ts';
+import { sharedDiskSchema } from '../../src/contract/console-api/calls/backupCalls.ts';
+import { hostStatusSchema, syncReportSchema } from '../../src/contract/host-api/hostState.ts';
+import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
+import { begunMessage, endedMessage, testMessage, webhookOf } from '../../src/host/notify/message.ts';
+import { csvExports } from './csvExports.ts';
+import { helpOf, offeredBy } from './help.ts';
+import { lost, lostFields } from './lost.ts';
+import { Program } from './program.ts';
+import { Release } from './release.ts';
+import { productSources } from './sources.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'minime-offered-'));
+let program: Program;
+beforeAll(async () => {
+  program = await Program.build(folder, Date.now());
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Releases share most of their commands. */
+const helps = new Map<string, Promise<string>>();
+function helpNow(command: string): Promise<string> {
+  const help = helps.get(command) ?? helpOf(program, command);
+  helps.set(command, help);
+  return help;
+}
+
+const schemas: Record<string, ZodType> = {
+  status: hostStatusSchema,
+  'status-healthy': hostStatusSchema,
+  sync: syncReportSchema,
+  'backup-cancel': backupTaskSchema,
+  'backup-tasks': backupTaskSchema,
+  'backup-disks': sharedDiskSchema,
+};
+
+const fieldsOf = (value: unknown): string[] =>
+  typeof value !== 'object' || value === null
+    ? []
+    : Object.entries(value).flatMap(([name, inner]) => [name, ...fieldsOf(inner)]);
+
+describe.each(Release.all())('what $version offered', (release) => {
+  const { facts } = release;
+  const history = 'host/var/lib/minime/history';
+  const failover = () =>
+    failoverRecordSchema.parse(
+      release
+        .names(history)
+        .map((name) => release.json(`${history}/${name}`))
+        .find(({ kind }) => kind === 'failover'),
+    );
+
+  test('its folder is complete', () => {
+    expect(release.names('help')).toHaveLength(facts.helpTexts);
+    expect(release.lines('json/commands.tsv')).toHaveLength(facts.jsonSamples);
+    expect(release.lines('backup/restored.sha256')).toHaveLength(facts.restoredDisks);
+  });
+
+  test.each(release.names('help'))('flags, choices and arguments of %s', async (name) => {
+    const { required, possible, ...then } = offeredBy(release.text(`help/${name}`));
+    const now = offeredBy(await helpNow(then.command));
+    expect(lost(now, then)).toEqual([]);
+    expect(now.required).toBeLessThanOrEqual(required);
+    expect(now.possible).toBeGreaterThanOrEqual(possible);
+  });
+
+  test('exit codes and kinds of notifications', () => {
+    expect(lost(exitCodes, facts.exitCodes)).toEqual([]);
+    expect(notificationKinds).toEqual(expect.arrayContaining(facts.webhookKinds));
+  });
+
+  test('variables and start flags are still read', () => {
+    const sources = productSources();
+    const isRead = (word: string) =>
+      sources.some(({ text }) => new RegExp(`[.']${word}(?![\\w-])`).test(text));
+    expect(facts.namedInSources.filter((word) => !isRead(word))).toEqual([]);
+  });
+
+  // These commands need a cluster. The others run again in `commands.system.test.ts`.
+  const samples = release
+    .lines('json/commands.tsv')
+    .map((line) => line.split('\t'))
+    .flatMap(([name = '', how]) => (how === 'replay' ? [] : [name]));
+
+  test.each(samples.filter((name) => name in schemas))('the contract still holds all of %s.json', (name) => {
+    const stored = [release.json(`json/${name}.json`)].flat();
+    const parsed = stored.map((one) => schemas[name]?.parse(one));
+    expect(lost(parsed, stored)).toEqual([]);
+  });
+
+  test('the program still names the fields of the other JSON samples', () => {
+    const words = new Set(program.text.match(/[A-Za-z]\w*/g));
+    const fields = samples
+      .filter((name) => !(name in schemas))
+      .flatMap((name) => fieldsOf(release.json(`json/${name}.json`)));
+    expect(fields.filter((field) => /^[a-z]+$/i.test(field) && !words.has(field))).toEqual([]);
+  });
+
+  test.each([
+    ['test', () => testMessage('n1')],
+    ['failover-begun', () => begunMessage(failover())],
+    ['failover-ended', () => endedMessage(failover())],
+  ])('the webhook %s', (kind, message) => {
+    const then = release.json<ReturnType<typeof webhookOf>>(`webhook/${kind}.json`);
+    const now = webhookOf(message(), then);
+    expect(lostFields(now, then)).toEqual([]);
+    expect([now.format, now.kind, now.failover?.kind]).toEqual([then.format, kind, then.failover?.kind]);
+  });
+
+  test('the columns of CSV exports', async () => {
+    const columns = (text: string) => text.split('\r\n')[0]?.split(',');
+    for (const [name, text] of Object.entries(await csvExports(failover())))
+      expect(lost(columns(text), columns(release.text(`csv/${name}.csv`)))).toEqual([]);
+  });
+});

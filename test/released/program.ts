@@ -1,0 +1,73 @@
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
+
+export interface Ended {
+  code: number;
+  stdout: string;
+  stderr: string;
+}
+
+export const runNode = (argv: readonly string[]): Promise<Ended> =>
+  new Promise((resolve) => {
+    const child = execFile(process.execPath, argv, { maxBuffer: 2 ** 26 }, (error, stdout, stderr) =>
+      resolve({ code: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
+    );
+    child.stdin?.end();
+  });
+
+const toolPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const hostFolders = ['/etc/minime', '/var/lib/minime', '/run/minime', '/etc/corosync'];
+
+/** The host program of this checkout, kept away from this machine: its folders and tools are below `folder`. */
+export class Program {
+  /** The bundle as it was built. */
+  readonly text: string;
+  readonly #folder: string;
+
+  private constructor(folder: string, text: string) {
+    this.#folder = folder;
+    this.text = text;
+  }
+
+  /** `now`: the time that its clock shows at each start, in Unix milliseconds. */
+  static async build(folder: string, now: number): Promise<Program> {
+    const path = join(folder, 'vmcl.cjs');
+    await buildHostProgram(path);
+    const text = readFileSync(path, 'utf8').replaceAll('\\\n', '');
+    let moved = text;
+    for (const from of [toolPath, ...hostFolders]) {
+      if (!moved.includes(from)) throw new Error(`The program no longer names ${from}: it cannot be moved.`);
+      moved = moved.replaceAll(from, from === toolPath ? join(folder, 'bin') : join(folder, 'host', from));
+    }
+    writeFileSync(path, moved);
+    const clock = `const now = Date.now, back = now() - ${now}; Date.now = () => now() - back;`;
+    writeFileSync(join(folder, 'clock.cjs'), clock);
+    mkdirSync(join(folder, 'bin'));
+    return new Program(folder, text);
+  }
+
+  /** Gives it QEMU's tools, and a `cibadmin` that prints `cib/cib.xml`. */
+  addTools(): void {
+    const bin = join(this.#folder, 'bin');
+    for (const tool of ['qemu-img', 'qemu-nbd', 'flock', 'cat']) {
+      const path = execFileSync('sh', ['-c', 'command -v "$0"', tool], { encoding: 'utf8' });
+      symlinkSync(path.trim(), join(bin, tool));
+    }
+    const script = `#!/bin/sh\n[ "$1" = --query ] && exec cat '${join(this.#folder, 'cib/cib.xml')}'\nexit 1\n`;
+    writeFileSync(join(bin, 'cibadmin'), script, { mode: 0o755 });
+  }
+
+  run(...args: string[]): Promise<Ended> {
+    return runNode(['--require', join(this.#folder, 'clock.cjs'), join(this.#folder, 'vmcl.cjs'), ...args]);
+  }
+
+  /** Its output with `--json`. Throws if it ends with another exit code. */
+  async json<T = unknown>(args: readonly string[], code = 0): Promise<T> {
+    const ended = await this.run(...args, '--json');
+    if (ended.code !== code)
+      throw new Error(`vmcl ${args.join(' ')} ended with ${ended.code}, not ${code}: ${ended.stderr}`);
+    return JSON.parse(ended.stdout) as T;
+  }
+}
