@@ -26,7 +26,10 @@ export default defineConfig({
             'electron/**/*.test.ts',
             'scripts/**/*.test.ts',
           ],
-          exclude: ['**/*.{sshd,system}.test.ts'],
+          exclude: [
+            '**/*.{sshd,system,slow}.test.ts',
+            ...(process.platform === 'linux' ? [] : ['**/*.linux.test.ts']),
+          ],
           setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
           env: { TMPDIR: folderForTests() },
           expect,
@@ -50,6 +53,19 @@ export default defineConfig({
           hookTimeout: 60_000,
           maxWorkers: '100%',
           isolate: false,
+        },
+      },
+      {
+        // Take long, or run in real time: one file at a time.
+        test: {
+          name: 'slow',
+          include: ['{src,electron,scripts,test}/**/*.slow.test.ts'],
+          setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
+          env: { TMPDIR: folderForTests() },
+          expect,
+          testTimeout: stallLimitS * 1000,
+          hookTimeout: stallLimitS * 1000,
+          fileParallelism: false,
         },
       },
       {

@@ -1,34 +1,45 @@
+import { existsSync } from 'node:fs';
 import { sshdPackages } from '../../electron/console/ssh/testing/prerequisites.ts';
-import { chromiumPackages } from '../../test/e2e/prerequisites.ts';
-import { missingPackages } from '../../test/lab/prerequisites.ts';
-import { ensurePackages, notInstalled } from './debian.ts';
+import { chromiumPackages, chromiumPath, headlessPath } from '../../test/e2e/prerequisites.ts';
+import { missingPackages, unsuitable } from '../../test/lab/prerequisites.ts';
+import { install, isDebian, notInstalled } from './debian.ts';
 import type { Need } from './suites.ts';
 
+const systemPackages = [
+  ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils'],
+  ...['openssh-client', 'procps', 'systemd', 'mount', 'python3'],
+];
+
 const findMissing: Record<Need, () => Promise<string[]>> = {
+  system: () => notInstalled(systemPackages),
   sshd: () => notInstalled(sshdPackages),
   lab: missingPackages,
   chromium: () => notInstalled(chromiumPackages),
-  // crm_simulate, which the planner is compared with.
-  pacemaker: () => notInstalled(['pacemaker-cli-utils']),
-  // For disk images, and for a file system on which they can share blocks.
-  images: () => notInstalled(['qemu-utils', 'xfsprogs']),
   // Reads the file systems in restore points.
   guestfish: () => notInstalled(['guestfish', 'qemu-utils', 'fdisk', 'kmod']),
+  machines: missingPackages,
 };
 
-const answers = new Map<Need, Promise<string | null>>();
-let last: Promise<unknown> = Promise.resolve();
+/** What this machine would have to be to meet the need. Undefined if it is. */
+async function lackOf(need: Need): Promise<string | undefined> {
+  const mayInstall = isDebian() && process.getuid?.() === 0;
+  if (need === 'chromium') {
+    const isThere = existsSync(chromiumPath) && existsSync(headlessPath);
+    return mayInstall || isThere ? undefined : 'Chromium (install it, and set MINIME_CHROMIUM to its path)';
+  }
+  if (!mayInstall) return 'root on Debian (run the same command there; it installs what it needs)';
+  // Tests with root mount disk images, as the lab does.
+  return (await unsuitable()) === undefined ? undefined : 'loop devices (a VM, or a privileged container)';
+}
 
-/** Null if the need is met, if necessary after an installation. Otherwise the reason to skip the suite. */
-export function ensureNeed(need: Need, say: (line: string) => void): Promise<string | null> {
-  const known = answers.get(need);
-  if (known !== undefined) return known;
-  const answer =
-    need === 'lab' && process.getuid?.() !== 0
-      ? Promise.resolve('hosts of the lab are containers: run the tests as root on Debian')
-      : // One after the other: in parallel they would only wait for each other's apt lock.
-        last.then(() => ensurePackages(findMissing[need], say));
-  last = answer.catch(() => undefined);
-  answers.set(need, answer);
-  return answer;
+/** What this machine lacks for these needs, in words that follow "needs". Undefined if nothing. */
+export async function lacking(needs: readonly Need[]): Promise<string | undefined> {
+  return (await Promise.all(needs.map(lackOf))).find((lack) => lack !== undefined);
+}
+
+/** Installs the packages for needs that this machine can meet. */
+export async function provide(needs: readonly Need[]): Promise<void> {
+  if (!isDebian() || process.getuid?.() !== 0) return;
+  const missing = await Promise.all(needs.map((need) => findMissing[need]()));
+  await install([...new Set(missing.flat())]);
 }

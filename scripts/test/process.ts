@@ -2,46 +2,58 @@ import { spawn } from 'node:child_process';
 
 export interface FinishedProcess {
   code: number | null;
+  /** The last 200,000 characters of stdout and stderr. */
   output: string;
-  timedOut: boolean;
+  /** True if it was ended because it printed nothing for too long. */
+  fellSilent: boolean;
 }
 
 /**
- * Runs a program in its own process group, so a suite that hangs can be ended together with everything it
- * started. `output` holds the last 200 000 characters of stdout and stderr.
+ * Tests end themselves when they make no progress. This is for a process that cannot even do that, e.g. in an endless
+ * loop.
  */
-export function runProcess(
-  argv: readonly string[],
-  options: { timeoutMs: number; env?: NodeJS.ProcessEnv },
-): Promise<FinishedProcess> {
+export const longestSilenceS = 600;
+
+const running = new Set<(signal: NodeJS.Signals) => void>();
+
+/** For Ctrl-C, which does not reach the process groups of suites. */
+export function endAllProcesses(): void {
+  for (const end of running) end('SIGTERM');
+}
+
+/** Runs a program in its own process group, so that it can be ended together with everything it started. */
+export function runProcess(argv: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<FinishedProcess> {
   const [program, ...args] = argv;
   if (program === undefined) throw new Error('runProcess needs a program');
   return new Promise((resolve, reject) => {
+    const isWindows = process.platform === 'win32';
     const child = spawn(program, args, {
-      detached: true,
+      // On Windows, npx is a batch file, and there are no process groups.
+      shell: isWindows,
+      detached: !isWindows,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...options.env },
+      env: { ...process.env, ...env },
     });
+    const end = (signal: NodeJS.Signals): void => {
+      if (child.pid === undefined || child.exitCode !== null) return;
+      process.kill(isWindows ? child.pid : -child.pid, signal);
+    };
+    running.add(end);
     let output = '';
-    let timedOut = false;
+    let fellSilent = false;
+    const silence = setTimeout(() => {
+      fellSilent = true;
+      end('SIGKILL');
+    }, longestSilenceS * 1000);
     const take = (chunk: Buffer): void => {
+      silence.refresh();
       output = (output + chunk.toString()).slice(-200_000);
     };
     child.stdout.on('data', take);
     child.stderr.on('data', take);
-    const endGroup = (signal: NodeJS.Signals): void => {
-      if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, signal);
-    };
-    // A suite has half a minute to clean up its hosts and mounts before it is killed.
-    let killTimer: NodeJS.Timeout | undefined;
-    const timer = setTimeout(() => {
-      timedOut = true;
-      endGroup('SIGTERM');
-      killTimer = setTimeout(() => endGroup('SIGKILL'), 30_000);
-    }, options.timeoutMs);
     const settle = (): void => {
-      clearTimeout(timer);
-      clearTimeout(killTimer);
+      clearTimeout(silence);
+      running.delete(end);
     };
     child.on('error', (error) => {
       settle();
@@ -49,7 +61,7 @@ export function runProcess(
     });
     child.on('close', (code) => {
       settle();
-      resolve({ code, output, timedOut });
+      resolve({ code, output, fellSilent });
     });
   });
 }

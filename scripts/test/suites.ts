@@ -1,115 +1,201 @@
-import { readdirSync } from 'node:fs';
-import { releases } from '../../test/lab/names.ts';
-
 /** What a suite needs from the operating system, besides Node and npm. */
-export type Need = 'sshd' | 'lab' | 'chromium' | 'pacemaker' | 'images' | 'guestfish';
+export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines';
+
+/** A command counts as one test. A run of vitest counts its tests. */
+export type Run =
+  | { argv: readonly string[] }
+  | { project: string; files?: readonly string[]; env?: Record<string, string> };
 
 export interface Suite {
   name: string;
-  group: 'static' | 'unit' | 'sshd' | 'lab' | 'e2e';
   needs: readonly Need[];
-  /** Without these the suite skips some of its tests and reports which. */
-  wants?: readonly Need[];
-  /** A check runs one command and counts as one test. A vitest suite counts its tests. */
-  run: { kind: 'check'; argv: readonly string[] } | { kind: 'vitest'; project: string; file?: string };
-  timeoutMs: number;
-  /**
-   * By default, suites run one after the other. `beside` suites run in parallel to those, since they mostly
-   * wait. After all of them come `hosts` (real lab hosts) and `browser` (only a browser).
-   */
-  pace?: 'beside' | 'hosts' | 'browser';
+  runs: readonly Run[];
 }
 
-const minutes = (count: number): number => count * 60_000;
+/** A suite of `npm run test:full`. */
+export interface LongSuite extends Suite {
+  /** Its duration on two quiet cores. Only used to choose what fits into CI's time. */
+  minutes: number;
+  /** Folders in which it finds faults that `npm test` would miss. */
+  guards: readonly string[];
+}
 
-const check = (name: string, ...argv: string[]): Suite => ({
-  name,
-  group: 'static',
-  needs: [],
-  run: { kind: 'check', argv },
-  timeoutMs: minutes(10),
+const npx = (...argv: string[]): Run => ({ argv: ['npx', ...argv] });
+export const build: Run = { argv: ['node', 'scripts/build.mjs', '--quiet'] };
+const lab = (...names: string[]): Run => ({
+  project: 'lab',
+  files: names.map((name) => `test/lab/${name}.lab.test.ts`),
+});
+const e2e = (...names: string[]): Run => ({
+  project: 'e2e',
+  files: names.map((name) => `test/e2e/${name}.e2e.test.ts`),
 });
 
-const vitest = (
-  group: Suite['group'],
-  needs: readonly Need[],
-  timeoutMs: number,
-  project: string,
-  file?: string,
-): Suite => ({
-  name: file === undefined ? group : `${group} ${file.replace(/^.*\/|\.(lab|e2e)\.test\.ts$/g, '')}`,
-  group,
-  needs,
-  run: { kind: 'vitest', project, ...(file === undefined ? {} : { file }) },
-  timeoutMs,
-});
-
-const filesIn = (folder: string, ending: string): string[] =>
-  readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith(ending))
-    .map((file) => `${folder}/${file}`)
-    .sort();
-
-/** The other end-to-end tests use embedded hosts, or none. */
-const needsHosts = (file: string): boolean => /console/.test(file);
-
-const needsOf = (labFile: string): Need[] => [
-  ...(/pointFiles/.test(labFile) ? (['guestfish'] as const) : []),
-  ...(['lab', 'sshd'] as const),
+/** Steps of `npm test` that only need the processor. */
+export const busySteps: readonly Suite[] = [
+  {
+    name: 'static',
+    needs: [],
+    runs: [
+      ...['node', 'ui', 'pure'].map((part) => npx('tsc', '-p', `tsconfig.${part}.json`)),
+      npx('oxlint', '--type-aware', '--deny-warnings'),
+      npx('biome', 'check', '.'),
+      npx('knip'),
+      build,
+    ],
+  },
+  { name: 'logic', needs: [], runs: [{ project: 'unit' }] },
 ];
 
-/** The disk image shared by all lab hosts of this release. Later suites find it on disk. */
-const image = (release: string): Suite => ({
-  name: `image of Debian ${release}`,
-  group: 'lab',
-  needs: ['lab'],
-  // `nice`, because timing-sensitive unit tests run at the same time.
-  run: { kind: 'check', argv: ['nice', 'npx', 'tsx', 'test/lab/cli.ts', 'image', '--release', release] },
-  timeoutMs: minutes(20),
-  pace: 'beside',
-});
-
-/** All suites, quick ones first. Each lab and e2e file is a suite of its own. */
-export function allSuites(): Suite[] {
-  const lab = filesIn('test/lab', '.lab.test.ts');
-  const e2e = filesIn('test/e2e', '.e2e.test.ts');
-  return [
-    ...releases.map(image),
-    { ...vitest('sshd', ['sshd'], minutes(15), 'sshd'), pace: 'beside' },
-    check('types: node', 'npx', 'tsc', '-p', 'tsconfig.json'),
-    check('types: renderer', 'npx', 'tsc', '-p', 'tsconfig.ui.json'),
-    check('types: tests with code that runs in a page', 'npx', 'tsc', '-p', 'tsconfig.e2e.json'),
-    check('types: contract and planner, without Node and DOM', 'npx', 'tsc', '-p', 'tsconfig.pure.json'),
-    check('types: tests of contract and planner', 'npx', 'tsc', '-p', 'tsconfig.tests.json'),
-    check('lint and dependency direction', 'npx', 'oxlint', '--type-aware', '--deny-warnings'),
-    check('format', 'npx', 'biome', 'check', '.'),
-    check('unused files, exports and dependencies', 'npx', 'knip'),
-    check('build', 'node', 'scripts/build.mjs', '--quiet'),
-    { ...vitest('unit', [], minutes(30), 'unit'), wants: ['pacemaker', 'images'] },
-    ...lab.map(
-      (file): Suite => ({ ...vitest('lab', needsOf(file), minutes(40), 'lab', file), pace: 'hosts' }),
-    ),
-    ...e2e.map(
-      (file): Suite =>
-        needsHosts(file)
-          ? { ...vitest('e2e', ['chromium', 'lab'], minutes(30), 'e2e', file), pace: 'hosts' }
-          : { ...vitest('e2e', ['chromium'], minutes(20), 'e2e', file), pace: 'browser' },
-    ),
-  ];
-}
-
-/**
- * The longest suites with real hosts. `cluster` and `outages` run from the hosts that `failover` deploys and keeps. If
- * they began at the same time, they would wait for that.
- */
-const longest = [
-  ...['lab failover', 'lab deployment', 'e2e console'],
-  ...['lab cluster', 'lab outages', 'lab backup', 'lab olderRelease', 'lab pointFiles'],
+/** Steps of `npm test` that need real time. Nothing runs beside them. */
+export const timedSteps: readonly Suite[] = [
+  { name: 'system', needs: ['system', 'sshd'], runs: [{ project: 'system' }, { project: 'sshd' }] },
+  { name: 'browser', needs: ['chromium'], runs: [e2e('first-minute')] },
+  { name: 'hosts', needs: ['lab'], runs: [lab('journey')] },
 ];
 
-/** Suites with real hosts in the order in which they begin: the longest first, so that none is left alone at the end. */
-export function suitesWithHosts(suites: readonly Suite[]): Suite[] {
-  const place = ({ name }: Suite): number =>
-    longest.includes(name) ? longest.indexOf(name) : longest.length;
-  return suites.filter(({ pace }) => pace === 'hosts').sort((one, other) => place(one) - place(other));
-}
+/** Built while the busy steps run. */
+export const labImage: Run = npx('tsx', 'test/lab/cli.ts', 'image');
+
+const deploying = ['electron/console/deploy', 'src/provision', 'resources/host'];
+const failingOver = [
+  'src/host/failover',
+  'src/host/peer-calls',
+  'src/host/agent',
+  'src/host/linux/pacemaker',
+];
+const backingUp = ['src/backup', 'src/host/backups'];
+
+/** `seed`: of the random disasters. */
+export const longSuites = (seed: number): LongSuite[] => [
+  {
+    name: 'random',
+    needs: [],
+    runs: [
+      {
+        project: 'unit',
+        files: ['test/scenarios/random'],
+        env: { MINIME_DISASTERS: '2000', MINIME_SEED: String(seed) },
+      },
+    ],
+    minutes: 4,
+    guards: [...failingOver, 'src/planner', 'src/embedded', 'src/host/migration', 'test/scenarios'],
+  },
+  {
+    name: 'slow',
+    needs: ['system'],
+    runs: [{ project: 'slow' }],
+    minutes: 2,
+    guards: ['src/embedded', 'electron/console/embedded', 'test/embedded'],
+  },
+  {
+    name: 'screens',
+    needs: ['chromium'],
+    runs: [e2e('backup-screens', 'embedded-deployment', 'priorities', 'small-windows', 'vm-list')],
+    minutes: 4,
+    guards: ['src/ui', 'test/e2e', 'test/ui'],
+  },
+  {
+    name: 'shells',
+    needs: ['chromium'],
+    runs: [e2e('electron-first-minute', 'electron-life', 'electron-shell', 'packaging', 'web-shell')],
+    minutes: 4,
+    guards: [
+      'electron/shell',
+      'electron/web',
+      'electron/main.ts',
+      'electron/preload.ts',
+      'test/electron-double',
+    ],
+  },
+  {
+    name: 'lab',
+    needs: ['lab'],
+    runs: [lab('lab')],
+    minutes: 2,
+    guards: ['test/lab/machine', 'test/lab/image', 'test/lab/lab.ts'],
+  },
+  {
+    name: 'deployment',
+    needs: ['lab'],
+    runs: [lab('deployment')],
+    minutes: 8,
+    guards: [...deploying, 'test/lab/deployment'],
+  },
+  {
+    name: 'console',
+    needs: ['lab', 'chromium'],
+    runs: [e2e('console')],
+    minutes: 4,
+    guards: [
+      'src/ui/features/deploy',
+      'src/ui/features/vm-view',
+      'electron/console/streams',
+      'test/e2e/console',
+    ],
+  },
+  {
+    name: 'cluster',
+    needs: ['lab'],
+    runs: [lab('cluster')],
+    minutes: 10,
+    guards: [
+      'src/host/api',
+      'src/host/sync',
+      'src/host/trials',
+      'src/host/quorum-disk',
+      'src/host/linux',
+      'src/host/backups',
+      'electron/console/sessions',
+      'test/lab/host-program',
+    ],
+  },
+  {
+    name: 'failover',
+    needs: ['lab'],
+    runs: [lab('failover')],
+    minutes: 12,
+    guards: [
+      ...failingOver,
+      'src/host/migration',
+      'src/host/vm-actions',
+      'src/host/notify',
+      'test/lab/failover',
+    ],
+  },
+  {
+    name: 'outages',
+    needs: ['lab'],
+    runs: [lab('outages')],
+    minutes: 12,
+    guards: [...failingOver, 'src/host/drill', 'src/host/quorum-disk', 'test/lab/failover'],
+  },
+  {
+    name: 'five-hosts',
+    needs: ['lab'],
+    runs: [lab('fiveHosts')],
+    minutes: 18,
+    guards: ['src/host/failover'],
+  },
+  {
+    name: 'backup',
+    needs: ['lab', 'sshd'],
+    runs: [lab('backup')],
+    minutes: 6,
+    guards: [...backingUp, 'test/lab/backup'],
+  },
+  {
+    name: 'guest-files',
+    needs: ['lab', 'guestfish'],
+    runs: [lab('pointFiles')],
+    minutes: 2,
+    guards: ['src/backup/files'],
+  },
+  {
+    name: 'update',
+    needs: ['lab', 'sshd'],
+    runs: [lab('olderRelease')],
+    minutes: 10,
+    guards: [...deploying, 'src/contract', 'test/lab/update'],
+  },
+];

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 let progress: typeof import('./progress.ts');
+let copies = 0;
 beforeEach(async () => {
   vi.useFakeTimers();
   // Its clock starts when it is loaded.
-  vi.resetModules();
-  progress = await import('./progress.ts');
+  progress = await import(`${import.meta.dirname}/progress.ts?copy=${++copies}`);
 });
 afterEach(() => {
   vi.useRealTimers();

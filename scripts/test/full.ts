@@ -1,0 +1,65 @@
+import { randomInt } from 'node:crypto';
+import { Command, InvalidArgumentError } from 'commander';
+import { inOrderOfUrgency } from './choose.ts';
+import { runProcess } from './process.ts';
+import { runSuite } from './runSuite.ts';
+import { build, longSuites } from './suites.ts';
+import { finish, named, whatCanRun } from './summary.ts';
+import type { Counts } from './vitestReport.ts';
+
+/** `npm run test:full`: all that `npm test` leaves out, one suite at a time. */
+
+/** Files of commits this close to the newest one count as recently changed. */
+const recentS = 24 * 3600;
+
+function wholeNumber(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  return Number(text);
+}
+
+/** Empty outside of a git repository: then nothing counts as changed. */
+async function git(...args: string[]): Promise<string> {
+  const { code, output } = await runProcess(['git', ...args]).catch(() => ({ code: 1, output: '' }));
+  return code === 0 ? output.trim() : '';
+}
+
+async function recentlyChanged(): Promise<string[]> {
+  const since = Number(await git('log', '-1', '--format=%ct')) - recentS;
+  const base = await git('rev-list', '-1', `--before=${since}`, 'HEAD');
+  return base === '' ? [] : (await git('diff', '--name-only', base, 'HEAD')).split('\n');
+}
+
+const command = new Command('npm run test:full --')
+  .argument(
+    '[suites...]',
+    `only these: ${longSuites(0)
+      .map(({ name }) => name)
+      .join(', ')}`,
+  )
+  .option('--seed <number>', 'of the random disasters; by default a new one', wholeNumber)
+  .option('--seconds <number>', 'run only suites that fit into this time, the most urgent first', wholeNumber)
+  .option('--passed <number>', 'add tests that passed earlier to the last line', wholeNumber)
+  .parse();
+const options = command.opts<{ seed?: number; seconds?: number; passed?: number }>();
+const { seed = randomInt(1, 2 ** 31), seconds = Number.POSITIVE_INFINITY, passed = 0 } = options;
+
+const { possible, leftOut } = await whatCanRun(named(longSuites(seed), command.args));
+const suites = Number.isFinite(seconds)
+  ? inOrderOfUrgency(possible, await recentlyChanged(), Number(await git('rev-list', '--count', 'HEAD')))
+  : possible;
+
+const results: Counts[] = [{ passed, failed: 0, skipped: 0, failures: [], slowest: [] }];
+results.push(await runSuite({ name: 'build', needs: [], runs: [build] }));
+const noTime: string[] = [];
+for (const suite of suites) {
+  if (process.uptime() + suite.minutes * 60 > seconds) {
+    noTime.push(suite.name);
+    continue;
+  }
+  console.log(
+    `...    ${suite.name}, about ${suite.minutes} min${suite.name === 'random' ? `, --seed ${seed}` : ''}`,
+  );
+  results.push(await runSuite(suite));
+}
+if (noTime.length > 0) console.log(`No time was left for: ${noTime.join(', ')}.`);
+finish(results, leftOut);

@@ -1,0 +1,67 @@
+import { lacking } from './needs.ts';
+import { countsText, sum } from './runSuite.ts';
+import type { Suite } from './suites.ts';
+import type { Counts } from './vitestReport.ts';
+
+/** A suite that this machine cannot run, and what it would need. */
+export interface LeftOut {
+  name: string;
+  lack: string;
+}
+
+export async function whatCanRun<T extends Suite>(
+  suites: readonly T[],
+): Promise<{ possible: T[]; leftOut: LeftOut[] }> {
+  const lacks = await Promise.all(suites.map(({ needs }) => lacking(needs)));
+  return {
+    possible: suites.filter((_, index) => lacks[index] === undefined),
+    leftOut: suites.flatMap(({ name }, index) => {
+      const lack = lacks[index];
+      return lack === undefined ? [] : [{ name, lack }];
+    }),
+  };
+}
+
+/** The suites with these names, or all if there are none. Ends the process if a name is unknown. */
+export function named<T extends Suite>(suites: readonly T[], names: readonly string[]): T[] {
+  const known = suites.map(({ name }) => name);
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) {
+    console.error(`There is no suite "${unknown.join('", "')}". Choose from: ${known.join(', ')}.`);
+    process.exit(2);
+  }
+  return suites.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+/** The last lines of a run. In CI, whatever was skipped counts as failed. */
+export function summaryOf(
+  results: readonly Counts[],
+  leftOut: readonly LeftOut[],
+  isCi: boolean,
+): { lines: string[]; hasPassed: boolean } {
+  const counts = sum(results);
+  const skipped = counts.skipped + leftOut.length;
+  const lacks = [...new Set(leftOut.map(({ lack }) => lack))].map((lack) => {
+    const names = leftOut.filter((each) => each.lack === lack).map(({ name }) => name);
+    return `${names.join(', ')} ${names.length === 1 ? 'needs' : 'need'} ${lack}`;
+  });
+  const isStrict = isCi && skipped > 0;
+  const total = isStrict
+    ? { ...counts, failed: counts.failed + skipped, skipped: 0 }
+    : { ...counts, skipped };
+  const lines = [
+    // Again, so that they survive if the log is truncated.
+    ...counts.failures.map((text) => `failed: ${text.split('\n', 3).join(' ').slice(0, 600)}`),
+    ...(lacks.length > 0 ? [`Left out: ${lacks.join('; ')}.`] : []),
+    ...(isStrict ? [`In CI, a skip is a failure: ${skipped} skipped.`] : []),
+    countsText(total),
+  ];
+  return { lines, hasPassed: total.failed === 0 };
+}
+
+export function finish(results: readonly Counts[], leftOut: readonly LeftOut[]): void {
+  const { lines, hasPassed } = summaryOf(results, leftOut, process.env.CI === 'true');
+  console.log(`took ${(process.uptime() / 60).toFixed(1)} min`);
+  console.log(lines.join('\n'));
+  process.exitCode = hasPassed ? 0 : 1;
+}
