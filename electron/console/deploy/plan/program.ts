@@ -1,7 +1,7 @@
 import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
 import { dispatchKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
-import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS } from '../hostFiles.ts';
+import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
 import { SSHD_CONFIG } from './dispatch.ts';
 import { allAre } from './engine/engine.ts';
 import type { Inspection } from './inspection.ts';
@@ -36,6 +36,7 @@ export function programSteps({ node }: Inspection): Step[] {
         argv: ['systemctl', 'try-restart', DISPATCH_UNIT],
         done: async (probe) =>
           !(await startedBefore(probe, DISPATCH_UNIT, SSHD_CONFIG)) &&
+          !(await startedBefore(probe, DISPATCH_UNIT, `${UNIT_FOLDER}/${DISPATCH_UNIT}`)) &&
           !(await startedBefore(probe, DISPATCH_UNIT, dispatchKeyPaths.host)),
         verify: false,
       },
