@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -42,6 +42,13 @@ describe('the lock of a host', () => {
     expect(onHost(lockCommand('release', 'a', anna)).code).toBe(0);
     expect(existsSync(lock)).toBe(false);
     expect(onHost(lockCommand('take', 'b', ben)).code).toBe(0);
+  });
+
+  it('is not held up by a user who locks its folder, and leaves no file', () => {
+    const whileFolderIsLocked = (argv: string[]) => onHost(['flock', '--shared', '--close', folder, ...argv]);
+    expect(whileFolderIsLocked(lockCommand('take', 'a', anna))).toMatchObject({ code: 0, stderr: '' });
+    expect(whileFolderIsLocked(lockCommand('release', 'a', anna)).code).toBe(0);
+    expect(readdirSync(folder)).toEqual([]);
   });
 
   it('can be taken from a console that is gone, which finds that out if it comes back', () => {

@@ -9,13 +9,17 @@ export const HELD = 75;
 /**
  * $1 take, renew or release; $2 the lock; $3 token of the console; $4 seconds after which a lock counts as
  * abandoned; $5 who has it; $6 for what. Prints who else has it, for what, and for how many seconds. Time is the
- * uptime of the host, which no one sets. The folder is locked meanwhile, so that of two consoles only one finds an
- * abandoned lock.
+ * uptime of the host, which no one sets. A file that only root can open is locked meanwhile, so that of two consoles
+ * only one finds an abandoned lock. It is removed afterwards, so whoever has waited for it opens it again.
  */
 const SCRIPT = `
 umask 077
-exec 9<"\${2%/*}"
-flock --wait 10 9 || exit 1
+turn=$2.turn
+while exec 9>>"$turn"; do
+  flock --wait 10 9 || exit 1
+  [ ! /proc/self/fd/9 -ef "$turn" ] || break
+done
+trap 'rm -f -- "$turn"' EXIT
 read -r now _ </proc/uptime || exit 1
 now=\${now%%.*}
 token= begun= renewed= by= work=

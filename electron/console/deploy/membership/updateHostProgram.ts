@@ -87,6 +87,7 @@ function concernsProgram({ action, id }: Step, paths: ReadonlySet<string>): bool
     'files/folders',
     'files/tmpfiles',
     'files/daemon-reload',
+    'storage/private-image',
     'program/units',
     'program/dispatch',
     'program/agent',

@@ -121,6 +121,13 @@ function imageSteps(plan: Design, nodeName: string, image: string, sizeMiB: numb
       undo: ['rm', '--force', unfinished],
     });
   return [
+    // Private from the start: a user who has opened a file once can read it whatever its mode is later.
+    step(
+      'create',
+      `Create the image of ${nodeName}'s quorum disk`,
+      ['install', '--mode=0600', '/dev/null', unfinished],
+      async (probe) => (await probe.exec('test', '-e', unfinished)).code === 0,
+    ),
     step(
       'allocate',
       `Reserve the image of ${nodeName}'s quorum disk`,
@@ -142,6 +149,23 @@ function imageSteps(plan: Design, nodeName: string, image: string, sizeMiB: numb
       ['mv', '--no-clobber', unfinished, image],
       () => Promise.resolve(false),
     ),
+  ];
+}
+
+/**
+ * An image holds the VNC passwords and TPM state of VMs. Release 0.1.0 made it readable for every user. Some shares
+ * ignore modes, so the result is not checked.
+ */
+export function privacySteps({ spec }: Design, node: Node): Step[] {
+  if (spec.quorumDisks.kind !== 'image') return [];
+  const image = quorumDiskSource(spec, node.name);
+  return [
+    commandStep(node, 'storage', 'private-image', `Let only root open the quorum disk of ${node.name}`, {
+      argv: ['chmod', '0600', image],
+      done: async (probe) => (await probe.exec('stat', '--format=%a', image)).stdout.trim() === '600',
+      guard: (probe) => refuseLink(node, image, probe),
+      verify: false,
+    }),
   ];
 }
 

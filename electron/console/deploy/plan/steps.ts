@@ -13,8 +13,12 @@ import * as quorumDisks from './quorumDisks.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
 import { commandStep, fileStep, type Step } from './step.ts';
 
-/** Writable for Pacemaker's user, who may write to no other file here. */
-const EVENTS = `${hostPaths.state}/events.log`;
+/** What `TMPFILES` creates, or closes to other users. Pacemaker's user may write to no other file here. */
+const PRIVATE_FILES = [
+  { path: `${hostPaths.state}/events.log`, is: '600 hacluster regular' },
+  { path: '/run/minime/alert.lock', is: '600 hacluster regular' },
+  { path: hostPaths.quorumDisks, is: '700 root directory' },
+];
 
 /** All steps of a deployment, done or not, host by host. The executor sorts them by stage. */
 export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
@@ -31,6 +35,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         completeManifestStep(host, manifest),
         ...poisonPill.sightSteps(plan, host.node, signal),
         ...quorumDisks.sightSteps(plan, host.node),
+        ...quorumDisks.privacySteps(plan, host.node),
         ...engineSteps(plan, host, signal),
         ...programSteps(host),
       ];
@@ -94,8 +99,13 @@ function fileSteps({ node }: Inspection, files: readonly PlannedFile[]): Step[] 
     commandStep(node, 'files', 'tmpfiles', 'Make the file that Pacemaker notes losses of hosts in', {
       argv: ['systemd-tmpfiles', '--create', TMPFILES],
       done: async (probe) => {
-        const answer = await probe.exec('stat', '--format=%U %F', EVENTS);
-        return /^hacluster regular/.test(answer.stdout);
+        const answer = await probe.exec(
+          'stat',
+          '--format=%a %U %F',
+          ...PRIVATE_FILES.map(({ path }) => path),
+        );
+        const lines = answer.stdout.split('\n');
+        return PRIVATE_FILES.every(({ is }, index) => lines[index]?.startsWith(is) === true);
       },
     }),
     commandStep(node, 'files', 'daemon-reload', 'Have systemd read the units', {

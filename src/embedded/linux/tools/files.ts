@@ -57,10 +57,18 @@ export const fileTools: Record<string, Tool> = {
       system.treeOf(source).makeFolder(source, mode);
       return succeeds;
     }
-    const bytes = system.at(source)?.bytes;
+    const bytes = source === '/dev/null' ? Buffer.alloc(0) : system.at(source)?.bytes;
     if (bytes === undefined || target === undefined) return fails(`install: cannot stat '${source}'`);
     if (!system.treeOf(target).hasFolderOf(target)) return fails(`install: cannot create '${target}'`);
     system.treeOf(target).put(target, { mode, owner: valueOf(args, '--owner') ?? 'root', bytes });
+    return succeeds;
+  },
+
+  chmod: ({ args, system }) => {
+    const [mode = '', path = ''] = operands(args);
+    const entry = system.at(path);
+    if (entry === undefined) return fails(`chmod: cannot access '${path}'`);
+    system.treeOf(path).put(path, { ...entry, mode: Number.parseInt(mode, 8) });
     return succeeds;
   },
 
@@ -151,7 +159,7 @@ export const fileTools: Record<string, Tool> = {
     const path = args.at(-1) ?? '';
     const size = Number.parseInt(valueOf(args, '--length') ?? '0', 10) * mebibyte;
     if (!system.treeOf(path).hasFolderOf(path)) return fails(`fallocate: cannot open ${path}`);
-    system.treeOf(path).put(path, { size });
+    system.treeOf(path).put(path, { ...system.at(path), size });
     return succeeds;
   },
 
@@ -160,10 +168,10 @@ export const fileTools: Record<string, Tool> = {
     // TYPE PATH MODE OWNER GROUP …
     for (const line of system.at(path)?.bytes.toString('utf8').split('\n') ?? []) {
       const [type, target = '', mode = '', owner = 'root'] = line.trim().split(/\s+/);
-      if (type === 'd') system.treeOf(target).makeFolder(target, Number.parseInt(mode, 8));
-      if (type === 'f' && system.at(target) === undefined) {
-        system.treeOf(target).put(target, { mode: Number.parseInt(mode, 8), owner });
-      }
+      if (type !== 'd' && type !== 'f') continue;
+      const tree = system.treeOf(target);
+      if (type === 'd') tree.makeFolder(target);
+      tree.put(target, { ...system.at(target), mode: Number.parseInt(mode, 8), owner });
     }
     return succeeds;
   },

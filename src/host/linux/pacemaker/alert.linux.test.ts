@@ -15,7 +15,7 @@ beforeEach(async () => {
   log = join(folder, 'events.log');
   copy = join(folder, 'minime-alert');
   const text = await readFile(script, 'utf8');
-  await writeFile(copy, text.replace('log=/var/lib/minime/events.log', `log=${log}`));
+  await writeFile(copy, text.replaceAll(/=\/(var\/lib|run)\/minime\//g, `=${folder}/`));
 });
 afterEach(() => rm(folder, { recursive: true }));
 
@@ -36,6 +36,14 @@ it("logs Pacemaker's alerts, even simultaneous ones", async () => {
   const events = parseEvents(await readFile(log, 'utf8'));
   expect(events.map(({ node }) => node).sort()).toEqual(['n2', 'n2', 'n3']);
   expect(events.at(-1)).toEqual({ kind: 'fenced', node: 'n2', at: 1_700_000_000_012, detail: 'two lines' });
+});
+
+it('is not held up by a user who has locked the log', async () => {
+  await writeFile(log, '1.0\tfencing\tn3\t0\tOK\n');
+  await writeFile(join(folder, 'alert.lock'), '');
+  const env = { PATH: process.env.PATH ?? '', ...lost };
+  await promisify(execFile)('flock', ['--shared', '--close', log, 'sh', copy], { env });
+  expect(parseEvents(await readFile(log, 'utf8')).map(({ kind }) => kind)).toEqual(['fenced', 'lost']);
 });
 
 it('ignores other alerts, and does nothing without a log', async () => {
