@@ -101,7 +101,7 @@ export const hostFactsSchema = z.object({
     version: z.string(),
     prettyName: z.string(),
     family: z.enum(['debian', 'rhel', 'suse', 'unknown']),
-    /** False if deployment has never been tested on this distribution family. */
+    /** False if deployment has never been tested on this release of this distribution. */
     tested: z.boolean(),
   }),
   addresses: z.array(z.object({ interface: z.string(), address: z.string(), prefix: z.number().int() })),

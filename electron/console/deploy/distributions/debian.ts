@@ -23,7 +23,12 @@ const statesAndJournal =
 
 export const debian: Distribution = {
   family: 'debian',
-  tested: true,
+  tested: [
+{ id: 'debian', version: '12' },
+{ id: 'debian', version: '13' },
+// The simulated hosts of the embedded cluster.
+{ id: 'minime-embedded', version: '12' },
+],
   packages: {
     corosync: ['corosync'],
     pacemaker: ['pacemaker'],

@@ -35,8 +35,8 @@ export interface PackageRepair {
  */
 export interface Distribution {
   family: Family;
-  /** False until deployment has been tested on it. */
-  tested: boolean;
+  /** The releases on which a test deploys, by ID and VERSION_ID of os-release. Their relatives do not count. */
+  tested: readonly { id: string; version: string }[];
   /** For each capability, the packages that can provide it, best first. Names change between releases. */
   packages: Record<Capability, readonly string[]>;
   /**

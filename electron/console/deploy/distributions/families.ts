@@ -22,6 +22,6 @@ export function distribution(family: Family | 'unknown', host: string, prettyNam
     kind: 'unsupported',
     host,
     message: `Minime does not know how to install packages on ${prettyName}.`,
-    remedy: 'Use Debian or Ubuntu; the RHEL family and SUSE are supported but untested.',
+    remedy: 'Use Debian 12 or 13. Ubuntu, the RHEL family and SUSE are recognised, but untested.',
   });
 }

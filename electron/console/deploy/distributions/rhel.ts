@@ -5,7 +5,7 @@ const dnf = (...args: readonly string[]): string[] => ['dnf', '--assumeyes', '--
 
 export const rhel: Distribution = {
   family: 'rhel',
-  tested: false,
+  tested: [],
   packages: {
     corosync: ['corosync'],
     pacemaker: ['pacemaker'],

@@ -5,7 +5,7 @@ const zypper = (...args: readonly string[]): string[] => ['zypper', '--non-inter
 
 export const suse: Distribution = {
   family: 'suse',
-  tested: false,
+  tested: [],
   packages: {
     corosync: ['corosync'],
     pacemaker: ['pacemaker'],

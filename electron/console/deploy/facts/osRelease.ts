@@ -16,11 +16,12 @@ export function parseOsRelease(text: string): Record<string, string> {
 export function describeDistribution(text: string): HostFacts['distribution'] {
   const release = parseOsRelease(text);
   const family = familyOf(release);
+  const { ID: id = 'linux', VERSION_ID: version = '' } = release;
   return {
-    id: release['ID'] ?? 'linux',
-    version: release['VERSION_ID'] ?? '',
+    id,
+    version,
     prettyName: release['PRETTY_NAME'] ?? release['ID'] ?? 'an unknown distribution',
     family: family ?? 'unknown',
-    tested: family !== null && families[family].tested && release['ID'] === 'debian',
+    tested: family !== null && families[family].tested.some((one) => one.id === id && one.version === version),
   };
 }

@@ -1,4 +1,4 @@
-import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { BlockDevice } from '../../../../src/contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
 import { parseXml, type XmlElement } from '../cib/xml.ts';
@@ -19,6 +19,7 @@ export interface Inspection {
   hostname: string;
   machineId: string;
   distribution: Distribution;
+  release: Pick<HostFacts['distribution'], 'prettyName' | 'tested'>;
   packages: PackagePlan;
   existing: ExistingCluster;
   devices: BlockDevice[];
@@ -46,6 +47,7 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
     hostname: hostname.trim(),
     machineId: (machineId ?? '').trim(),
     distribution: family,
+    release,
     packages,
     existing,
     devices,

@@ -1,10 +1,10 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
-import { type Family } from '../distributions/distribution.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
+import { untestedRelease } from '../plan/warnings.ts';
 import { bad, doubtful, good } from './findings.ts';
 
 const MIB = 1024 * 1024;
@@ -14,23 +14,11 @@ const ROOM_OTHERWISE = 64 * MIB;
 /** Oldest major version of Node.js that vmcl runs on. */
 const NODE_MAJOR = 18;
 
-export function checkDistribution({ node, distribution }: Inspection): Finding[] {
+export function checkDistribution({ node, release }: Pick<Inspection, 'node' | 'release'>): Finding[] {
   const host = node.name;
-  const names: Record<Family, string> = { debian: 'Debian', rhel: 'RHEL', suse: 'SUSE' };
-  return distribution.tested
-    ? [good('distribution', `${host} is of the ${names[distribution.family]} family.`, { host })]
-    : [
-        doubtful(
-          'untested-distribution',
-          `Deployment was never tried on the ${names[distribution.family]} family.`,
-          {
-            host,
-            cause: 'Package names and paths come from its documentation.',
-            remedy:
-              'Try it on test machines first. It ends with a trial start, which shows whether VMs run there.',
-          },
-        ),
-      ];
+  return release.tested
+    ? [good('distribution', `${host} runs ${release.prettyName}.`, { host })]
+    : [untestedRelease({ node, release })];
 }
 
 export function checkPackages({ node, packages }: Inspection): Finding[] {

@@ -20,6 +20,7 @@ function inspection(name: string, changes: Partial<Inspection> = {}): Inspection
     hostname: name,
     machineId: `id-of-${name}`,
     distribution: debian,
+    release: { prettyName: 'Debian 13', tested: true },
     packages: { wanted: [], missing: [], added: [], unavailable: [], cutOff: null },
     existing: bare,
     devices: [],

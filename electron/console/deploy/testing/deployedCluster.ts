@@ -31,6 +31,7 @@ export function deployedCluster(
       hostname: nodeName,
       machineId: `id-of-${nodeName}`,
       distribution: debian,
+      release: { prettyName: 'Debian 13', tested: true },
       packages: { wanted: [], missing: [], added: [], unavailable: [], cutOff: null },
       existing: {
         corosyncRunning: true,
