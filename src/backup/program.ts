@@ -6,7 +6,7 @@ import { linuxPlatform } from './platform.ts';
 
 const niceness = 10;
 
-interface BackupProgram {
+export interface BackupProgram {
   /** `onlyRun`: adds only those that make backups. */
   addCommands(backup: Command, onlyRun: boolean): Promise<void>;
   /** Serves the repository on a backup disk that this host holds to another host, which has connected for it. */

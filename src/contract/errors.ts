@@ -21,7 +21,7 @@ export const errorKinds = [
 ] as const;
 
 export const errorInfoSchema = z.object({
-  /** `tool-failed` also stands for a kind of a newer version. */
+  /** What programs should go by. `tool-failed` also stands for a kind of a newer version. */
   kind: z.enum(errorKinds).catch('tool-failed'),
   /** What happened, in one sentence. */
   message: z.string(),

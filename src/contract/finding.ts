@@ -5,14 +5,19 @@ import { z } from 'zod';
  * problem on the Overview. `id` is stable (kebab-case), so that tests and the UI can branch on it.
  */
 export const findingSchema = z.object({
+  /** The kind of finding. Programs should go by this, not by the texts. */
   id: z.string(),
+  /** How serious it is. */
   severity: z.enum(['ok', 'info', 'warning', 'error']),
   /** Node name or address of the host it concerns. Absent if it concerns the whole cluster. */
   host: z.string().optional(),
   /** What it concerns: a device path, a VM name, a link number … */
   subject: z.string().optional(),
+  /** What is the case, in one sentence. */
   title: z.string(),
+  /** Why. */
   cause: z.string().optional(),
+  /** What the admin can do about it. */
   remedy: z.string().optional(),
   /** A command for the remedy, ready to be run as root on a host. */
   command: z.string().optional(),

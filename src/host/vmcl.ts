@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
-import type { Command } from 'commander';
 import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/host-api/manifest.ts';
@@ -9,6 +8,7 @@ import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
+import { addBackupCommands, addLinuxCommands, loadBackups } from './linuxCommands.ts';
 import { linuxHost } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import { isAgent, isBackupRun, runner } from './tools.ts';
@@ -105,39 +105,22 @@ const host = (engine?: ClusterEngine): Host => linuxHost(VMCL_VERSION, log, runn
 const { stdin: input, stdout: output, stderr: error } = process;
 const terminal = { input, output, error };
 const mine = host();
-/** Loaded only if needed: this takes longer than all the rest, and Pacemaker waits for `vmcl disk`. */
-const loadBackups = async () =>
-  (await import('../backup/program.ts')).backupProgram({ host: mine, runner, terminal, finish });
-const addBackups = async (program: Command): Promise<void> => {
-  const backup = program.command('backup').description('backups of VMs, as plain disk images');
-  if (!isBackupRun) {
-    const { addBackupSettings } = await import('./api/cli/backupSettings.ts');
-    const { addBackupTasks } = await import('./api/cli/backupTasks.ts');
-    const { addBackupDiskCommands } = await import('./api/cli/backupDisks.ts');
-    addBackupSettings(backup, mine, finish, terminal);
-    addBackupTasks(backup, mine, finish, terminal);
-    addBackupDiskCommands(backup, { host: mine, runner, terminal, finish });
-  }
-  if (process.argv.includes('backup')) await (await loadBackups()).addCommands(backup, isBackupRun);
-};
+const context = { host: mine, runner, terminal, finish };
 
 async function run(): Promise<void> {
   const argv = process.argv.slice(2);
+  const wanted = isBackupRun ? 'run' : argv.includes('backup') ? 'all' : 'own';
   if (argv[0] === 'backup') {
     const program = emptyProgram(mine, terminal);
-    await addBackups(program);
+    await addBackupCommands(program, context, wanted);
     await runProgram(program, argv, { host: mine, terminal, finish });
     return;
   }
   const { runVmcl } = await import('./api/cli/run.ts');
   await runVmcl(mine, argv, terminal, finish, {
     another: () => host(mine.engine),
-    serveBackups: async (disk) => (await loadBackups()).serveDisk(disk),
-    addMore: async (program) => {
-      await addBackups(program);
-      const { addScreenCommand } = await import('./api/cli/screenCommand.ts');
-      addScreenCommand(program, { runner, clock: mine.clock, terminal, finish });
-    },
+    serveBackups: async (disk) => (await loadBackups(context)).serveDisk(disk),
+    addMore: (program) => addLinuxCommands(program, context, wanted),
   });
 }
 void run();

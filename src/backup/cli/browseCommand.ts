@@ -9,7 +9,10 @@ export function addBrowseCommand(
   { terminal, finish }: Pick<BackupContext, 'terminal' | 'finish'>,
   open: OpenPoint,
 ): void {
-  backup.command('browse', { hidden: true }).action(async () => {
+  const command = backup
+    .command('browse', { hidden: true })
+    .description('show the files inside a restore point; run by the console');
+  command.action(async () => {
     await serveFiles(open, terminal.input, terminal.output);
     finish(exitCodes.done);
   });

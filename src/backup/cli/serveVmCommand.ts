@@ -8,7 +8,10 @@ import type { BackupContext } from './context.ts';
  * reads. Its standard input and output are the connection to QEMU.
  */
 export function addServeVmCommand(backup: Command, { platform, terminal, finish }: BackupContext): void {
-  backup.command('serve-vm', { hidden: true }).action(async () => {
+  const command = backup
+    .command('serve-vm', { hidden: true })
+    .description('serve a disk of a restore point to a VM; run by systemd');
+  command.action(async () => {
     await serveVm(platform, terminal).catch((error: unknown) => {
       // Usually no failure: QEMU ends without notice, since libvirt kills it.
       platform.host.log.info({ error }, 'the connection of a VM to its restore point has ended');

@@ -20,7 +20,10 @@ const requestSchema = z.object({
  * (`src/host/linux/backup/workProcess.ts`).
  */
 export function addWorkCommand(backup: Command, { platform, terminal, finish }: BackupContext): void {
-  backup.command('work', { hidden: true }).action(async () => {
+  const command = backup
+    .command('work', { hidden: true })
+    .description('carry out one backup task; run by the agent');
+  command.action(async () => {
     const say = (line: object): void => void terminal.output.write(`${JSON.stringify(line)}\n`);
     const stop = new AbortController();
     const lines = createInterface({ input: terminal.input });

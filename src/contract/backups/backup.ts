@@ -25,8 +25,8 @@ export const folderSchema = z
   .transform((path) => path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, ''));
 
 /**
- * A folder that every host has, a folder on another machine (`machinePlace.ts`), or a disk that one host
- * mounts for all (`backupDisk.ts`).
+ * A folder that every host has, a folder on another machine (`ssh://USER@MACHINE/FOLDER`), or a disk that
+ * one host mounts for all (`disk://NAME`).
  */
 export const repositoryPlaceSchema = z.union([
   folderSchema,
@@ -63,10 +63,15 @@ const nameSchema = z
  * weeks, months and years that have any.
  */
 export const retentionSchema = z.object({
+  /** The most recent restore points. */
   last: count.max(1000),
+  /** The last one of so many days. */
   days: count.max(1000),
+  /** The last one of so many weeks. */
   weeks: count.max(1000),
+  /** The last one of so many months. */
   months: count.max(1000),
+  /** The last one of so many years. */
   years: count.max(100),
 });
 export type Retention = z.infer<typeof retentionSchema>;
@@ -77,7 +82,7 @@ const timeOfDaySchema = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'Enter tim
 export const scheduleSchema = z.object({
   /** 1 (Monday) to 7 (Sunday). */
   days: z.array(z.number().int().min(1).max(7)).min(1, 'Choose at least one day.'),
-  /** "02:00" */
+  /** Times of day at which backups are due, e.g. "02:00". */
   times: z.array(timeOfDaySchema).min(1, 'Enter at least one time, e.g. 02:00.').max(96),
   /**
    * No backup starts after this time of day, e.g. to keep working hours free. A late one waits for the next
@@ -89,7 +94,9 @@ export type Schedule = z.infer<typeof scheduleSchema>;
 
 /** Which VMs a job backs up. `all` includes new VMs, `named` those whose names match. */
 export const chosenVmsSchema = z.discriminatedUnion('kind', [
+  /** All VMs, also new ones, except those with these UUIDs. */
   z.object({ kind: z.literal('all'), except: z.array(vmUuidSchema) }),
+  /** The VMs with these UUIDs. */
   z.object({ kind: z.literal('only'), vms: z.array(vmUuidSchema).min(1, 'Choose at least one VM.') }),
   /** `*` matches any text: "web-*". */
   z.object({ kind: z.literal('named'), pattern: nameSchema }),
@@ -97,6 +104,7 @@ export const chosenVmsSchema = z.discriminatedUnion('kind', [
 export type ChosenVms = z.infer<typeof chosenVmsSchema>;
 
 export const backupJobSchema = z.object({
+  /** Unique among the jobs. */
   name: nameSchema,
   /** Name of the repository that receives the restore points. */
   repository: nameSchema,
@@ -123,6 +131,7 @@ export type BackupJob = z.infer<typeof backupJobSchema>;
 export const defaultAtOnce = 4;
 
 export const repositorySchema = z.object({
+  /** Unique among the repositories. Jobs refer to it. */
   name: nameSchema,
   folder: repositoryPlaceSchema,
   /** How many backups all hosts together write to it at a time. The others wait. */
@@ -137,7 +146,9 @@ const distinct = (names: readonly { name: string }[]): boolean =>
 
 export const backupSettingsSchema = z
   .object({
+    /** Where restore points are stored. */
     repositories: z.array(repositorySchema).max(20),
+    /** Which VMs are backed up, where to and when. */
     jobs: z.array(backupJobSchema).max(50),
   })
   .refine(({ repositories }) => distinct(repositories), 'Two repositories have the same name.')
@@ -159,7 +170,9 @@ export const noBackups: BackupSettings = { repositories: [], jobs: [] };
 
 /** Summary of a restore point, for lists. */
 export const pointSummarySchema = z.object({
+  /** Name of its folder, which is its time in UTC. */
   name: pointNameSchema,
+  /** When it was taken. */
   at: time,
   /**
    * `clean`: the guest agent froze the file systems, or the VM was shut down. `crash`: the state after a
@@ -183,32 +196,46 @@ export const backupTaskKinds = [
 
 /** A long-running backup task of a host, requested by an admin or scheduled. */
 export const backupTaskSchema = z.object({
+  /** What `vmcl backup cancel` takes. */
   id: z.string(),
+  /** What it does. */
   kind: z.enum(backupTaskKinds),
+  /** The VM that it is about. */
   vm: z.object({ uuid: z.string(), name: z.string() }),
+  /** Name of the repository. */
   repository: z.string(),
   /** The admin who requested it. Absent if it was scheduled. */
   by: z.string().optional(),
+  /** How far it is. */
   state: z.enum(['waiting', 'running', 'done', 'failed', 'cancelled']),
+  /** When it was requested or queued. */
   askedAt: time,
+  /** When it began to run. */
   startedAt: time.optional(),
+  /** When it ended. */
   endedAt: time.optional(),
-  /** While it runs: the completed share, 0 to 1, and the read rate in bytes per second. */
+  /** While it runs: the completed share, 0 to 1. */
   share: z.number().min(0).max(1).optional(),
+  /** While it runs: the read rate in bytes per second. */
   rate: bytes.optional(),
   /** While it runs: why it does not make progress now. */
   waitsFor: z.string().optional(),
   /** The result, in one sentence. */
   result: z.string().optional(),
+  /** Why it failed. */
   error: errorInfoSchema.optional(),
 });
 export type BackupTask = z.infer<typeof backupTaskSchema>;
 
 /** One VM in one job, as reported by the host that currently backs it up. */
 export const vmBackupSchema = z.object({
+  /** UUID of the VM. */
   uuid: z.string(),
+  /** Name of the VM. */
   name: z.string(),
+  /** Name of the job. */
   job: z.string(),
+  /** Name of the job's repository. */
   repository: z.string(),
   /** The repository from which restore points are copied. Absent if the VM itself is backed up. */
   from: z.string().optional(),
@@ -236,6 +263,7 @@ export const vmBackupSchema = z.object({
   damage: z.string().optional(),
   /** Why the most recently tested restore point did not boot. */
   bootFailure: z.string().optional(),
+  /** Why the last backup failed. */
   error: errorInfoSchema.optional(),
 });
 export type VmBackup = z.infer<typeof vmBackupSchema>;
@@ -246,11 +274,15 @@ export type RepositoryUse = z.infer<typeof repositoryUseSchema>;
 
 /** A repository as one host sees it. */
 export const repositoryViewSchema = z.object({
+  /** Its name in the settings. */
   name: z.string(),
+  /** Its address in the settings. */
   folder: z.string(),
   /** Present if the repository can be used. Identical on all hosts that see the same repository. */
   id: z.string().optional(),
+  /** Size of its file system. */
   size: bytes.optional(),
+  /** Free space there. */
   free: bytes.optional(),
   /** True if each point is complete by itself, false if points build on earlier ones. */
   clones: z.boolean().optional(),
@@ -269,14 +301,19 @@ export type RepositoryView = z.infer<typeof repositoryViewSchema>;
 export const backupsSectionSchema = z.object({
   /** Number of edits of the settings. 0 if no one has edited them yet. */
   revision: count,
+  /** The jobs and repositories of the cluster. */
   settings: backupSettingsSchema,
+  /** When the settings were last edited. */
   editedAt: time.optional(),
+  /** The admin who edited them. */
   editedBy: z.string().optional(),
+  /** Each repository, as this host sees it. */
   repositories: z.array(repositoryViewSchema),
   /** VMs that this host backs up: those that run here, and those that are off and whose home this is. */
   vms: z.array(vmBackupSchema),
   /** Waiting and running tasks, and the last ones that ended, newest first. */
   tasks: z.array(backupTaskSchema),
+  /** Problems of this host's backups. */
   problems: z.array(findingSchema),
 });
 export type BackupsSection = z.infer<typeof backupsSectionSchema>;

@@ -47,10 +47,13 @@ export const backupDiskSpecSchema = z.object({ name: backupDiskNameSchema, uuid:
 export type BackupDiskSpec = z.infer<typeof backupDiskSpecSchema>;
 
 export const backupDiskSchema = z.object({
+  /** The NAME of `disk://NAME`. */
   name: z.string(),
+  /** UUID of its file system. */
   uuid: z.string(),
   /** The host that has it mounted. */
   on: z.string().nullable(),
+  /** State of its Pacemaker resource. */
   state: z.enum(['started', 'stopped', 'failed', 'unknown']),
   /** The host on which mounting or unmounting failed, and why. */
   failure: z.string().optional(),

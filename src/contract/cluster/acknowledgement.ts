@@ -9,10 +9,11 @@ const maxTitleLength = 200;
  * it.
  */
 export const acknowledgementSchema = z.object({
-  /** `problemId` of the problem. */
+  /** Identifies the problem, by its `id`, `host` and `subject` (`problemId`). */
   problem: z.string().min(1).max(400),
   /** Title of the problem when it was acknowledged. */
   title: z.string().max(maxTitleLength),
+  /** Its severity at that time. */
   severity: findingSchema.shape.severity,
   /** The admin, as user and machine. */
   by: z.string().max(200),
@@ -23,6 +24,7 @@ export const acknowledgementSchema = z.object({
    * changes.
    */
   until: z.number().int().nonnegative().optional(),
+  /** What the admin wrote about it. */
   note: z.string().max(200).optional(),
 });
 export type Acknowledgement = z.infer<typeof acknowledgementSchema>;

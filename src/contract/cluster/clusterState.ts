@@ -8,24 +8,32 @@ import { virtualIpSchema } from './virtualIp.ts';
 const epochMs = z.number().int().nonnegative();
 
 export const linkPeerSchema = z.object({
+  /** Name of the other host. */
   peer: z.string(),
+  /** True if heartbeats arrive over this link. */
   connected: z.boolean(),
   /**
-   * Average and worst round trip in microseconds, from Corosync's own statistics (knet). Absent with UDP
+   * Average round trip in microseconds, from Corosync's own statistics (knet). Absent with UDP
    * transports and while the link is down.
    */
   latencyUs: z.number().nonnegative().optional(),
+  /** The worst round trip, in microseconds. */
   latencyMaxUs: z.number().nonnegative().optional(),
 });
 
 export const heartbeatLinkSchema = z.object({
+  /** Its number in Corosync. */
   link: z.number().int().min(0).max(7),
+  /** The address of this host on it. */
   localAddress: z.string(),
+  /** Its state towards each other host. */
   peers: z.array(linkPeerSchema),
 });
 
 export const memberSchema = z.object({
+  /** Its name in the cluster. */
   name: z.string(),
+  /** Its number in Corosync. */
   nodeId: z.number().int().positive(),
   /** True if this host sees it in the Corosync membership. */
   online: z.boolean(),
@@ -43,15 +51,20 @@ export const memberSchema = z.object({
 export const fencingMethodSchema = z.enum(['sbd-disk', 'sbd-watchdog', 'agent', 'none']);
 
 export const fencingSchema = z.object({
+  /** SBD with a poison-pill disk, SBD without one, a fence agent, or none. */
   method: fencingMethodSchema,
   /** Fence agents configured as stonith resources, e.g. fence_sbd. */
   agents: z.array(z.string()),
+  /** Pacemaker's `stonith-enabled`. */
   enabled: z.boolean(),
   /** Slots of each poison-pill disk. A message other than `clear` is pending. */
   devices: z.array(
     z.object({
+      /** Path of the disk. */
       path: z.string(),
+      /** True if this host can read it. */
       readable: z.boolean(),
+      /** The message for each host. */
       slots: z.array(z.object({ host: z.string(), message: z.string() })),
     }),
   ),
@@ -59,6 +72,7 @@ export const fencingSchema = z.object({
   watchdog: z.object({
     /** Absent if SBD runs without a watchdog. */
     device: z.string().optional(),
+    /** Seconds after which it resets the host. */
     timeoutS: z.number().optional(),
     /** Set if it is `softdog`, which is part of the kernel that it watches. */
     softdog: z.literal(true).optional(),
@@ -66,12 +80,17 @@ export const fencingSchema = z.object({
   /** Pacemaker's fencing history, newest first, at most 20 entries. */
   history: z.array(
     z.object({
+      /** The host that was to be fenced. */
       target: z.string(),
+      /** What was to be done to it, e.g. `reboot`. */
       action: z.string(),
+      /** How it ended. */
       outcome: z.enum(['success', 'failed', 'pending']),
+      /** When it ended. */
       at: epochMs.optional(),
+      /** The program that asked for it. */
       client: z.string().optional(),
-      /** The host that carried it out, or `confirmedByHuman`. */
+      /** The host that carried it out, or "a human" if an admin confirmed that the host is off. */
       by: z.string().optional(),
     }),
   ),
@@ -81,19 +100,25 @@ export const fencingSchema = z.object({
 export const quorumDiskPlacementSchema = z.object({
   /** The host whose definitions are on the disk. */
   home: z.string(),
+  /** The host that has it mounted. */
   mountedOn: z.string().nullable(),
+  /** State of its Pacemaker resource. */
   state: z.enum(['mounted', 'stopped', 'failed', 'unknown']),
+  /** Why the resource failed. */
   failure: z.string().optional(),
 });
 
 /** Timeouts of Corosync, SBD and Pacemaker. Each is absent if it is not known. */
 export const engineTimingSchema = z.object({
+  /** Corosync: milliseconds without the token after which a host counts as lost. */
   tokenMs: z.number().optional(),
+  /** Corosync: milliseconds that the hosts then take to agree on the members. */
   consensusMs: z.number().optional(),
   /** SBD: a host resets itself if its watchdog is not fed for this many seconds. */
   watchdogS: z.number().optional(),
   /** SBD: seconds after which a poison pill counts as delivered. */
   msgwaitS: z.number().optional(),
+  /** Pacemaker: seconds that a fencing may take. */
   stonithTimeoutS: z.number().optional(),
   /**
    * Without a poison-pill disk: seconds after which a silent host counts as reset. Negative means twice the
@@ -108,9 +133,13 @@ export const clusterSectionSchema = z.object({
   engine: z.enum(['none', 'stopped', 'running']),
   /** Assigned at deployment and kept in the manifest. Identifies the cluster, since names may repeat. */
   id: z.string().optional(),
+  /** The name that the admin gave the cluster. */
   name: z.string().optional(),
+  /** How Corosync sends heartbeats. */
   transport: z.enum(['knet', 'udp', 'udpu']).optional(),
+  /** True if this host is in a partition with quorum. */
   quorate: z.boolean(),
+  /** The votes of all hosts, of those present, and those that quorum takes. */
   votes: z.object({ expected: z.number(), total: z.number(), needed: z.number() }).optional(),
   /**
    * The one host that has not been seen since Corosync started, and without which there is no quorum. This
@@ -118,14 +147,20 @@ export const clusterSectionSchema = z.object({
    * the other one could be running them.
    */
   waitsFor: z.string().optional(),
+  /** All hosts of the cluster, also those that are down. */
   members: z.array(memberSchema),
+  /** The heartbeat links of this host. */
   links: z.array(heartbeatLinkSchema),
+  /** How hosts are fenced, and when they were. */
   fencing: fencingSchema,
+  /** Where each quorum disk is mounted. */
   quorumDisks: z.array(quorumDiskPlacementSchema),
-  /** Absent from hosts with an older version that does not support them. */
+  /** Addresses that move to another host in a failure. Absent from hosts with an older version. */
   virtualIps: z.array(virtualIpSchema).optional(),
+  /** Disks with a repository, which one host mounts for all. */
   backupDisks: z.array(backupDiskSchema).optional(),
   timing: engineTimingSchema.optional(),
+  /** Problems of the cluster. */
   problems: z.array(findingSchema),
 });
 

@@ -53,8 +53,11 @@ const longestText = 300;
 const maxDetails = 20;
 
 export const clusterEventSchema = z.object({
+  /** Identifies the event. */
   id: z.uuid(),
+  /** What happened. `other`: a kind of a newer version. */
   kind: z.enum(eventKinds).catch('other'),
+  /** When it happened or began. */
   at: time,
   /**
    * Last change, by the clock of the host that recorded it. Of two versions of one event, the later one
@@ -68,6 +71,7 @@ export const clusterEventSchema = z.object({
   until: time.optional(),
   /** How often the problem came and went within minutes. Absent if once. */
   count: z.number().int().positive().optional(),
+  /** How serious it is. */
   severity: z.enum(['info', 'warning', 'error']),
   /** The host that recorded it. */
   notedBy: z.string(),
@@ -79,6 +83,7 @@ export const clusterEventSchema = z.object({
   by: z.string().max(longestText).optional(),
   /** One sentence. */
   text: z.string().max(longestText),
+  /** Further lines of text. */
   details: z.array(z.string().max(longestText)).max(maxDetails).optional(),
 });
 export type ClusterEvent = z.infer<typeof clusterEventSchema>;

@@ -29,7 +29,9 @@ export const startAttemptSchema = z.object({
 export const hostDeathSchema = z.object({ host: z.string(), at: time });
 
 export const failoverVmSchema = z.object({
+  /** UUID of the VM. */
   uuid: z.string(),
+  /** Name of the VM. */
   name: z.string(),
   /** The VM's home host. */
   home: z.string(),
@@ -98,11 +100,17 @@ export const failoverRecordSchema = z.object({
   owners: z.array(z.object({ host: z.string(), from: time })).min(1),
   /** When each step was reached. Absent if not reached or not known. */
   times: z.object({
+    /** The other hosts noticed the loss. */
     detected: time.optional(),
+    /** The lost host was confirmed to be off. */
     fenced: time.optional(),
+    /** Its quorum disk was mounted on the owner. */
     mounted: time.optional(),
+    /** The failover began. */
     begun: time,
+    /** The first plan was made. */
     planned: time.optional(),
+    /** Nothing more could be started. */
     ended: time.optional(),
   }),
   /** By host, how it was fenced: "fence-sbd at 03:12:08", "confirmed by hand", "shut down cleanly". */
@@ -120,15 +128,23 @@ export const failoverRecordSchema = z.object({
 });
 
 export const failoverSummarySchema = z.object({
+  /** Identifies the failover, whichever host continues it. */
   id: z.uuid(),
+  /** `failover`: the VMs of failed hosts are restarted. `rejoin`: a host that is back starts its own. */
   kind: z.enum(failoverKinds),
+  /** The hosts whose VMs are restarted. */
   failed: z.array(z.string()),
+  /** The host that carries it out, or did so last. */
   owner: z.string(),
   /** When the other hosts lost contact with the failed ones. */
   detected: time.optional(),
+  /** When it began. */
   begun: time,
+  /** When it ended. Absent while it is in progress. */
   ended: time.optional(),
+  /** True if a fire drill caused it. */
   drill: z.boolean().optional(),
+  /** How many VMs should run, run, stay down, and were refused because their definition cannot be trusted. */
   counts: z.object({
     total: z.number().int().nonnegative(),
     running: z.number().int().nonnegative(),
@@ -155,9 +171,10 @@ const failedOverVmSchema = failoverVmSchema
  * What hosts push about their latest failovers besides the summary, so that every console knows where VMs are
  * while their home host is still down.
  */
-export const failoverDetailsSchema = failoverRecordSchema
-  .pick({ times: true, fencing: true })
-  .extend({ vms: z.array(failedOverVmSchema) });
+export const failoverDetailsSchema = failoverRecordSchema.pick({ times: true, fencing: true }).extend({
+  /** The result for each VM that should run. */
+  vms: z.array(failedOverVmSchema),
+});
 
 export type FailedOverVm = z.infer<typeof failedOverVmSchema>;
 export type FailoverDetails = z.infer<typeof failoverDetailsSchema>;

@@ -25,6 +25,7 @@ export const webhookUrlSchema = z
   );
 
 export const emailSettingsSchema = z.object({
+  /** Addresses of the recipients. */
   to: z.array(mailAddress).min(1).max(20),
   /** Sender address. Absent to use the default of the host's mail system. */
   from: mailAddress.optional(),
@@ -41,21 +42,27 @@ export type NotificationSettings = z.infer<typeof notificationSettingsSchema>;
 export const notificationViewSchema = z.object({
   /** Number of edits. 0 if no one has edited the settings yet. */
   revision: z.number().int().nonnegative(),
+  /** Null if no e-mail is sent. */
   email: emailSettingsSchema.nullable(),
   /** `server`: scheme and host name of the webhook. The rest of the URL is not shown. */
   webhook: z.object({ server: z.string() }).nullable(),
+  /** When the settings were last edited. */
   editedAt: z.number().optional(),
+  /** The admin who edited them. */
   editedBy: z.string().optional(),
 });
 export type NotificationView = z.infer<typeof notificationViewSchema>;
 
 export const notificationKinds = [
+  /** A host has begun to restart the VMs of failed hosts. */
   'failover-begun',
   /** Another host took over as owner of the failover. */
   'failover-continued',
   /** VMs wait until the failed host is confirmed to be off. */
   'failover-waits',
+  /** A failover has started all VMs that it can start now. */
   'failover-ended',
+  /** A lost host could not be fenced, so its VMs are not restarted. */
   'fencing-failed',
   /** VMs that should run cannot be started. The hosts keep trying. */
   'vms-down',
@@ -69,19 +76,26 @@ export const notificationKinds = [
   'backups-failing',
   /** All VMs are backed up as scheduled again. */
   'backups-good-again',
+  /** An admin chose "Send test". */
   'test',
 ] as const;
 export type NotificationKind = (typeof notificationKinds)[number];
 
 /** Body of a webhook request. Slack, Mattermost and similar services show `text`. */
 export const webhookBodySchema = z.object({
+  /** Version of this format. */
   format: z.literal(1),
+  /** The whole message, for people. */
   text: z.string(),
+  /** What happened. Programs should go by this, not by the text. */
   kind: z.enum(notificationKinds),
+  /** The cluster in which it happened. */
   cluster: z.object({ id: z.string(), name: z.string() }),
   /** The host that sent it. */
   host: z.string(),
+  /** When the message was made. */
   at: z.number(),
+  /** The failover that it is about, if any. */
   failover: failoverSummarySchema.optional(),
 });
 export type WebhookBody = z.infer<typeof webhookBodySchema>;

@@ -23,8 +23,9 @@ export const readinessConditionSchema = z.discriminatedUnion('kind', [
 ]);
 
 export const tierSchema = z.object({
+  /** Shown in the console and in the records of failovers. */
   name: z.string().min(1),
-  /** Highest restart priority first. If a VM is listed twice, its first position counts. */
+  /** UUIDs, highest restart priority first. If a VM is listed twice, its first position counts. */
   vms: z.array(vmUuid),
   readiness: readinessConditionSchema,
 });
@@ -58,6 +59,7 @@ export const vmRuleSchema = z.object({
 });
 
 export const groupRuleSchema = z.object({
+  /** Shown in the console and in the reasons of a plan. */
   name: z.string().min(1),
   /**
    * `keep-together`: the VMs share a host, unless one of them would stay down for it. `keep-apart`: no two
@@ -65,6 +67,7 @@ export const groupRuleSchema = z.object({
    * and none stays down for it.
    */
   kind: z.enum(['keep-together', 'keep-apart', 'keep-apart-if-possible']),
+  /** UUIDs of the members. */
   vms: z.array(vmUuid),
 });
 
@@ -99,15 +102,19 @@ export const policySchema = z.object({
   revision: z.number().int().nonnegative(),
   /** VMs that no tier lists come last, in the last tier, ordered by name. */
   tiers: z.array(tierSchema).min(1),
+  /** What must stay free on a host that gets a VM. */
   thresholds: z.object({
+    /** For hosts that have no thresholds of their own. */
     cluster: thresholdsSchema,
     /** Thresholds of single hosts, by host name. */
     hosts: z.record(hostName, thresholdsSchema.partial()),
     overCpu: overCpuSchema,
   }),
+  /** Where VMs may start. */
   rules: z.object({
     /** By VM UUID. */
     vms: z.record(vmUuid, vmRuleSchema),
+    /** Rules that keep VMs together or apart. */
     groups: z.array(groupRuleSchema),
   }),
   failover: failoverSettingsSchema,

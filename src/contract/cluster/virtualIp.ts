@@ -38,13 +38,19 @@ export const virtualIpSpecSchema = z
 export type VirtualIpSpec = z.infer<typeof virtualIpSpecSchema>;
 
 export const virtualIpSchema = z.object({
+  /** The name that the admin gave it. */
   name: z.string(),
+  /** An IPv4 or IPv6 address. */
   address: z.string(),
+  /** Prefix length of its network. */
   prefixLength: z.number().int(),
+  /** The interface that carries it, if the admin chose one. */
   networkCard: z.string().optional(),
+  /** The host that has it whenever possible. */
   preferredHost: z.string().optional(),
   /** The host that currently has the address. */
   on: z.string().nullable(),
+  /** State of its Pacemaker resource. */
   state: z.enum(['started', 'stopped', 'failed', 'unknown']),
   /** The host on which it could not be brought up, and why. */
   failure: z.string().optional(),

@@ -22,18 +22,27 @@ const bytes = z.number().int().nonnegative();
 const percent = z.number().min(0);
 
 export const systemSectionSchema = z.object({
+  /** The host name of the machine. */
   hostname: z.string(),
   /** Node name in the cluster. Equals the hostname until the host belongs to a cluster. */
   nodeName: z.string(),
+  /** From `/etc/machine-id`. */
   machineId: z.string(),
+  /** From `/etc/os-release`. */
   distribution: z.object({ id: z.string(), version: z.string(), prettyName: z.string() }),
+  /** Release of the running kernel. */
   kernel: z.string(),
+  /** When the host booted. */
   bootedAt: epochMs,
+  /** Version of the host program. */
   vmclVersion: z.string(),
+  /** What runs the VMs. */
   hypervisor: z.object({
+    /** `embedded`: simulated, in the embedded cluster. */
     kind: z.enum(['libvirt', 'embedded']),
     /** Version of the hypervisor. Absent if it does not answer. */
     version: z.string().optional(),
+    /** True if it answers. */
     reachable: z.boolean(),
   }),
   /** Current problems of this host. Never contains findings of severity `ok`. */
@@ -41,9 +50,11 @@ export const systemSectionSchema = z.object({
 });
 
 export const loadSectionSchema = z.object({
+  /** Number of processor cores. */
   cores: z.number().int().positive(),
   /** Use of all cores together, 0 to 100. */
   cpuPercent: percent,
+  /** All memory of the host. */
   memoryTotal: bytes,
   /** Memory that a new VM could get without swapping (MemAvailable). */
   memoryFree: bytes,
@@ -58,33 +69,42 @@ export const loadSectionSchema = z.object({
 export const protectionSchema = z.object({
   /** False if one of the findings is an error: the VM could not be started on another host. */
   protected: z.boolean(),
+  /** What prevents or endangers a start on another host. */
   findings: z.array(findingSchema),
 });
 
 export const vmSchema = z.object({
+  /** UUID of the VM. */
   uuid: z.string(),
+  /** Name of the VM. */
   name: z.string(),
+  /** As the hypervisor reports it. */
   state: z.enum(vmStates).catch('unknown'),
   /** Why it is paused. Absent unless `state` is `paused`. */
   pause: pauseSchema.optional(),
   /** When the state last changed. Absent if it has not changed since vmcl started. */
   stateSince: epochMs.optional(),
+  /** The memory that it is configured with. */
   memory: bytes,
   /** True if its memory comes from the host's huge pages, which are not part of the free memory. */
   hugePages: z.literal(true).optional(),
+  /** Number of its virtual CPUs. */
   vcpus: z.number().int().positive(),
   /**
    * SHA-256 (hex) of everything that must match for the definition on the quorum disk to be current: XML,
    * NVRAM, TPM state.
    */
   definitionHash: z.string(),
+  /** Its disks: the name in the VM, where the data is, and whether that is shared storage. */
   disks: z.array(z.object({ target: z.string(), source: z.string().optional(), shared: z.boolean() })),
+  /** True if libvirt's own autostart is on. */
   autostart: z.boolean(),
   /**
    * Set if libvirt's autostart is off because vmcl starts this VM itself, in restart order, when its host
    * comes up.
    */
   startedByVmcl: z.boolean().optional(),
+  /** Whether a failover could restart it. */
   protection: protectionSchema,
 });
 
@@ -114,6 +134,7 @@ function notUnderstood(value: unknown, reason: string): z.infer<typeof vmSchema>
 export const vmsSectionSchema = z.object({
   /** Storage that holds the disks of these VMs. */
   storage: z.array(vmStorageSchema).optional(),
+  /** The VMs that are defined on this host. */
   vms: z.array(
     vmSchema.catch(({ value, issues: [issue] }) =>
       notUnderstood(
@@ -125,12 +146,17 @@ export const vmsSectionSchema = z.object({
 });
 
 export const storedDefinitionSchema = z.object({
+  /** UUID of the VM. */
   uuid: z.string(),
+  /** Name of the VM. */
   name: z.string(),
+  /** The `definitionHash` that the VM had when it was saved. */
   hash: z.string(),
+  /** When it was saved. */
   savedAt: epochMs,
-  /** Memory in bytes and number of vCPUs of the VM. Absent if they cannot be read. */
+  /** Memory of the VM. Absent if it cannot be read. */
   memory: bytes.optional(),
+  /** Number of its virtual CPUs. Absent if it cannot be read. */
   vcpus: z.number().int().positive().optional(),
   /**
    * `current`: matches the VM as the hypervisor has it now. `orphan`: the VM no longer exists on its home
@@ -143,10 +169,15 @@ export const storedDefinitionSchema = z.object({
  * Result of a sync. A problem of severity `error` means that something was not saved; its `title` says what.
  */
 export const syncReportSchema = z.object({
+  /** When it ran. */
   at: epochMs,
+  /** Number of definitions that were saved. */
   written: z.number().int(),
+  /** Number of those that were current. */
   unchanged: z.number().int(),
+  /** Number of those that were removed. */
   removed: z.number().int(),
+  /** What went wrong. An `error` means that something was not saved. */
   problems: z.array(findingSchema),
 });
 
@@ -161,20 +192,29 @@ export const quorumDisksSectionSchema = z.object({
       last: syncReportSchema.optional(),
     })
     .optional(),
+  /** One entry for each mounted disk. */
   disks: z.array(
     z.object({
+      /** The host that it belongs to. */
       home: z.string(),
+      /** Its device or image file. */
       source: z.string(),
+      /** Size of its file system. */
       size: bytes,
+      /** Space in use. */
       used: bytes,
+      /** True if it cannot be written. */
       readOnly: z.boolean(),
+      /** When the last complete sync wrote to it. */
       lastSyncAt: epochMs.nullable(),
+      /** The VM definitions on it. */
       definitions: z.array(
         storedDefinitionSchema.catch(({ value }) => ({
           ...named(value),
           ...{ hash: '', savedAt: 0, state: 'unreadable' as const },
         })),
       ),
+      /** Problems of this disk. */
       problems: z.array(findingSchema),
     }),
   ),
@@ -183,11 +223,13 @@ export const quorumDisksSectionSchema = z.object({
 /** The policy of the cluster as this host reads it. */
 export const policySectionSchema = z.object({
   /**
-   * Null if this host belongs to no cluster, or if no one has edited the policy yet and `initialPolicy`
+   * Null if this host belongs to no cluster, or if no one has edited the policy yet and the initial one
    * applies.
    */
   policy: policySchema.nullable(),
+  /** When the policy was last edited. */
   editedAt: epochMs.optional(),
+  /** The admin who edited it. */
   editedBy: z.string().optional(),
   /**
    * Hosts in maintenance, by name. They take no VMs in a failover. `since`: by the clock of the host that
@@ -218,18 +260,28 @@ export const failoverSectionSchema = z.object({
   /** The moves of VMs that this host carries out (maintenance, failback), or the last ones that ended. */
   moves: z
     .object({
+      /** Why they are moved. */
       reason: z.enum(['maintenance', 'failback', 'shutdown', 'migration']),
+      /** When the moves began. */
       startedAt: epochMs,
+      /** When they ended. */
       endedAt: epochMs.optional(),
+      /** True if they were cancelled. */
       cancelled: z.boolean(),
+      /** One entry for each VM. */
       vms: z.array(
         z.object({
+          /** UUID of the VM. */
           uuid: z.string(),
+          /** Name of the VM. */
           name: z.string(),
+          /** The host that it goes to. */
           to: z.string().optional(),
+          /** How far its move is. */
           state: z.enum(['waiting', 'moving', 'moved', 'failed', 'stays']),
           /** Progress of a migration, 0 to 100. */
           percent: z.number().optional(),
+          /** Why it failed, or stays. */
           reason: z.string().optional(),
           /** When an admin requested it. Absent if no admin did. */
           askedAt: z.number().optional(),
@@ -242,13 +294,19 @@ export const failoverSectionSchema = z.object({
    * start.
    */
   rejoined: z.boolean(),
+  /** Problems of failovers and moves, such as VMs that stay down. */
   problems: z.array(findingSchema),
 });
 
 /** This host's history: failovers, newest first, at most 200, and the latest other events. */
 export const historySectionSchema = z.object({
-  /** `details`: only for the latest failovers, and not for a rejoin. */
-  failovers: z.array(failoverSummarySchema.extend({ details: failoverDetailsSchema.optional() })),
+  /** Newest first, at most 200. Only the latest have `details`, and rejoins have none. */
+  failovers: z.array(
+    failoverSummarySchema.extend({
+      /** Times, fencing, and the result for each VM. */
+      details: failoverDetailsSchema.optional(),
+    }),
+  ),
   /**
    * IDs of failovers that this host is currently carrying out. They are in the same section as the records,
    * so that a record that has not ended and is not listed here is known to be interrupted.
@@ -259,14 +317,18 @@ export const historySectionSchema = z.object({
 });
 
 export const sectionSchemas = {
+  /** The machine, its hypervisor and its host program. */
   system: systemSectionSchema,
+  /** Use of processors and memory. */
   load: loadSectionSchema,
+  /** The VMs of this host, and their storage. */
   vms: vmsSectionSchema,
   cluster: clusterSectionSchema,
   quorumDisks: quorumDisksSectionSchema,
   policy: policySectionSchema,
   failover: failoverSectionSchema,
   history: historySectionSchema,
+  /** Jobs, repositories, and the backups of this host. */
   backups: backupsSectionSchema,
   trials: trialsSectionSchema,
 } as const;
@@ -279,8 +341,10 @@ export type Sections = { [K in SectionName]: z.infer<(typeof sectionSchemas)[K]>
 
 /** Output of `vmcl status --json`. A section that could not be read is missing, and `errors` says why. */
 export const hostStatusSchema = z.object({
+  /** When the state was read. */
   at: epochMs,
   sections: knownSectionsSchema,
+  /** Why sections are missing. If there are any, `vmcl status` exits with 6. */
   errors: z.array(findingSchema),
 });
 

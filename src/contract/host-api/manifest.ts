@@ -52,18 +52,26 @@ export const manifestSchema = z.object({
 
 /** The cluster's name, and how to reach this host's own quorum disk and those of the others. */
 export const hostConfigSchema = z.object({
+  /** Version of this format. */
   format: z.literal(1),
+  /** Assigned at deployment. Identifies the cluster, since names may repeat. */
   clusterId: z.string(),
+  /** The name that the admin gave the cluster. */
   clusterName: z.string(),
+  /** The name of this host in the cluster. */
   nodeName: z.string(),
+  /** The quorum disk of each host. */
   quorumDisks: z.array(
     z.object({
+      /** The host that it belongs to. */
       home: z.string(),
+      /** A block device, or an image file. */
       kind: z.enum(['device', 'image']),
       /** Device path, or path of the image file on shared storage. */
       source: z.string(),
     }),
   ),
+  /** The fence method, and the paths of the poison-pill disks. */
   fencing: z.object({
     method: z.enum(['sbd-disk', 'sbd-watchdog', 'agent']),
     devices: z.array(z.string()),
@@ -74,6 +82,7 @@ export const hostConfigSchema = z.object({
    */
   dispatch: z
     .object({
+      /** TCP port of the sshd that answers other hosts. */
       port: z.number().int().min(1).max(65535),
       /** Node name → addresses, best first: those on the heartbeat networks. */
       hosts: z.record(z.string(), z.array(z.string()).min(1)),

@@ -8,6 +8,7 @@ export const vmStorageSchema = z.object({
   folder: z.string(),
   /** What is mounted there. On shared storage, equal sources on several hosts mean the same file system. */
   source: z.string(),
+  /** True if it is shared storage. */
   shared: z.boolean(),
   /** Total and free space for VMs, in bytes. Null if the storage does not answer. */
   space: z.object({ size: bytes, free: bytes }).nullable(),

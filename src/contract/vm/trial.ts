@@ -11,6 +11,7 @@ export const trialObstacleSchema = z.object({
   title: z.string(),
   /** Error message of the hypervisor. */
   cause: z.string().optional(),
+  /** What the admin can do about it. */
   remedy: z.string().optional(),
   /**
    * Set if the path of a disk leads to another file there. The VM would run with the wrong data, so it is not
@@ -22,8 +23,9 @@ export const trialObstacleSchema = z.object({
 
 /** Something of its host that the VM has for itself: passed-through devices of one type, or huge pages. */
 export const trialDeviceSchema = z.object({
-  /** "GPU 10de:1eb8" */
+  /** What it is, e.g. "GPU 10de:1eb8". */
   type: z.string(),
+  /** How many the VM needs. */
   needed: z.number().int().positive(),
   /** How many this host had free. */
   free: z.number().int().nonnegative(),
@@ -34,7 +36,9 @@ export const lackText = ({ type, needed }: Pick<TrialDevice, 'type' | 'needed'>)
   needed === 1 ? `no free ${type}` : `fewer than ${needed} free ${type}`;
 
 export const trialSchema = z.object({
+  /** UUID of the VM. */
   uuid: z.string(),
+  /** Name of the VM. */
   name: z.string(),
   /** The VM's home host. */
   home: z.string(),
@@ -42,16 +46,21 @@ export const trialSchema = z.object({
   at: z.number().int().nonnegative(),
   /** SHA-256 (hex) of the tested definition. */
   definition: z.string(),
-  /** Empty if the VM started. */
+  /** What prevents it from starting on this host. Empty if it started. */
   obstacles: z.array(trialObstacleSchema),
   /** Parts of the VM that a trial cannot test: "shared memory". */
   leftOut: z.array(z.string()),
-  /** Absent if the VM needs none. */
+  /** Passed-through devices and huge pages. Absent if the VM needs none. */
   devices: z.array(trialDeviceSchema).optional(),
 });
 
 /** The trials that a host has done. `host`: its node name. */
-export const trialsSectionSchema = z.object({ host: z.string(), trials: z.array(trialSchema) });
+export const trialsSectionSchema = z.object({
+  /** Name of this host in the cluster. */
+  host: z.string(),
+  /** The last trial of each VM. */
+  trials: z.array(trialSchema),
+});
 
 export type TrialObstacle = z.infer<typeof trialObstacleSchema>;
 export type TrialDevice = z.infer<typeof trialDeviceSchema>;

@@ -29,17 +29,12 @@ export const isRunning = (state: VmState): boolean => state === 'running' || sta
 /** True if the VM is confirmed to have no process. False for `unknown`. */
 export const isOff = (state: VmState): boolean => state === 'shut-off' || state === 'crashed';
 
-/**
- * Why a VM is paused.
- *
- * | reason | cause |
- * |---|---|
- * | `admin` | someone paused it with the hypervisor's tools |
- * | `no-space`, `io-error` | the hypervisor: the storage of a disk is full, or fails |
- * | `busy` | the hypervisor, temporarily: it migrates, saves or starts the VM |
- * | `fault` | the hypervisor: the guest crashed or its watchdog fired |
- */
+/** Why a VM is paused. */
 export const pauseSchema = z.object({
+  /**
+   * `admin`: someone paused it. `no-space`, `io-error`: its storage is full, or fails. `busy`: it is being
+   * migrated, saved or started. `fault`: the guest crashed, or its watchdog fired.
+   */
   reason: z.enum(['admin', 'no-space', 'io-error', 'busy', 'fault', 'unknown']).catch('unknown'),
   /** Targets of the disks that failed, if the hypervisor reports them. */
   disks: z.array(z.string()).default([]),

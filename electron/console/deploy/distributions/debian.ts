@@ -24,11 +24,11 @@ const statesAndJournal =
 export const debian: Distribution = {
   family: 'debian',
   tested: [
-{ id: 'debian', version: '12' },
-{ id: 'debian', version: '13' },
-// The simulated hosts of the embedded cluster.
-{ id: 'minime-embedded', version: '12' },
-],
+    { id: 'debian', version: '12' },
+    { id: 'debian', version: '13' },
+    // The simulated hosts of the embedded cluster.
+    { id: 'minime-embedded', version: '12' },
+  ],
   packages: {
     corosync: ['corosync'],
     pacemaker: ['pacemaker'],

@@ -22,6 +22,7 @@ export function describeDistribution(text: string): HostFacts['distribution'] {
     version,
     prettyName: release['PRETTY_NAME'] ?? release['ID'] ?? 'an unknown distribution',
     family: family ?? 'unknown',
-    tested: family !== null && families[family].tested.some((one) => one.id === id && one.version === version),
+    tested:
+      family !== null && families[family].tested.some((one) => one.id === id && one.version === version),
   };
 }

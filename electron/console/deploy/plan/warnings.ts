@@ -15,6 +15,7 @@ export const untestedRelease = ({ node, release }: Pick<Inspection, 'node' | 're
   severity: 'warning',
   host: node.name,
   title: `Deployment is untested on ${release.prettyName}.`,
-  cause: 'Package names, paths and security rules may differ from those of Debian 12 and 13, which are tested.',
+  cause:
+    'Package names, paths and security rules may differ from those of Debian 12 and 13, which are tested.',
   remedy: 'Try it on test machines first. It ends with a trial start, which shows whether VMs run there.',
 });

@@ -30,6 +30,13 @@ it.each([
   ['Debian GNU/Linux forky/sid', 'ID=debian'],
   ['Rocky Linux 9.4', 'ID="rocky"\nID_LIKE="rhel centos fedora"\nVERSION_ID="9.4"'],
 ])('calls %s untested', async (name, rest) => {
-  const warning = { id: 'untested-distribution', severity: 'warning', title: `Deployment is untested on ${name}.` };
-  expect(await wizardOn(`PRETTY_NAME="${name}"\n${rest}\n`)).toMatchObject({ check: [warning], review: [warning] });
+  const warning = {
+    id: 'untested-distribution',
+    severity: 'warning',
+    title: `Deployment is untested on ${name}.`,
+  };
+  expect(await wizardOn(`PRETTY_NAME="${name}"\n${rest}\n`)).toMatchObject({
+    check: [warning],
+    review: [warning],
+  });
 });

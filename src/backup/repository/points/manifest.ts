@@ -23,11 +23,11 @@ const isCounts = (value: unknown): boolean =>
 export const diskSchema = z.object({
   /** Name of the disk in the VM: vda, sdb, … */
   target: targetSchema,
-  /** In bytes. */
+  /** Size of the disk as the guest sees it, in bytes. */
   size: z.number().int().positive(),
   /**
-   * `parent`: the point whose image of the same disk holds the data missing in this one. Null if it is
-   * complete.
+   * Its file in the folder of the point. `parent`: the point whose image of the same disk holds the data
+   * missing in this one. Null if it is complete.
    */
   image: z.object({
     file: insideSchema,
@@ -55,12 +55,15 @@ export const diskSchema = z.object({
 });
 
 export const manifestSchema = z.object({
+  /** Version of this format. */
   format: z.literal(1),
+  /** Name of the folder of the point. A point that was moved is refused. */
   name: pointNameSchema,
   /** Increases with every point of a VM. Orders the points, since clocks may be set back. */
   number: z.number().int().positive().max(1e9),
-  /** The name is used for restored files. */
+  /** The VM. Its name is used for restored files. */
   vm: z.object({ uuid: vmUuidSchema, name: z.string().regex(/^[^/\0\n]+$/) }),
+  /** The host that made the backup. */
   host: z.string(),
   /**
    * `clean`: the guest agent froze the file systems, or the VM was shut down. `crash`: the disks are as after
@@ -69,6 +72,7 @@ export const manifestSchema = z.object({
   consistency: z.enum(['clean', 'crash']),
   /** The libvirt checkpoint created at the same moment. */
   checkpoint: z.string().nullable(),
+  /** One entry for each disk that was backed up. */
   disks: z.array(diskSchema),
   /** Definition, NVRAM and TPM state. */
   files: z.array(z.object({ path: insideSchema, sha256: sha256Schema })),

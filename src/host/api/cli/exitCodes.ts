@@ -2,6 +2,7 @@ import type { ErrorInfo, ErrorKind } from '../../../contract/errors.ts';
 
 /** Exit codes of `vmcl`. Scripts and the resource agent may branch on them. */
 export const exitCodes = {
+  /** Success. */
   done: 0,
   /** A defect, or a tool that failed. */
   failed: 1,
@@ -11,6 +12,7 @@ export const exitCodes = {
   notFound: 3,
   /** Refused because it would do damage: the disk belongs to another host, or is in use. */
   refused: 4,
+  /** Storage is damaged, full or cannot be written, or a restore point cannot be trusted. */
   storage: 5,
   /** Done, except for the reported problems. */
   partly: 6,

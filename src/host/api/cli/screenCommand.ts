@@ -14,7 +14,10 @@ interface ScreenContext {
 
 /** `vmcl screen`: the console runs it to show the screen of a VM. */
 export function addScreenCommand(program: Command, { runner, clock, terminal, finish }: ScreenContext): void {
-  program.command('screen <uuid>', { hidden: true }).action(async (uuid: string) => {
+  const command = program
+    .command('screen <uuid>', { hidden: true })
+    .description('pass on the screen of a VM; run by the console');
+  command.action(async (uuid: string) => {
     await showScreen(uuid, { runner, clock }, terminal);
     finish(exitCodes.done);
   });

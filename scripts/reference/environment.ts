@@ -1,0 +1,32 @@
+import { code, page, table } from './markdown.ts';
+
+/** The variables of Minime's own that the product reads. A test compares this list with the source. */
+export const variables: Readonly<Record<string, readonly [readBy: string, meaning: string]>> = {
+  MINIME_DATA: [
+    'the console',
+    'The folder for hosts and settings. Default: `minime` in `$XDG_CONFIG_HOME` or `~/.config`; on macOS `~/Library/Application Support/Minime`; on Windows `Minime` in `%APPDATA%`.',
+  ],
+  MINIME_BROWSER: [
+    'the web shell',
+    'The Chromium browser that shows the window. Default: one that is installed.',
+  ],
+  MINIME_LOG_LEVEL: [
+    'the console',
+    'How much it logs to standard error: `trace`, `debug`, `info`, `warn` (the default), `error`, `fatal` or `silent`.',
+  ],
+  VMCL_LOG: ['`vmcl`', 'The same for the host program, whose services log to the journal. Default: `info`.'],
+  MINIME_COMMAND: [
+    'the console, on hosts',
+    'Not for you to set: the console marks the commands that it runs with it, so that it cancels no other process.',
+  ],
+};
+
+export const environmentPage = (): string =>
+  page(
+    'Environment variables',
+    table(
+      ['variable', 'read by', 'meaning'],
+      Object.entries(variables).map(([name, cells]) => [code(name), ...cells]),
+    ),
+    'Like `ssh`, the console finds your SSH agent through `SSH_AUTH_SOCK`. On Linux it opens a window only if `DISPLAY` or `WAYLAND_DISPLAY` is set.',
+  );
