@@ -9,7 +9,7 @@ import { shots } from './shots/index.ts';
 /**
  * Takes screenshots of the renderer's screens with scripted data, and lists what axe finds and what is cut off. For a
  * quick look while working on the renderer. `tsx test/ui/look.ts --out DIR [--only NAME,NAME…] [--theme dark]
- * [--size 1100x700] [--long-names]`
+ * [--size 1100x700] [--long-names]`. With `--docs` it renews those that the documentation shows.
  */
 const { values } = parseArgs({
   options: {
@@ -18,6 +18,7 @@ const { values } = parseArgs({
     theme: { type: 'string' },
     size: { type: 'string' },
     'long-names': { type: 'boolean', default: false },
+    docs: { type: 'boolean', default: false },
     'no-axe': { type: 'boolean', default: false },
   },
 });
@@ -25,18 +26,24 @@ const { values } = parseArgs({
 const harness = await buildHarness();
 const browser = await openBrowser();
 
-const out = path.resolve(values.out);
+const out = values.docs
+  ? path.resolve(import.meta.dirname, '../../docs/screenshots')
+  : path.resolve(values.out);
 await mkdir(out, { recursive: true });
 const sizes = (values.size === undefined ? ['1440x900'] : [values.size]).map((size) =>
   size.split('x').map(Number),
 );
-const themes = values.theme === undefined ? ['light', 'dark'] : [values.theme];
+const themes = values.theme === undefined ? ['light', ...(values.docs ? [] : ['dark'])] : [values.theme];
 const wanted = (values.only ?? '').split(',');
+const chosen = shots.filter(
+  ({ name, picture }) =>
+    wanted.some((part) => name.includes(part)) && (!values.docs || picture !== undefined),
+);
 let findings = 0;
 
 for (const [width = 1440, height = 900] of sizes) {
   for (const theme of themes) {
-    for (const shot of shots.filter(({ name }) => wanted.some((part) => name.includes(part)))) {
+    for (const shot of chosen) {
       const page = await openPage(browser, { viewport: { width, height }, reducedMotion: 'reduce' });
       page.on('pageerror', (error) => console.log(`${shot.name}: ${error.message}`));
       page.on('console', (message) => {
@@ -50,7 +57,8 @@ for (const [width = 1440, height = 900] of sizes) {
         findings += 1;
       }
       await page.waitForTimeout(400);
-      await page.screenshot({ path: path.join(out, `${shot.name}-${theme}-${width}.png`) });
+      const file = (values.docs ? shot.picture : undefined) ?? `${shot.name}-${theme}-${width}.png`;
+      await page.screenshot({ path: path.join(out, file) });
       const found = values['no-axe'] ? [] : [...(await axeFindings(page)), ...(await cutOff(page))];
       for (const finding of found) console.log(`${shot.name} ${theme} ${width}: ${finding}`);
       findings += found.length;

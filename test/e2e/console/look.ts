@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { axeFindings, colourRules } from '../../support/pageFindings.ts';
@@ -7,11 +7,11 @@ const screenshots = new URL('../../../docs/screenshots/', import.meta.url).pathn
 
 type Theme = 'light' | 'dark';
 
-/** With `SCREENSHOTS=1`, waits until all animations have ended, then saves a screenshot for the documentation. */
+/** With `SCREENSHOTS=1`, renews the picture of that name, if the documentation has one. */
 async function takeScreenshot(page: Page, name: string, theme: Theme): Promise<void> {
-  if (process.env.SCREENSHOTS === undefined) return;
-  mkdirSync(screenshots, { recursive: true });
-  await page.screenshot({ path: join(screenshots, `${name}-${theme}.png`), animations: 'disabled' });
+  const path = join(screenshots, `${name}-${theme}.png`);
+  if (process.env.SCREENSHOTS === undefined || !existsSync(path)) return;
+  await page.screenshot({ path, animations: 'disabled' });
 }
 
 /** By default the page follows the system's theme. */
@@ -23,7 +23,7 @@ async function useTheme(page: Page, theme: Theme): Promise<void> {
   );
 }
 
-/** Takes screenshots of a screen in both themes and returns axe's findings. */
+/** Returns axe's findings about a screen in both themes, and may renew its picture. */
 export const examine = (page: Page, name: string): Promise<string[]> =>
   findingsInBothThemes(page, name, (theme) => takeScreenshot(page, name, theme));
 

@@ -1,6 +1,18 @@
 import { CLUSTER, type Shot } from './shot.ts';
 
 export const overviewShots: readonly Shot[] = [
+  {
+    name: 'overview-at-work',
+    scenario: 'atWork',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    picture: 'cluster-light.png',
+  },
+  {
+    name: 'overview-restarted',
+    scenario: 'restarted',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    picture: 'failover-light.png',
+  },
   { name: 'overview-healthy', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'overview-confirm-hosts',

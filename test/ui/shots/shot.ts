@@ -8,6 +8,8 @@ export interface Shot {
   name: string;
   scenario: string;
   hash: string;
+  /** Its file in `docs/screenshots`, if the documentation shows it. */
+  picture?: string;
   /** The step at which the scripted core fails. */
   fail?: string;
   act?: (page: Page) => Promise<void>;

@@ -7,6 +7,7 @@ export const vmsShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/vms`,
     act: (page) => press(page, 'New VM…'),
   },
+  { name: 'vms-list', scenario: 'backedUp', hash: `#/clusters/${CLUSTER}/vms`, picture: 'vm-list-light.png' },
   { name: 'vms-storage-full', scenario: 'storageFull', hash: `#/clusters/${CLUSTER}/vms` },
   { name: 'vm-page', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/vms/uuid-files` },
   {

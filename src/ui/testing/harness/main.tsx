@@ -4,6 +4,7 @@ import { createRoot } from 'react-dom/client';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { App } from '../../shell/App.tsx';
 import { createConsoleClient } from '../../store/consoleClient.ts';
+import { atWork, restarted } from '../fixtures/atWork.ts';
 import * as backups from '../fixtures/backups.ts';
 import * as embedded from '../fixtures/embedded.ts';
 import * as failovers from '../fixtures/failovers.ts';
@@ -20,6 +21,8 @@ import '../../shell/app.css';
 
 const known: Record<string, () => Snapshot> = {
   healthy: scenarios.healthy,
+  atWork,
+  restarted,
   hostDown: scenarios.hostDown,
   softdog: scenarios.softdog,
   unconfirmed: scenarios.unconfirmed,
