@@ -3,6 +3,7 @@ import { commandPage } from './commandPage.ts';
 import { root } from './comments.ts';
 import { environmentPage } from './environment.ts';
 import { formatPages } from './formatPages.ts';
+import { limitsPage } from './limitsPage.ts';
 
 export const referenceFolder = join(root, 'docs/reference');
 
@@ -10,5 +11,6 @@ export const referenceFolder = join(root, 'docs/reference');
 export const referencePages = async (): Promise<Record<string, string>> => ({
   'vmcl.md': await commandPage(),
   'environment.md': environmentPage(),
+  'limits.md': limitsPage(),
   ...(await formatPages()),
 });

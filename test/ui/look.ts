@@ -44,7 +44,8 @@ let findings = 0;
 for (const [width = 1440, height = 900] of sizes) {
   for (const theme of themes) {
     for (const shot of chosen) {
-      const page = await openPage(browser, { viewport: { width, height }, reducedMotion: 'reduce' });
+      const viewport = { width, height: (values.docs ? shot.height : undefined) ?? height };
+      const page = await openPage(browser, { viewport, reducedMotion: 'reduce' });
       page.on('pageerror', (error) => console.log(`${shot.name}: ${error.message}`));
       page.on('console', (message) => {
         if (message.type() === 'error') console.log(`${shot.name}: ${message.text()}`);

@@ -8,7 +8,10 @@ import { type Placement, solve } from '../search/solve.ts';
 import type { Steps } from '../search/steps.ts';
 import { holds, type Tie, withTies } from './ties.ts';
 
-/** A group rule that is broken rather than leaving a VM down. */
+/**
+ * A group rule that is broken rather than leaving a VM down. Moving the whole group instead would stop or migrate
+ * VMs that have just started, while the cluster is short of a host.
+ */
 export interface YieldingRule {
   name: string;
   kind: Tie['kind'];

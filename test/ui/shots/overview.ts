@@ -12,6 +12,7 @@ export const overviewShots: readonly Shot[] = [
     scenario: 'restarted',
     hash: `#/clusters/${CLUSTER}/overview`,
     picture: 'failover-light.png',
+    height: 748,
   },
   { name: 'overview-healthy', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/overview` },
   {

@@ -10,6 +10,8 @@ export interface Shot {
   hash: string;
   /** Its file in `docs/screenshots`, if the documentation shows it. */
   picture?: string;
+  /** Height of the window, if the picture should end earlier than usual. */
+  height?: number;
   /** The step at which the scripted core fails. */
   fail?: string;
   act?: (page: Page) => Promise<void>;

@@ -12,8 +12,8 @@ const multipathWatchdogS = 15;
 
 /**
  * The admin's choice, or a default that suits the storage. `msgwaitS` is twice the watchdog timeout, so that
- * a host that cannot read its poison pill has reset itself by then: it stops feeding its watchdog
- * `readTimeoutS` + 1 s after the last successful read (sbd-inquisitor.c).
+ * a host without quorum that cannot read its poison pill has reset itself by then: it stops feeding its watchdog
+ * `readTimeoutS` + 1 s after the last successful read (sbd-inquisitor.c). A member with quorum keeps feeding it.
  */
 export function sbdTimes(spec: DeploymentSpec, hosts: readonly Pick<Inspection, 'devices'>[]): SbdTiming {
   const { fencing } = spec;

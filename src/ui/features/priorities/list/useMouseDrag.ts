@@ -29,7 +29,8 @@ const KIND = 'priority-vms';
 
 /**
  * Dragging with the mouse. The whole list is a single drop target, so that a drag over thousands of rows
- * stays cheap.
+ * stays cheap. This library uses the browser's own dragging, needs no rows that are not in the page, and adds no
+ * style elements, which the content security policy forbids.
  */
 export function useMouseDrag(scroller: RefObject<HTMLElement | null>, drag: MouseDrag) {
   const latest = useRef(drag);
