@@ -4,6 +4,7 @@ import type { Runner } from '../host/ports/runner.ts';
 import { whenNeeded } from '../host/util/whenNeeded.ts';
 import type { Boots } from './boot/boots.ts';
 import { type Images, qemuImages } from './image/images.ts';
+import type { ForVms } from './qemu/forVms.ts';
 import { libvirtDisks } from './reader/libvirtDisks.ts';
 import type { VmDisks } from './reader/vmDisks.ts';
 import type { Repository } from './repository/repository.ts';
@@ -24,7 +25,15 @@ export interface Platform {
 }
 
 export function linuxPlatform(host: Host, runner: Runner): Platform {
-  const images = qemuImages(runner);
+  // Backups need none of it, and take about as long as loading their program.
+  const load = async (): Promise<ForVms> => (await import('./qemu/linuxForVms.ts')).linuxForVms(runner);
+  const forVms: ForVms = {
+    mustReach: async (xml, folder) => await (await load()).mustReach(xml, folder),
+    handOver: async (xml, path) => await (await load()).handOver(xml, path),
+    serve: async (xml, socket) => await (await load()).serve(xml, socket),
+    lacks: async (xml, made) => await (await load()).lacks(xml, made),
+  };
+  const images = { ...qemuImages(runner), forVms };
   return {
     ...{ host, images },
     disks: libvirtDisks(host, runner),

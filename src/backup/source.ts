@@ -14,17 +14,20 @@ export async function allPoints(
   platform: Storage,
   place: string,
   vm: string,
+  anyKey = false,
 ): Promise<Points & { repository: Repository }> {
   const repository = await openRepository(platform, place);
-  return { repository, ...(await pointsOf(repository, vm, await signingKeys(platform.host))) };
+  const keys = anyKey ? undefined : await signingKeys(platform.host);
+  return { repository, ...(await pointsOf(repository, vm, keys)) };
 }
 
 /** One restore point of a VM, for reading. Rejects with `not-found`, or with `storage` if it is damaged. */
 export async function findSource(
   platform: Storage,
   { folder, vm, point: name }: InPoint,
+  anyKey = false,
 ): Promise<Omit<Source, 'signal'>> {
-  const { good: points, bad } = await allPoints(platform, folder, vm);
+  const { good: points, bad } = await allPoints(platform, folder, vm, anyKey);
   const point = points.find(({ manifest }) => manifest.name === name);
   if (point !== undefined) return { images: platform.images, points, point };
   throw missing(name, bad.find((each) => each.name === name)?.problem);

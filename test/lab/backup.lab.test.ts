@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { diskKindTests } from './backup/diskKinds.ts';
 import { faultTests } from './backup/faults.ts';
+import { qemuUserTests } from './backup/qemuUser.ts';
 import { ballastBytes, ballastOf, Recorder, recordsOf } from './backup/recorder.ts';
 import { type Backup, BackupSite } from './backup/site.ts';
 
@@ -50,14 +51,14 @@ test('every restore point holds what the guest had written, restored by Minime o
     expect(count).toBeGreaterThan(last);
     last = count;
   }
-  const [one, other] = await Promise.all(
-    ['alone-vda.raw', 'alone-vdb.raw'].map((name) => ballastOf(shared(name))),
-  );
-  expect(other?.subarray(0, one?.length).equals(one ?? Buffer.alloc(0))).toBe(true);
+  const [one, other] = [await ballastOf(shared('alone-vda.raw')), await ballastOf(shared('alone-vdb.raw'))];
+  expect(one.subarray(0, ballastBytes).equals(Buffer.alloc(ballastBytes))).toBe(false);
+  expect(other.subarray(0, one.length).equals(one)).toBe(true);
 });
 
 faultTests(() => ({ site, guest }));
 diskKindTests(() => site);
+qemuUserTests(() => site);
 
 test('a stopped VM is backed up with its UEFI variables, and restored with them as a new VM', async () => {
   await site.lab.addVm(site.host, { name: 'uefi', nvram: true });
@@ -110,6 +111,7 @@ test('a VM runs from its restore point at once; the point is kept until the disk
   expect(await inUse()).toBe('');
   await site.lab.stopVm(site.host, 'quick');
   expect(await site.shell('virsh dumpxml quick --inactive')).not.toContain(site.repository);
+  await site.expectPrivate();
   await site.shell(
     'for disk in vda vdb; do qemu-img convert -O raw /srv/vms/quick-$disk.qcow2 /srv/vms/quick-$disk.raw; done',
   );
@@ -127,6 +129,7 @@ test('a restore point is test-started on its own, its screen is saved, and nothi
   const folder = (await site.shell(`ls -d ${site.repository}/$(virsh domuuid ${vm})/*Z | tail -n 1`)).trim();
   expect(await site.shell(`head -c 4 ${folder}/screen.png`)).toContain('PNG');
   expect(await domains()).toBe(before);
+  await site.expectPrivate();
   await site.mustVmcl('verify', vm, '-r', site.repository);
 
   const killed = site.vmcl('test-boot', vm, '-r', site.repository);

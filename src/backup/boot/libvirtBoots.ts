@@ -11,11 +11,12 @@ import { bootVm, filesLeftBy } from '../../host/linux/libvirt/trial/mark.ts';
 import { Virsh } from '../../host/linux/libvirt/virsh.ts';
 import type { Runner } from '../../host/ports/runner.ts';
 import { withoutLinks } from '../../host/util/unfollowing.ts';
-import type { LowerImage } from '../image/image.ts';
+import { isServed, type ServedImage } from '../image/image.ts';
 import type { Images } from '../image/images.ts';
 import { mustNotDelayFailover } from '../reader/guard.ts';
 import { withDocuments } from '../reader/virshDocuments.ts';
 import { changeDefinition } from '../restore/definition.ts';
+import { mustBeServed } from '../served/imageBelow.ts';
 import type { BootedVm, BootOptions, Boots } from './boots.ts';
 import { bootCleanup } from './endOfBoot.ts';
 import { isolatedDomain } from './isolatedDomain.ts';
@@ -70,8 +71,9 @@ async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Pla
   const { uid, gid } = await stat(libvirtPaths.state);
   await mkdir(folder, { mode: 0o700 });
   await chown(folder, uid, gid);
-  const disks = new Map<string, { path: string; format: 'qcow2'; below: LowerImage }>();
+  const disks = new Map<string, { path: string; format: 'qcow2'; below: ServedImage }>();
   for (const [target, { below, size }] of all) {
+    if (!isServed(below)) throw new Error('QEMU gets no files of a repository');
     const path = join(folder, `${target}.qcow2`);
     await images.layer?.({ path, format: 'qcow2', backing: below }, size);
     disks.set(target, { path, format: 'qcow2', below });
@@ -82,6 +84,12 @@ async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Pla
   });
   const nvramPath = join(folder, 'nvram.fd');
   const xml = changeDefinition(isolated, { disks, nvramPath });
+  await mustBeServed(
+    images,
+    xml,
+    [...disks.values()].map(({ below }) => below),
+  );
+  for (const { path } of disks.values()) await images.forVms?.handOver(xml, path);
   const { nvramPath: hasNvram, tpm } = parseDomain(xml);
   if (hasNvram !== undefined) await writeNvram(nvramPath, content.nvram);
   if (tpm === 'emulated') await writeTpm(uuid, content.tpm, await swtpmOwner(runner));

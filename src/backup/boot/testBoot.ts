@@ -3,20 +3,23 @@ import type { LowerImage } from '../image/image.ts';
 import type { Platform } from '../platform.ts';
 import type { Source } from '../repository/images/readChecked.ts';
 import { noteBoot } from '../repository/points/bootNotes.ts';
-import { contentOf } from '../repository/points/points.ts';
+import { contentOf, imageOf } from '../repository/points/points.ts';
 import { imageBelow } from '../served/imageBelow.ts';
 import type { BootOptions } from './boots.ts';
 
 /** Starts a restore point to see whether it boots, and stores the result beside it. */
 export async function testBoot(
-  { host, boots }: Platform,
+  { host, boots, images }: Platform,
   { points, point }: Omit<Source, 'signal'>,
   options: BootOptions,
 ): Promise<BootReport> {
   const { disks, consistency, checkpoint } = point.manifest;
   const booted = new Map<string, { below: LowerImage; size: number }>();
   for (const disk of disks) {
-    const below = await imageBelow(host, { points, point }, disk);
+    const below =
+      images.layer === undefined
+        ? imageOf(points, point, disk)
+        : await imageBelow(host, { points, point }, disk);
     booted.set(disk.target, { below, size: disk.size });
   }
   const vm = {

@@ -31,7 +31,7 @@ export interface ServedImage {
   name: string;
 }
 
-/** What a VM's own image can build on. */
+/** What a test boot reads from. QEMU gets served disks, the guests of embedded hosts files. */
 export type LowerImage = ImageFile | ServedImage;
 
 export const isServed = (image: LowerImage): image is ServedImage => 'socket' in image;

@@ -1,13 +1,6 @@
 import type { Runner } from '../../host/ports/runner.ts';
-import {
-  type DiskImage,
-  type Image,
-  type ImageFile,
-  type ImageFormat,
-  isServed,
-  type LowerImage,
-  type ServedImage,
-} from './image.ts';
+import type { ForVms } from '../qemu/forVms.ts';
+import { type DiskImage, type Image, type ImageFile, type ImageFormat, type ServedImage } from './image.ts';
 import {
   backingOptions,
   canClone,
@@ -16,7 +9,6 @@ import {
   resizeImage,
   setCowExtentSize,
 } from './makeImage.ts';
-import { checkHeaders } from './nodeGraph.ts';
 import { openImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
 
@@ -44,9 +36,11 @@ export interface Images {
    * Creates a disk at this path that holds no data yet and reads from its `backing`. Undefined if images
    * cannot build on others here.
    */
-  layer?(file: Omit<DiskImage, 'backing'> & { backing: LowerImage }, size: number): Promise<void>;
+  layer?(file: Omit<DiskImage, 'backing'> & { backing: ServedImage }, size: number): Promise<void>;
   resize(file: ImageFile, size: number): Promise<void>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;
+  /** Undefined if VMs can use whatever this program can, as on embedded hosts. */
+  readonly forVms?: ForVms;
   /** Format of the disks that VMs get. */
   readonly vmFormat: ImageFormat;
   /** Real path of a file that the hypervisor knows by this path. */
@@ -68,11 +62,7 @@ export const qemuImages = (runner: Runner): Images => ({
     else await runner.must(['qemu-img', 'create', '-q', '-f', format, path, String(size)]);
   },
   layer: async ({ path, backing }, size) => {
-    if (!isServed(backing)) await checkHeaders(backing);
-    const below: [string, ImageFormat] = isServed(backing)
-      ? [urlOf(backing), 'raw']
-      : [backing.path, backing.format];
-    await createQcow2(runner, path, size, backingOptions(...below));
+    await createQcow2(runner, path, size, backingOptions(urlOf(backing), 'raw'));
   },
   resize: (file, size) => resizeImage(runner, file, size),
   open: (file, mode) => openImage(runner, file, mode),

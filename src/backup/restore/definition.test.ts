@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
-import type { ImageFile } from '../image/image.ts';
 import { domain } from '../testing/domain.ts';
 import { changeDefinition } from './definition.ts';
 
@@ -20,17 +19,6 @@ describe('the definition of a restored VM', () => {
     expect(xml).toContain('<source file="/srv/debian.iso">');
     expect(xml).not.toContain('52:54:00');
     expect(xml).not.toContain('/dev/vg/web');
-  });
-
-  it('names every image below a disk that is not copied yet, and declares that the last one has no backing file', () => {
-    const below: ImageFile = { path: '/r/2', format: 'qcow2', backing: { path: '/r/1', format: 'raw' } };
-    const disks = new Map([['vda', { path: '/srv/web.qcow2', format: 'qcow2', below }]]);
-    const xml = changeDefinition(domain, { disks, nvramPath: '' });
-    expect(xml).toContain(
-      '<source file="/srv/web.qcow2"></source><backingStore type="file"><format type="qcow2"></format><source file="/r/2"></source>' +
-        '<backingStore type="file"><format type="raw"></format><source file="/r/1"></source><backingStore></backingStore></backingStore></backingStore>',
-    );
-    expect(parseDomain(xml).disks[0]?.below).toEqual(['/r/2', '/r/1']);
   });
 
   it('makes the VM wait for a disk that its host serves, unless that is only for a test', () => {

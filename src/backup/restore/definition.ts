@@ -1,5 +1,5 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { type ImageFile, isServed, type LowerImage, type ServedImage } from '../image/image.ts';
+import type { ServedImage } from '../image/image.ts';
 import {
   attributesOf,
   childrenOf,
@@ -30,7 +30,7 @@ export interface Change {
 interface NewDisk {
   path: string;
   format: string;
-  below?: LowerImage;
+  below?: ServedImage;
 }
 
 /** How long QEMU tries to connect again, in seconds. libvirt before 9.1 ignores it. */
@@ -90,9 +90,9 @@ function replaceDisk(disk: Element, { path, format, below }: NewDisk, isPatient:
     rest.unshift(driver);
   }
   attributesOf(driver).type = format;
-  const waits = isPatient && below !== undefined && isServed(below);
+  const waits = isPatient && below !== undefined;
   if (waits) attributesOf(driver).error_policy ??= 'stop';
-  const lower = below === undefined ? [] : [isServed(below) ? servedBelow(below, waits) : imageBelow(below)];
+  const lower = below === undefined ? [] : [servedBelow(below, waits)];
   disk.disk = [...rest, { source: [], ':@': { file: path } }, ...lower];
 }
 
@@ -110,16 +110,3 @@ const servedBelow = ({ socket, name }: ServedImage, waits: boolean): Element => 
   ],
   ':@': { type: 'network' },
 });
-
-/** Names every image down to the last: otherwise libvirt would open whatever file an image header names. */
-const imageBelow = (image: ImageFile | undefined): Element =>
-  image === undefined
-    ? { backingStore: [] }
-    : {
-        backingStore: [
-          { format: [], ':@': { type: image.format } },
-          { source: [], ':@': { file: image.path } },
-          imageBelow(image.backing),
-        ],
-        ':@': { type: 'file' },
-      };

@@ -7,7 +7,7 @@ import { diskSteps } from '../../host/util/atomicFile.ts';
 import { open, rename, rm } from '../../host/util/files.ts';
 import { namesIn } from '../../host/util/filesIfThere.ts';
 import { blockBytes, blockCount, hashBytes, isZero } from '../blocks.ts';
-import type { LowerImage } from '../image/image.ts';
+import type { ServedImage } from '../image/image.ts';
 import type { Progress } from '../progress.ts';
 import { pageBlocks } from '../repository/images/hashList.ts';
 import { copyChecked, type Source } from '../repository/images/readChecked.ts';
@@ -24,7 +24,7 @@ export interface DiskFile {
   /**
    * What the new disk reads from until it is copied. Undefined if all data is restored.
    */
-  below?: LowerImage;
+  below?: ServedImage;
 }
 
 interface NewFile {

@@ -10,6 +10,7 @@ import type { Platform } from '../platform.ts';
 import type { PointPlace } from '../repository/points/manifest.ts';
 import { pointsOf } from '../repository/points/points.ts';
 import type { Repository } from '../repository/repository.ts';
+import { isForeignDisk } from '../served/diskName.ts';
 import { verify } from './verify.ts';
 
 /** In MiB/s. Limited because the guest reads from the same storage. */
@@ -24,8 +25,8 @@ interface Options {
 }
 
 /**
- * Copies the disks of a VM that was started directly from restore points. Then verifies the points that it
- * read as files: until now, what it read has not been compared with what was backed up. Resolves with the
+ * Copies the disks of a VM that was started directly from restore points. Then verifies those points that are
+ * in folders, from which it may have read damaged data. Resolves with the
  * problems found, and notes them in the definition of the VM. Can be repeated if cut short at any moment. `vm`:
  * its UUID or name.
  */
@@ -51,10 +52,10 @@ export async function finishRestore(
     throw error;
   }
   const problems: string[] = [];
-  for (const [index, { place: from, at }] of used.entries()) {
+  for (const [index, { place: from, at, isForeign }] of used.entries()) {
     const repository = await openRepository(platform, from);
-    // What this host serves to its VMs is compared before they get it.
-    if (repository.address === undefined) {
+    // Of all other points, a VM gets no damaged data: see `serveVm.ts`.
+    if (repository.address === undefined && !isForeign) {
       const points = await pointsOf(repository, at.uuid, await signingKeys(host));
       const verdicts = await verify(host.clock, points, (name) => name === at.name, {
         signal,
@@ -81,6 +82,8 @@ interface UsedPoint {
   /** Place of its repository. */
   place: string;
   at: PointPlace;
+  /** True if the VM is known to get it as a point of another cluster. */
+  isForeign: boolean;
 }
 
 /** The points that a VM reads from now, and those it read from when an earlier call was cut short. */
@@ -98,13 +101,18 @@ async function pointsUsedBy(
   for (const { user, point } of await repository.uses()) {
     const from = pointOfFile(join(point, 'any'));
     if (user.uuid === uuid && from !== undefined)
-      add(repository, { place, at: { uuid: from.vm, name: from.point } });
+      add(repository, { place, at: { uuid: from.vm, name: from.point }, isForeign: false });
   }
+  const others = spec.disks.flatMap(({ below = [] }) => below).filter((image) => !isForeignDisk(image));
   for (const { from } of disksFromPoints(spec.disks)) {
     const at = { uuid: from.vm, name: from.point };
     const other = await openRepository(platform, from.repository);
     await other.noteUse(at, { uuid, name, cluster });
-    add(other, { place: from.repository, at });
+    add(other, {
+      place: from.repository,
+      at,
+      isForeign: !others.some((image) => pointOfFile(image)?.point === at.name),
+    });
   }
   return [...used.values()];
 }

@@ -10,10 +10,15 @@ import { libvirtPaths } from '../../host/linux/libvirt/paths.ts';
 import type { VmDisk } from '../../host/ports/hypervisor.ts';
 import { FakeHost } from '../../host/testing/fakeHost.ts';
 import { plainSpec } from '../../host/testing/fakeHypervisor.ts';
+import { signingKeys } from '../key.ts';
+import { NbdClient } from '../nbd/client.ts';
+import type { Platform } from '../platform.ts';
 import type { Source } from '../repository/images/readChecked.ts';
 import { placeOfPoint } from '../repository/points/points.ts';
 import { deletePoint, prune } from '../repository/prune.ts';
+import { imageBelow } from '../served/imageBelow.ts';
 import { images, mib, runner, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
+import { listenForVms } from '../testing/servingSocket.ts';
 import { finishRestore } from './finishRestore.ts';
 import { planReplacement, type RestoreOptions, restoreAsNew, restoreDisks } from './restore.ts';
 
@@ -30,6 +35,7 @@ describe('a restore', () => {
   let site: SampleRepository;
   let source: Source;
   let fake: FakeHost;
+  let platform: Platform;
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'minime-restore-'));
@@ -37,13 +43,19 @@ describe('a restore', () => {
     await mkdir(join(folder, 'repository'));
     await mkdir(disks);
     site = await SampleRepository.create(join(folder, 'repository'));
+    fake = new FakeHost(folder);
+    fake.config = undefined;
+    site.keys = await signingKeys(fake.host);
     site.content = { xml: xml('/old/web.qcow2'), nvram: Buffer.from('variables'), tpm };
     site.disk.write(0, randomBytes(mib));
     const point = await site.backUp();
     source = { images, points: [point], point, signal };
-    fake = new FakeHost(folder);
-    fake.config = undefined;
-    return () => rm(folder, { recursive: true });
+    platform = { host: fake.host, images, disks: undefined as never, boots: undefined as never };
+    const stop = await listenForVms(platform);
+    return async () => {
+      await stop();
+      await rm(folder, { recursive: true });
+    };
   });
 
   const mustHold = async (name: string): Promise<void> =>
@@ -155,7 +167,8 @@ describe('a restore', () => {
     const atOnce = { ...options, format: 'qcow2', atOnce: true } as const;
     const { vm } = await restoreAsNew(fake.host, source, { into: disks, name: 'quick' }, atOnce);
     const xml = defined(vm.uuid);
-    expect(xml).toContain(`<source file="${source.point.folder}/vda.`);
+    expect(xml).toContain(`protocol="nbd" name="${source.point.folder}/vda.`);
+    expect(xml).not.toContain(`file="${site.folder}`);
     const quick = fake.vms.get(vm.uuid);
     if (quick !== undefined) quick.spec = parseDomain(xml);
     await site.backUp('all', { full: true });
@@ -170,7 +183,6 @@ describe('a restore', () => {
       all.filter((name) => /^vda\.(raw|q)/.test(name)),
     );
     await writeFile(join(source.point.folder, image), 'something else');
-    const platform = { host: fake.host, images, disks: undefined as never, boots: undefined as never };
     const finish = () =>
       finishRestore(
         platform,
@@ -235,6 +247,37 @@ describe('a restore', () => {
     await (await planReplacement(fake.host, source, undefined, replacing)).carryOut();
     expect([...states, fake.vms.get(uuid)?.state]).toEqual(['shut-off', 'running']);
     expect(defined()).toContain(`file="${disks}/web-vda.raw"`);
+  });
+
+  it('says that a VM is off if its roll-back fails and it does not start again', async () => {
+    vmWithDisk();
+    Object.assign(fake.vms.get(uuid) ?? {}, { state: 'running' });
+    fake.host.hypervisor.define = () => Promise.reject(new Error('no such machine type'));
+    fake.onStart = () => Promise.reject(new Error('no memory'));
+    const { carryOut } = await planReplacement(fake.host, source, undefined, { ...options, turnOff: true });
+    await expect(carryOut()).rejects.toMatchObject({
+      info: {
+        message: expect.stringContaining('It is off.'),
+        cause: expect.stringMatching(/no such machine type.*no memory/),
+      },
+    });
+  });
+
+  it('serves a point of another cluster only as it was when an admin trusted it', async () => {
+    site.keys = [randomBytes(32)];
+    const point = await site.backUp('all', { full: true });
+    const [disk = expect.unreachable()] = point.manifest.disks;
+    const open = async (sha256: string): Promise<NbdClient> => {
+      const trusted = { ...disk, hashes: { ...disk.hashes, sha256 } };
+      return await NbdClient.open({
+        ...(await imageBelow(fake.host, { points: [point], point }, trusted)),
+        what: 'vda',
+      });
+    };
+    const client = await open(disk.hashes.sha256);
+    expect((await client.read(0, mib)).equals(site.disk.content.subarray(0, mib))).toBe(true);
+    await client.close();
+    await expect(open('0'.repeat(64))).rejects.toThrow('it has changed since');
   });
 
   it('leaves the restored disks to a VM that has them but does not start', async () => {

@@ -17,7 +17,7 @@ import { changeDefinition } from './definition.ts';
 import { type DiskFile, fileExists, restoreConflict, restoreFiles } from './diskFiles.ts';
 import { mustBeOff } from './mustBeOff.ts';
 import { onPoint, useRestored } from './useRestored.ts';
-import { notStarted, whileOff } from './whileOff.ts';
+import { mustStartAgain, notStarted, whileOff } from './whileOff.ts';
 
 export interface RestoreOptions {
   /** Targets of the disks to restore. Default: all. */
@@ -69,7 +69,7 @@ export async function restoreAsNew(
   });
   const vm = { uuid, name };
   const user = { ...vm, cluster: await clusterHosts(host) };
-  const disks = { files, vm: user, onProgress: options.onProgress };
+  const disks = { files, vm: user, xml, onProgress: options.onProgress };
   const restored = { ...content, xml };
   // Before hours of copying.
   await host.hypervisor.checkDevices(uuid, restored, { isRestore: true });
@@ -140,15 +140,22 @@ export async function planReplacement(
       return { ...content, xml };
     };
     // Before hours of copying.
-    await host.hypervisor.checkDevices(vm.uuid, await restored(), { isRestore: true });
+    const planned = await restored();
+    await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
+    const made = files.map(({ path }) => path);
+    const mustStart = async ({ xml }: VmContent): Promise<void> =>
+      turnOff ? await mustStartAgain(host, source.images, { ...vm, xml, made }) : undefined;
+    await mustStart(planned);
     let start = async (): Promise<void> => undefined;
     const user = { ...vm, cluster: await clusterHosts(host) };
-    await useRestored(host, source, { files, vm: user, onProgress: options.onProgress }, async () => {
+    const disks = { files, vm: user, xml: planned.xml, onProgress: options.onProgress };
+    await useRestored(host, source, disks, async () => {
       // Checked again, since restoring the disks took a while.
       await mustBeOff(host, vm, { mayRunHere: turnOff });
+      await mustStart(await restored());
       const define = async (): Promise<void> =>
         await host.hypervisor.define(vm.uuid, await restored(), { isRestore: true });
-      if (turnOff) start = await whileOff(host, vm.uuid, define);
+      if (turnOff) start = await whileOff(host, vm, define);
       else await define();
     });
     // From here on the restored disks are those of the VM, so they stay even if it does not start.

@@ -1,10 +1,11 @@
+import { dirname } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { rm } from '../../host/util/files.ts';
 import type { Progress } from '../progress.ts';
 import type { PointUse } from '../repository/folder/uses.ts';
 import type { Source } from '../repository/images/readChecked.ts';
 import { placeOfPoint } from '../repository/points/points.ts';
-import { imageBelow } from '../served/imageBelow.ts';
+import { imageBelow, mustBeServed } from '../served/imageBelow.ts';
 import { type DiskFile, restoreFiles } from './diskFiles.ts';
 
 /** With `atOnce`, the disks get no data of their own, and read from the restore point. */
@@ -23,6 +24,8 @@ export async function onPoint(
 interface RestoredDisks {
   files: readonly DiskFile[];
   vm: PointUse['user'];
+  /** Its definition with these disks. */
+  xml: string;
   onProgress: (progress: Progress) => void;
 }
 
@@ -33,21 +36,34 @@ interface RestoredDisks {
 export async function useRestored(
   host: Host,
   source: Source,
-  { files, vm, onProgress }: RestoredDisks,
+  { files, vm, xml, onProgress }: RestoredDisks,
   work: () => Promise<void>,
 ): Promise<void> {
   const at = placeOfPoint(source.point);
   const { repository } = source.point;
+  const { images } = source;
+  // Before hours of copying, and before a VM is shut down.
+  for (const folder of new Set(files.map(({ path }) => dirname(path))))
+    await images.forVms?.mustReach(xml, folder);
+  await mustBeServed(
+    images,
+    xml,
+    files.flatMap(({ below }) => below ?? []),
+  );
   const before = await diskFilesOf(host, vm.uuid);
   const isNoted = files.some(({ below }) => below !== undefined) && (await repository.noteUse(at, vm));
   let isUsed = false;
   try {
     await restoreFiles(source, files, onProgress);
-    await work().catch(async (error: unknown) => {
+    const use = async (): Promise<void> => {
+      for (const { path } of files) await images.forVms?.handOver(xml, path);
+      await work();
+    };
+    await use().catch(async (error: unknown) => {
       // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
       const now = await diskFilesOf(host, vm.uuid).catch(() => undefined);
       isUsed = now === undefined || files.some(({ path }) => now.includes(path) && !before.includes(path));
-      if (!isUsed) for (const { path } of files) await rm(source.images.at(path), { force: true });
+      if (!isUsed) for (const { path } of files) await rm(images.at(path), { force: true });
       throw error;
     });
   } catch (error) {

@@ -1,6 +1,7 @@
-import { MinimeError } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import type { Host } from '../../host/host.ts';
+import type { Images } from '../image/images.ts';
 
 /**
  * If the guest has not shut down by then, its power is cut. That is safe: its old disks are left as they are,
@@ -9,13 +10,38 @@ import type { Host } from '../../host/host.ts';
 const shutdownMs = 60_000;
 const lookMs = 500;
 
+interface Vm {
+  uuid: string;
+  name: string;
+}
+
+/**
+ * Rejects with `conflict` if the VM runs, and is known not to start with this definition. `made`: files that will be
+ * there by then. A VM that is off is rolled back all the same: the admin can then change its definition.
+ */
+export async function mustStartAgain(
+  host: Host,
+  { forVms }: Images,
+  { uuid, name, xml, made }: Vm & { xml: string; made: readonly string[] },
+): Promise<void> {
+  if (await isDown(host, uuid)) return;
+  const lacking = (await forVms?.lacks(xml, made)) ?? [];
+  if (lacking.length === 0) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not rolled back, because it would not start again. It keeps running.`,
+    cause: `It would need what this host lacks: ${lacking.join(', ')}.`,
+    remedy: 'Provide that. Or shut the VM down, roll it back, and change its definition before you start it.',
+  });
+}
+
 /**
  * Shuts a VM down if it runs here, then runs `work`. Resolves with what starts the VM again if it was running.
- * If `work` fails, the VM is started before this rejects.
+ * If `work` fails, the VM is started before this rejects; if it stays off, the error says so.
  */
 export async function whileOff(
   host: Host,
-  uuid: string,
+  { uuid, name }: Vm,
   work: () => Promise<void>,
 ): Promise<() => Promise<void>> {
   const wasOff = await isDown(host, uuid);
@@ -26,7 +52,7 @@ export async function whileOff(
     return start;
   } catch (error) {
     await start().catch((failure: unknown) => {
-      host.log.error({ error: failure, uuid }, 'a VM could not be started again after a failed restore');
+      throw leftOff(name, error, failure);
     });
     throw error;
   }
@@ -47,11 +73,19 @@ async function isDown({ hypervisor }: Host, uuid: string): Promise<boolean> {
   return vm === undefined || isOff(vm.state);
 }
 
+const leftOff = (name: string, error: unknown, failure: unknown): MinimeError =>
+  new MinimeError({
+    kind: toErrorInfo(error).kind,
+    message: `The roll-back of ${name} failed, and it could not be started again. It is off.`,
+    cause: `The roll-back: ${toErrorInfo(error).message} The start: ${toErrorInfo(failure).message}`,
+    remedy: 'Fix the cause, then start it. Its former disks are still there.',
+  });
+
 /** `replaced`: files of its former disks. */
 export const notStarted = (name: string, replaced: readonly string[], error: unknown): MinimeError =>
   new MinimeError({
     kind: 'tool-failed',
-    message: `${name} has its restored disks, but does not start.`,
+    message: `${name} has its restored disks, but does not start. It is off.`,
     cause: error instanceof Error ? error.message : String(error),
     remedy: `Fix the cause, then start it.${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
   });

@@ -9,16 +9,23 @@ const pieceBytes = blocksInPiece * blockBytes;
 /** 64 MiB. */
 const keptPieces = 256;
 
-/** A disk of a restore point that returns only what was backed up. Keeps what was read last. */
+/** A disk of a restore point that compares all data with what was backed up. Keeps what was read last. */
 export class CheckedDisk {
   readonly size: number;
   readonly #disk: StoredDisk;
   readonly #from: Pick<DiskReader, 'read' | 'hashes'>;
+  readonly #onDamage: ((error: unknown) => void) | undefined;
   #list: Promise<HashList> | undefined;
   /** Least recently used first. */
   readonly #pieces = new Map<number, Promise<Buffer>>();
 
-  constructor(from: Pick<DiskReader, 'read' | 'hashes'>, disk: StoredDisk) {
+  /** With `onDamage`, data that differs is reported there and returned all the same. */
+  constructor(
+    from: Pick<DiskReader, 'read' | 'hashes'>,
+    disk: StoredDisk,
+    onDamage?: (error: unknown) => void,
+  ) {
+    this.#onDamage = onDamage;
     this.#from = from;
     this.#disk = disk;
     this.size = disk.size;
@@ -51,7 +58,12 @@ export class CheckedDisk {
     const expected = await (await this.#hashes()).at(first, blockCount(length));
     if (isZero(expected)) return Buffer.alloc(length);
     const data = await this.#from.read(offset, length);
-    mustMatch(this.#disk, first, data, expected);
+    try {
+      mustMatch(this.#disk, first, data, expected);
+    } catch (error) {
+      if (this.#onDamage === undefined) throw error;
+      this.#onDamage(error);
+    }
     return data;
   }
 

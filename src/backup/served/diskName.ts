@@ -12,16 +12,20 @@ const signatureLength = 32;
 export interface DiskInPoint extends InPoint {
   /** `vda`, … */
   target: string;
+  /**
+   * For a point that another cluster has signed: the SHA-256 of the disk's hash list when an admin chose to trust it.
+   */
+  hashes?: string;
 }
 
 /**
  * The name with which a VM requests a disk of a restore point from its host:
- * `REPOSITORY/VM/POINT/DISK.SIGNATURE`. It is part of the VM's definition, so every host of the cluster can
+ * `REPOSITORY/VM/POINT/DISK[@HASHES].SIGNATURE`. It is part of the VM's definition, so every host of the cluster can
  * serve the disk. The signature limits QEMU, which a guest may have taken over, to the disks that it was
  * given.
  */
-export function nameOfDisk({ folder, vm, point, target }: DiskInPoint, [key]: SigningKeys): string {
-  const path = `${folder}/${vm}/${point}/${target}`;
+export function nameOfDisk({ folder, vm, point, target, hashes }: DiskInPoint, [key]: SigningKeys): string {
+  const path = `${folder}/${vm}/${point}/${target}${hashes === undefined ? '' : `@${hashes}`}`;
   return `${path}.${signatureOf(path, key)}`;
 }
 
@@ -36,8 +40,16 @@ export function readDiskName(name: string, keys: SigningKeys): DiskInPoint {
   });
   if (place === undefined || !isOurs) throw notOurs();
   const { repository: folder, vm, point } = place;
-  return { ...inPointSchema.parse({ folder, vm, point }), target: basename(path) };
+  const [target = '', hashes] = basename(path).split('@');
+  return {
+    ...inPointSchema.parse({ folder, vm, point }),
+    target,
+    ...(hashes === undefined ? {} : { hashes }),
+  };
 }
+
+/** True for the name of a disk that another cluster has signed. False for other names, and for paths of images. */
+export const isForeignDisk = (image: string): boolean => /@[0-9a-f]{64}\.[0-9a-f]+$/.test(image);
 
 const signatureOf = (path: string, key: Buffer): string =>
   createHmac('sha256', key).update(`minime disk for a VM\n${path}`).digest('hex').slice(0, signatureLength);

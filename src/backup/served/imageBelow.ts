@@ -1,47 +1,76 @@
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { MinimeError } from '../../contract/errors.ts';
+import { join, resolve } from 'node:path';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../../host/host.ts';
-import type { LowerImage } from '../image/image.ts';
+import type { ServedImage } from '../image/image.ts';
+import type { Images } from '../image/images.ts';
 import { signingKeys } from '../key.ts';
+import { NbdClient } from '../nbd/client.ts';
 import type { ManifestDisk } from '../repository/points/manifest.ts';
 import { imageOf, type Point, placeOfPoint, readPoint } from '../repository/points/points.ts';
+import { isLost } from '../repository/trouble.ts';
 import { nameOfDisk } from './diskName.ts';
+import { isMissing, notServed } from './socketUnit.ts';
 
 /** Created by `minime-restore-points.socket`, which starts `vmcl backup serve-vm` for each connection. */
 const socketName = 'restore-points.sock';
+const sectorBytes = 512;
 
 /**
- * What a VM reads a disk of a restore point from: its image, if that is in a folder of this host, otherwise
- * the disk as this host serves it. Rejects with `unsupported` if this host serves none.
+ * What a VM reads a disk of a restore point from: the disk as this host serves it. QEMU never gets the files, not
+ * even those in a folder of this host: its user cannot enter the repository, and libvirt would make that user their
+ * owner. Changes nothing.
  */
 export async function imageBelow(
   host: Host,
   { points, point }: { points: readonly Point[]; point: Point },
   disk: ManifestDisk,
-): Promise<LowerImage> {
-  const image = imageOf(points, point, disk);
+): Promise<ServedImage> {
+  // Throws if a point that it builds on is missing.
+  imageOf(points, point, disk);
   const { repository, manifest } = point;
-  const { address: folder } = repository;
-  if (folder === undefined) return image;
   const keys = await signingKeys(host);
-  // An admin may have chosen to trust any key. The program that serves the disk does not.
-  await readPoint(repository, placeOfPoint(point), keys);
-  const socket = join(host.paths.run, socketName);
-  const isThere = await stat(socket).then(
-    (found) => found.isSocket(),
-    () => false,
+  // An admin may have chosen to trust a point of another cluster.
+  const isOurs = await readPoint(repository, placeOfPoint(point), keys).then(
+    () => true,
+    (error: unknown) => (isLost(error) ? Promise.reject(error) : false),
   );
-  if (!isThere) throw notServed(repository.name);
-  const { vm, name } = manifest;
-  return { socket, name: nameOfDisk({ folder, vm: vm.uuid, point: name, target: disk.target }, keys) };
+  const name = nameOfDisk(
+    {
+      folder: repository.address ?? resolve(repository.folder),
+      ...{ vm: manifest.vm.uuid, point: manifest.name, target: disk.target },
+      ...(isOurs ? {} : { hashes: disk.hashes.sha256 }),
+    },
+    keys,
+  );
+  return { socket: join(host.paths.run, socketName), name };
 }
 
-const notServed = (repository: string): MinimeError =>
-  new MinimeError({
-    kind: 'unsupported',
-    message: `This host cannot run a VM from a restore point in ${repository}.`,
-    cause: 'minime-restore-points.socket, through which VMs read such restore points, is not active here.',
-    remedy:
-      'Start it: systemctl start minime-restore-points.socket. If there is no such unit, deploy the cluster again. Or start the VM when its disks are complete.',
+/** Makes this host serve these disks to the VM with this definition, and reads from each as QEMU will. */
+export async function mustBeServed(
+  { forVms }: Images,
+  xml: string,
+  disks: readonly ServedImage[],
+): Promise<void> {
+  const [first] = disks;
+  if (first === undefined) return;
+  await forVms?.serve(xml, first.socket);
+  if (await isMissing(first.socket)) throw notServed(`${first.socket} is missing.`);
+  for (const disk of disks) {
+    try {
+      const client = await NbdClient.open({ ...disk, what: 'the restore point' });
+      await client.read(0, Math.min(sectorBytes, client.size)).finally(() => client.close());
+    } catch (error) {
+      throw notReadable(error);
+    }
+  }
+}
+
+function notReadable(error: unknown): MinimeError {
+  const { kind, message, cause = '' } = toErrorInfo(error);
+  return new MinimeError({
+    kind,
+    message: 'A VM on this host could not read that restore point.',
+    cause: `${message} ${cause}`.trim(),
+    remedy: 'Nothing was changed. "journalctl -t minime-restore-points" has the reason.',
   });
+}

@@ -1,3 +1,4 @@
+import { isDiskPlace } from '../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { openProcess } from '../../host/linux/ssh/ssh.ts';
 import type { Clock } from '../../host/ports/clock.ts';
@@ -7,7 +8,7 @@ import { folderHere, openRepository } from '../openRepository.ts';
 import type { Platform } from '../platform.ts';
 import { failuresOf } from '../remote/failures.ts';
 import { openWithin } from '../remote/openWithin.ts';
-import { storedDisk } from '../repository/points/points.ts';
+import { damaged, storedDisk } from '../repository/points/points.ts';
 import type { Repository } from '../repository/repository.ts';
 import { findSource, missing } from '../source.ts';
 import { CheckedDisk } from './checkedDisk.ts';
@@ -44,10 +45,13 @@ async function patiently<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
 
 async function openForVm(platform: Platform, name: string, signal: AbortSignal): Promise<Disk> {
   const { clock, log } = platform.host;
-  const { target, ...at } = readDiskName(name, await signingKeys(platform.host));
-  const { points, point } = await findSource(platform, at);
+  const { target, hashes, ...at } = readDiskName(name, await signingKeys(platform.host));
+  const { points, point } = await findSource(platform, at, hashes !== undefined);
   const disk = point.manifest.disks.find((each) => each.target === target);
   if (disk === undefined) throw missing(`${at.point} with a disk ${target}`, undefined);
+  // Every block is compared with that list, so the VM gets what the admin has trusted, or nothing.
+  if (hashes !== undefined && disk.hashes.sha256 !== hashes)
+    throw damaged(at.point, `The disk ${target}`, 'it has changed since the VM was restored');
   const stored = storedDisk(points, point, disk);
   let reported = '';
   const onWait = (error: unknown): void => {
@@ -56,16 +60,21 @@ async function openForVm(platform: Platform, name: string, signal: AbortSignal):
     reported = message;
   };
   const open = async () => (await openApart(platform, at.folder)).openDisk(stored);
-  return new CheckedDisk(await SteadyReader.open(open, { clock, signal, onWait }), stored);
+  const reader = await SteadyReader.open(open, { clock, signal, onWait });
+  // Not awaited: storage that is dead must not keep this program from ending.
+  signal.addEventListener('abort', () => void reader.close().catch(() => undefined), { once: true });
+  if (point.repository.address !== undefined || hashes !== undefined) return new CheckedDisk(reader, stored);
+  // A VM can get its own disks from a damaged point in a folder. `finishRestore` then notes the damage.
+  return new CheckedDisk(reader, stored, (error) => log.error({ error }, 'a VM has read damaged data'));
 }
 
 /**
- * Opens a repository so that only other processes open its files. When the cluster unmounts a backup disk, it
- * ends all processes that have a file of it open. This one must stay, so that the VM only waits until another
+ * Opens a repository; one on a backup disk so that only other processes open its files. When the cluster unmounts
+ * that disk, it ends all processes that have a file of it open. This one must stay, so that the VM only waits until another
  * host has the disk.
  */
 async function openApart(platform: Platform, place: string): Promise<Repository> {
-  const folder = await folderHere(platform.host, place);
+  const folder = isDiskPlace(place) ? await folderHere(platform.host, place) : undefined;
   if (folder === undefined) return await openRepository(platform, place);
   const transport = openProcess([process.execPath, process.argv[1] ?? '', 'backup', 'serve', folder]);
   return await openWithin(transport, {

@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises';
-import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import { FakeHost } from '../../host/testing/fakeHost.ts';
 import { plainSpec } from '../../host/testing/fakeHypervisor.ts';
@@ -18,8 +17,8 @@ import { type RestoreOptions, restoreAsNew } from '../restore/restore.ts';
 import { findSource } from '../source.ts';
 import { images, mib, runner, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import { ServingProgram } from '../testing/servingProgram.ts';
+import { listenForVms } from '../testing/servingSocket.ts';
 import { nameOfDisk, readDiskName } from './diskName.ts';
-import { serveVm } from './serveVm.ts';
 
 const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"></driver><target dev="vda"></target><source file="/old/web.qcow2"></source></disk></devices></domain>`;
 const atOnce: RestoreOptions = { format: 'qcow2', atOnce: true, onProgress: () => undefined };
@@ -53,8 +52,6 @@ describe('a VM that runs from a restore point on another machine', () => {
   let fake: FakeHost;
   let platform: Platform;
   let source: Source;
-  let server: Server;
-  let clients: Socket[];
   beforeAll(async () => {
     base = await mkdtemp(join(tmpdir(), 'minime-served-'));
     await program.build(base);
@@ -82,23 +79,8 @@ describe('a VM that runs from a restore point on another machine', () => {
     const at = { folder: `ssh://backup@nas${site.folder}`, vm: uuid, point: manifest.name };
     source = { ...(await findSource(platform, at)), signal };
   });
-  afterEach(async () => {
-    for (const client of clients) client.destroy();
-    await new Promise((resolve) => server.close(resolve));
-  });
 
-  /** As systemd does: one program for each connection. */
-  const listen = async (): Promise<void> => {
-    clients = [];
-    server = createServer((client) => {
-      clients.push(client);
-      serveVm(platform, { input: client, output: client }).catch(() => client.destroy());
-    });
-    await mkdir(fake.host.paths.run, { recursive: true });
-    await new Promise<void>((resolve) =>
-      server.listen(join(fake.host.paths.run, 'restore-points.sock'), resolve),
-    );
-  };
+  const listen = async (): Promise<void> => onTestFinished(await listenForVms(platform));
   const restore = async () => {
     const { vm, disks: files } = await restoreAsNew(
       fake.host,

@@ -40,6 +40,11 @@ export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
     return this.#use((reader) => reader.hashes(firstBlock, count));
   }
 
+  /** Call it after the signal. */
+  async close(): Promise<void> {
+    await (await this.#reader).close();
+  }
+
   async #use<T>(work: (reader: DiskReader) => Promise<T>): Promise<T> {
     for (;;) {
       const opened = this.#reader;

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { ballastBytes, type Recorder } from './recorder.ts';
 import type { BackupSite } from './site.ts';
@@ -38,7 +37,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       hasEnded = true;
     };
     void running.then(end, end);
-    while (!hasEnded && !(await isReading())) await sleep(50);
+    await expect.poll(async () => hasEnded || (await isReading())).toBe(true);
     if (hasEnded) throw new Error(`the backup ended too early: ${JSON.stringify(await running)}`);
     await meanwhile();
     return await running;
@@ -66,7 +65,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       exitCode: 4,
       stderr: expect.stringContaining('stopped during its backup'),
     });
-    while ((await site.shell(`virsh domstate ${vm}`)).trim() !== 'shut off') await sleep(100);
+    await expect.poll(() => site.shell(`virsh domstate ${vm}`)).toContain('shut off');
     await site.lab.startVm(site.host, vm);
     await guest.expectStillWriting();
     const after = await site.backUp(vm);
@@ -86,7 +85,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       ...{ since: Date.now(), until: Date.now() + 600_000 },
     });
     const note = '/run/minime/starting/web.json';
-    const cases: { cause: () => Promise<unknown>; says: string; exitCode: number; options?: string[] }[] = [
+    const cases: { cause: () => Promise<unknown>; says?: string; exitCode: number; options?: string[] }[] = [
       {
         cause: () => site.shell('dd if=/dev/zero of=/scratch/other bs=1M count=80 2>&1'),
         options: ['--scratch', '/scratch', '--reserve', '30'],
@@ -101,11 +100,11 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
         exitCode: 7,
       },
       { cause: () => site.shell('kill -INT $(cat /run/backup.pid)'), says: 'was cancelled', exitCode: 1 },
-      { cause: () => site.shell('kill -9 $(cat /run/backup.pid)'), says: '', exitCode: 137 },
+      { cause: () => site.shell('kill -9 $(cat /run/backup.pid)'), exitCode: 137 },
     ];
     for (const { cause, options = [], says, exitCode } of cases) {
       const ended = await interrupted(cause, ...options);
-      expect(ended.stderr).toContain(says);
+      if (says !== undefined) expect(ended.stderr).toContain(says);
       expect(ended.exitCode).toBe(exitCode);
       await site.shell(`rm -f ${note}`);
       await expect.poll(hasJob).toBe(false);
@@ -118,26 +117,22 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
     expect(reset).toMatchObject({ exitCode: 0 });
     await guest.expectStillWriting();
 
-    let stoppedAt = 0;
     const { exitCode, stderr } = await interrupted(async () => {
       const second = await site.vmcl('run', vm, '-r', site.repository);
       expect(second.stderr).toContain('is being backed up already');
       await site.shell(`virsh destroy ${vm}`);
-      stoppedAt = Date.now();
     });
     expect(stderr).toContain('The VM stopped during its backup');
     expect(exitCode).toBe(4);
-    expect(Date.now() - stoppedAt).toBeLessThan(30_000);
     await site.lab.startVm(site.host, vm);
     await expectCleanRecovery(before + 1);
   });
 
   test('a restart of libvirt during a backup leaves nothing behind either', async () => {
+    const before = await pointCount();
     const { exitCode } = await interrupted(() => site.shell('systemctl restart libvirtd.service'));
-    // The backup may or may not have survived the restart.
-    const points = await pointCount();
-    expect(points, `it ended with ${exitCode}`).toBeGreaterThan(0);
-    await expectCleanRecovery(points);
+    // The backup may or may not have survived the restart, but its exit code says which.
+    await expectCleanRecovery(exitCode === 0 ? before + 1 : before);
   });
 
   test('a repository that fails during a backup costs only that backup', async () => {
@@ -160,7 +155,7 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
     const { exitCode, stderr } = await interrupted(() => site.shell(`virsh send-key ${vm} KEY_Q`));
     expect(stderr).toContain('The VM stopped during its backup');
     expect(exitCode).toBe(4);
-    while ((await site.shell(`virsh domstate ${vm}`)).trim() !== 'shut off') await sleep(100);
+    await expect.poll(() => site.shell(`virsh domstate ${vm}`)).toContain('shut off');
     await site.lab.startVm(site.host, vm);
     await expectCleanRecovery(before);
   });

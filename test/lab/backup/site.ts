@@ -9,8 +9,8 @@ import { recorderDisks, recordsOf } from './recorder.ts';
 
 const program = `${sharedMountPoint}/vmcl.cjs`;
 const host = 'n1';
-/** With its QEMU version, a guest's writes fail if the scratch files fill the disk. */
-const release = '12';
+/** With the QEMU of Debian 12, a guest's writes fail if the scratch files fill the disk. */
+const release = process.env.MINIME_LAB_RELEASE === '13' ? '13' : '12';
 const repository = '/srv/backup';
 
 /** The part of the output of `vmcl backup run --json` that tests use. */
@@ -98,6 +98,14 @@ export class BackupSite {
     return await this.lab.exec(host, ['node', program, 'backup', command, ...args]);
   }
 
+  /** Gives an order to `vmcl backup work` as the agent does, and resolves with its output. */
+  async work(order: object): Promise<string> {
+    // The work is cancelled when its input ends, and a pipe that is also open for writing does not.
+    const script =
+      'rm -f /run/order; mkfifo /run/order; exec <>/run/order; echo "$1" >&0; exec node "$2" backup work';
+    return (await this.lab.run(host, ['sh', '-c', script, 'work', JSON.stringify(order), program])).stdout;
+  }
+
   async backUp(vm: string, ...options: string[]): Promise<Backup> {
     const argv = ['-r', repository, '--json', '--limit', '0', '--reserve', '100', ...options];
     return JSON.parse(await this.mustVmcl('run', vm, ...argv));
@@ -118,6 +126,12 @@ export class BackupSite {
     const count = await recordsOf(first, second);
     await rm(this.#shared(folder), { recursive: true });
     return count;
+  }
+
+  /** Throws if another user than root owns something in a repository, or may enter its restore points. */
+  async expectPrivate(folder = repository): Promise<void> {
+    const found = await this.shell(`find '${folder}' -mindepth 1 '(' ! -user root -o -type d -perm /077 ')'`);
+    if (found !== '') throw new Error(`not only root has these:\n${found}`);
   }
 
   #shared(name: string): string {

@@ -27,7 +27,7 @@ export function parseSwtpmNames(config: string): { user: string; group: string }
 }
 
 /** Like libvirt, accepts "+107" and "107" as numbers. */
-async function numberOf(
+export async function numberOf(
   runner: Runner,
   database: 'passwd' | 'group',
   name: string,
