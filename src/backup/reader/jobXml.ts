@@ -1,7 +1,13 @@
 import { XMLBuilder } from 'fast-xml-parser';
+import { xmlBuilderOptions } from '../../contract/xmlOptions.ts';
 import { attribute, child, children, parseXml } from '../../host/util/xml.ts';
 
-const builder = new XMLBuilder({ ignoreAttributes: false, attributeNamePrefix: '@', textNodeName: '#' });
+const builder = new XMLBuilder({
+  ...xmlBuilderOptions,
+  ignoreAttributes: false,
+  attributeNamePrefix: '@',
+  textNodeName: '#',
+});
 
 /** A disk that is backed up. */
 export interface VmDisk {

@@ -1,13 +1,28 @@
 import { XMLBuilder, XMLParser } from 'fast-xml-parser';
+import { xmlBuilderOptions, xmlParserOptions } from '../../contract/xmlOptions.ts';
+import { unreadableXml } from '../../host/util/xml.ts';
 
 /** One XML element, as parsed with `preserveOrder`: its name maps to its children, `:@` to its attributes. */
 export type Element = Record<string, unknown>;
 
-const format = { ignoreAttributes: false, attributeNamePrefix: '', preserveOrder: true } as const;
-const parser = new XMLParser({ ...format, parseTagValue: false, trimValues: false });
-const builder = new XMLBuilder(format);
+const format = {
+  ignoreAttributes: false,
+  attributeNamePrefix: '',
+  preserveOrder: true,
+  commentPropName: '#comment',
+} as const;
+const parser = new XMLParser({ ...xmlParserOptions, ...format, parseTagValue: false, trimValues: false });
+const builder = new XMLBuilder({ ...xmlBuilderOptions, ...format });
 
-export const parseElements = (xml: string): Element[] => parser.parse(xml);
+/** Parses the definition of a VM. Throws `invalid-input`. */
+export function parseElements(xml: string): Element[] {
+  try {
+    return parser.parse(xml);
+  } catch (error) {
+    throw unreadableXml('domain', error);
+  }
+}
+
 export const writeElements = (document: Element[]): string => builder.build(document);
 
 export const childrenOf = (elements: Element[], name: string): Element[] | undefined =>

@@ -1,5 +1,7 @@
 import { XMLBuilder, XMLParser } from 'fast-xml-parser';
 import { MinimeError } from '../../contract/errors.ts';
+import { limits } from '../../contract/limits.ts';
+import { xmlBuilderOptions, xmlParserOptions } from '../../contract/xmlOptions.ts';
 
 /**
  * An element as parsed by fast-xml-parser: attributes under `@name`, children under their names, text under
@@ -10,6 +12,7 @@ export interface XmlNode {
 }
 
 const parser = new XMLParser({
+  ...xmlParserOptions,
   ignoreAttributes: false,
   attributeNamePrefix: '@',
   textNodeName: '#',
@@ -26,14 +29,7 @@ export function parseXml(document: string, root: string): XmlNode {
   try {
     parsed = parser.parse(document, true);
   } catch (error) {
-    throw new MinimeError(
-      {
-        kind: 'invalid-input',
-        message: `Not well-formed XML where <${root}> was expected.`,
-        details: String(error),
-      },
-      { cause: error },
-    );
+    throw unreadableXml(root, error);
   }
   const node = isNode(parsed) ? parsed[root] : undefined;
   if (isNode(node)) return node;
@@ -42,6 +38,14 @@ export function parseXml(document: string, root: string): XmlNode {
     message: `XML without <${root}>.`,
     details: document.slice(0, 500),
   });
+}
+
+/** For an error of the parser. */
+export function unreadableXml(root: string, error: unknown): MinimeError {
+  const message = String(error).includes('Maximum nested tags')
+    ? `The XML of <${root}> has more than ${limits.xmlDepth.value} levels of elements.`
+    : `Not well-formed XML where <${root}> was expected.`;
+  return new MinimeError({ kind: 'invalid-input', message, details: String(error) }, { cause: error });
 }
 
 const isNode = (value: unknown): value is XmlNode =>
@@ -69,6 +73,7 @@ export function text(node: XmlNode | undefined): string {
 }
 
 const builder = new XMLBuilder({
+  ...xmlBuilderOptions,
   ignoreAttributes: false,
   attributeNamePrefix: '@',
   textNodeName: '#',

@@ -1,5 +1,6 @@
 import { XMLBuilder, XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
+import { xmlBuilderOptions, xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
 
 /** An element without text, since a CIB has none. */
 export interface XmlElement {
@@ -19,6 +20,7 @@ export function element(
 type Ordered = { [tag: string]: unknown };
 
 const builder = new XMLBuilder({
+  ...xmlBuilderOptions,
   preserveOrder: true,
   ignoreAttributes: false,
   attributeNamePrefix: '',
@@ -26,6 +28,7 @@ const builder = new XMLBuilder({
   suppressEmptyNode: true,
 });
 const parser = new XMLParser({
+  ...xmlParserOptions,
   preserveOrder: true,
   ignoreAttributes: false,
   attributeNamePrefix: '',

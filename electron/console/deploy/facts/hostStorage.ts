@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
+import { xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { type Probe, parseJson, probeOf } from './probe.ts';
 
@@ -58,6 +59,7 @@ async function definitionsOf(probe: Probe): Promise<Pick<HostStorage, 'disks' | 
 }
 
 const parser = new XMLParser({
+  ...xmlParserOptions,
   ignoreAttributes: false,
   attributeNamePrefix: '',
   parseAttributeValue: false,

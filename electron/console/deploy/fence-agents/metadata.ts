@@ -2,6 +2,7 @@ import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
 import type { FenceAgent } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 
 /** Bytes. The longest metadata of an agent has about 60 KiB, and parsing blocks the console. */
@@ -10,6 +11,7 @@ const MAX_METADATA = 256 * 1024;
 type Parameter = FenceAgent['parameters'][number];
 
 const parser = new XMLParser({
+  ...xmlParserOptions,
   ignoreAttributes: false,
   attributeNamePrefix: '',
   textNodeName: 'text',

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { XMLBuilder } from 'fast-xml-parser';
+import { xmlBuilderOptions } from '../../../../contract/xmlOptions.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { attribute, children, type XmlNode } from '../../../util/xml.ts';
 import { toolFailed } from '../../runner/childRunner.ts';
@@ -13,6 +14,7 @@ const lookAgainMs = 500;
 const stopTimeoutS = 20;
 
 const builder = new XMLBuilder({
+  ...xmlBuilderOptions,
   ignoreAttributes: false,
   attributeNamePrefix: '@',
   suppressEmptyNode: true,
