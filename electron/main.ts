@@ -14,6 +14,7 @@ import {
 import pino from 'pino';
 import { z } from 'zod';
 import { settingsSchema } from '../src/contract/console-api/inventory.ts';
+import { printable } from '../src/contract/printable.ts';
 import { type ConsoleCore, createConsoleCore } from './console/core.ts';
 import { defaultDataFolder } from './console/files/dataFolder.ts';
 import { openKeyringSecrets } from './console/secrets/keyringSecrets.ts';
@@ -40,7 +41,10 @@ const appFolder = fileURLToPath(new URL('../..', import.meta.url));
 const dataFolder = defaultDataFolder();
 const devServer = __DEVELOPMENT__ ? process.env.ELECTRON_RENDERER_URL : undefined;
 const page = ownPage(devServer);
-const logger = pino({ name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn' }, pino.destination(2));
+const logger = pino(
+  { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
+  pino.destination(2),
+);
 let windowStateKept = Promise.resolve();
 
 start().catch(giveUp);
@@ -147,7 +151,7 @@ function showWindow(): void {
 
 function giveUp(thrown: unknown): void {
   const failure = startFailure(thrown);
-  process.stderr.write(`${failure.line}\n`);
+  process.stderr.write(printable(`${failure.line}\n`));
   if (failure.info.kind === 'internal') logger.fatal({ err: thrown }, 'start failed');
   dialog.showErrorBox(failure.title, failure.text);
   app.exit(1);

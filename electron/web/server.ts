@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import pino, { type Logger } from 'pino';
 import { z } from 'zod';
 import { toErrorInfo } from '../../src/contract/errors.ts';
+import { printable } from '../../src/contract/printable.ts';
 import { createConsoleCore } from '../console/core.ts';
 import { defaultDataFolder } from '../console/files/dataFolder.ts';
 import { openKeyringSecrets } from '../console/secrets/keyringSecrets.ts';
@@ -55,7 +56,10 @@ function parsePort(text: string): number {
 
 async function main(): Promise<void> {
   const chosen = readArguments();
-  const logger = pino({ name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn' }, pino.destination(2));
+  const logger = pino(
+    { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
+    pino.destination(2),
+  );
   const { version } = z
     .object({ version: z.string() })
     .parse(JSON.parse(readFileSync(join(projectFolder, 'package.json'), 'utf8')));
@@ -153,12 +157,14 @@ function once(signal: AbortSignal): Promise<void> {
 }
 
 function say(line: string): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(printable(`${line}\n`));
 }
 
 main().catch((thrown: unknown) => {
   const { kind, message, cause, remedy, details } = toErrorInfo(thrown);
-  process.stderr.write(`${[message, cause, remedy].filter((part) => part !== undefined).join(' ')}\n`);
-  if (kind === 'internal' && details !== undefined) process.stderr.write(`${details}\n`);
+  process.stderr.write(
+    printable(`${[message, cause, remedy].filter((part) => part !== undefined).join(' ')}\n`),
+  );
+  if (kind === 'internal' && details !== undefined) process.stderr.write(printable(`${details}\n`));
   process.exitCode = 1;
 });

@@ -3,6 +3,7 @@ import type { Writable } from 'node:stream';
 import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/host-api/manifest.ts';
+import { printable } from '../contract/printable.ts';
 import { emptyProgram, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
@@ -71,6 +72,7 @@ const log = pino(
   {
     base: null,
     level: process.env.VMCL_LOG ?? 'info',
+    hooks: { streamWrite: printable },
     serializers: { error: (error: unknown) => toErrorInfo(error) },
   },
   process.argv[2] === 'dispatch'

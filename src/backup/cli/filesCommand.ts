@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { FileEntry, FilePlace, Volume } from '../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { printableLine } from '../../contract/printable.ts';
 import { exitCodes } from '../../host/api/cli/exitCodes.ts';
 import { untilStopped } from '../../host/api/cli/untilStopped.ts';
 import { bytesOf } from '../files/byteNames.ts';
@@ -96,6 +97,7 @@ function placeOf(volumes: readonly Volume[], path: string): FilePlace {
 const describeVolume = ({ name, type, label, size: bytes, canOpen }: Volume): string =>
   [name, type, ...(bytes === undefined ? [] : [size(bytes)]), label, ...(canOpen ? [] : ['encrypted'])]
     .filter((part) => part !== '')
+    .map(printableLine)
     .join('  ');
 
 /** Always one line, whatever characters the name contains. */

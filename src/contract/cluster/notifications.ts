@@ -81,7 +81,7 @@ export const notificationKinds = [
 ] as const;
 export type NotificationKind = (typeof notificationKinds)[number];
 
-/** Body of a webhook request. Slack, Mattermost and similar services show `text`. */
+/** Body of a webhook request. Slack and Mattermost show `text`, in which `&`, `<` and `>` are escaped as they ask. */
 export const webhookBodySchema = z.object({
   /** Version of this format. */
   format: z.literal(1),

@@ -1,5 +1,6 @@
 import { type FailoverRecord, summaryOf } from '../../contract/cluster/failover.ts';
 import type { NotificationKind, WebhookBody } from '../../contract/cluster/notifications.ts';
+import { printable } from '../../contract/printable.ts';
 
 /** A notification, independent of the channel that it is sent on. */
 export interface Message {
@@ -168,12 +169,23 @@ export const mailOf = (
   text: [title, '', ...lines, '', `${host}, ${new Date(at).toISOString()}`, ''].join('\n'),
 });
 
+const chatEscapes: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
+
+/**
+ * A name must not call a whole channel, or become a link that hides its target. Slack has both in angle brackets.
+ * Mattermost also has `@channel` and Markdown's `[label](target)`, which a space without width breaks up.
+ */
+const chatLine = (line: string): string =>
+  printable(line.replace(/[\r\n]+/g, ' '))
+    .replace(/[&<>]/g, (character) => chatEscapes[character] ?? character)
+    .replace(/(?<![a-z\d])@|@(?=channel|all|here|everyone)|\](?=[(:])/gi, '$&\u200b');
+
 export const webhookOf = (
   { kind, title, lines, record }: Message,
   { host, cluster, at }: Sender,
 ): WebhookBody => ({
   format: 1,
-  text: [`[${cluster.name}] ${title}`, ...lines].join('\n'),
+  text: [`[${cluster.name}] ${title}`, ...lines].map(chatLine).join('\n'),
   kind,
   cluster,
   host,

@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { printable } from '../../../contract/printable.ts';
 import type { Host } from '../../host.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
 import type { Terminal } from './program.ts';
@@ -14,12 +15,25 @@ export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Co
       writeErr: (text) => void error.write(text),
     });
 
+/**
+ * Names come from guests, repositories and other hosts, and a terminal obeys escape sequences in them. So all text
+ * that is written to this stream from now on is made printable, whichever command writes it. Protocols and the
+ * content of files are written as buffers, which pass unchanged.
+ */
+function keepTextPrintable(stream: NodeJS.WritableStream): void {
+  const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;
+  stream.write = (chunk: unknown, ...rest: unknown[]): boolean =>
+    write(typeof chunk === 'string' ? printable(chunk) : chunk, ...rest);
+}
+
 /** Runs one command. Writes errors to standard error and calls `finish` with the exit code. */
 export async function runProgram(
   program: Command,
   argv: readonly string[],
   { host, terminal, finish }: { host: Host; terminal: Terminal; finish: (exitCode: number) => void },
 ): Promise<void> {
+  keepTextPrintable(terminal.output);
+  keepTextPrintable(terminal.error);
   for (const command of [program, ...program.commands, ...program.commands.flatMap((one) => one.commands)]) {
     command.exitOverride();
   }

@@ -37,13 +37,19 @@ beforeEach(async () => {
     request.on('end', () => {
       got.push({ path: request.url, type: request.headers['content-type'], body: JSON.parse(text) });
       if (request.url === '/moved') response.writeHead(302, { location: '/taken' }).end();
-      else response.writeHead(request.url === '/taken' ? 204 : 404).end();
+      else if (request.url === '/taken') response.writeHead(204).end();
+      // Never ends.
+      else if (request.url === '/endless') response.writeHead(500).write('ü'.repeat(100_000));
+      else response.writeHead(404).end(`no_service:\n\u001b[2J ${request.url}`);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 });
-afterEach(() => new Promise((resolve) => server.close(resolve)));
+afterEach(() => {
+  server.closeAllConnections();
+  return new Promise((resolve) => server.close(resolve));
+});
 
 describe('a webhook', () => {
   it('receives JSON', async () => {
@@ -62,6 +68,15 @@ describe('a webhook', () => {
     expect(error.message).toMatch(message);
     expect(JSON.stringify(error)).not.toContain(path);
     expect(got).toHaveLength(1);
+  });
+
+  it.each([
+    ['/hooks/secret-token', String.raw`no_service: \u001b[2J …`],
+    ['/endless', `${'ü'.repeat(150)}…`],
+  ])('that is refused at %s shows the beginning of what the server says', async (path, reason) => {
+    await expect(messenger.post(`${base}${path}`, body)).rejects.toMatchObject({
+      info: { cause: `It answered: ${reason}` },
+    });
   });
 
   it('is reported as unreachable if its server does not answer', async () => {

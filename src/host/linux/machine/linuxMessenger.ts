@@ -2,6 +2,8 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Mail, Messenger } from '../../ports/messenger.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { timeLimit } from '../../util/timeLimit.ts';
+import { formatMail } from './formatMail.ts';
+import { refusalReason } from './refusalReason.ts';
 
 const mailTimeoutMs = 20_000;
 const postTimeoutMs = 10_000;
@@ -23,6 +25,7 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
     const late = new AbortController();
     const limit = timeLimit(postTimeoutMs, () => late.abort(tooLate(host)));
     let answer: Response;
+    let reason = '';
     try {
       answer = await fetch(url, {
         method: 'POST',
@@ -31,7 +34,8 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
         redirect: 'manual',
         signal: late.signal,
       });
-      await answer.body?.cancel();
+      if (answer.ok) await answer.body?.cancel();
+      else reason = await refusalReason(answer, url);
     } catch (error) {
       throw late.signal.aborted ? late.signal.reason : unreachable(host, error);
     } finally {
@@ -41,6 +45,7 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
       throw new MinimeError({
         kind: 'tool-failed',
         message: `${host} did not take the notification: HTTP status ${answer.status}.`,
+        ...(reason === '' ? {} : { cause: `It answered: ${reason}` }),
       });
     }
   },
@@ -60,23 +65,4 @@ function unreachable(host: string, error: unknown): MinimeError {
     message: `${host} cannot be reached.`,
     ...(typeof code === 'string' ? { cause: code } : {}),
   });
-}
-
-/**
- * Headers must be ASCII. Names of clusters and hosts are, and we encode anything else according to RFC 2047.
- */
-export function formatMail({ to, from, subject, text }: Mail): string {
-  const plain = /^[ -~]*$/.test(subject);
-  const word = plain ? subject : `=?UTF-8?B?${Buffer.from(subject).toString('base64')}?=`;
-  return [
-    ...(from === undefined ? [] : [`From: ${from}`]),
-    `To: ${to.join(', ')}`,
-    `Subject: ${word}`,
-    'MIME-Version: 1.0',
-    'Content-Type: text/plain; charset=utf-8',
-    'Content-Transfer-Encoding: 8bit',
-    'Auto-Submitted: auto-generated',
-    '',
-    text,
-  ].join('\n');
 }

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Form } from '@patternfly/react-core';
+import { Alert, Button, Checkbox, Form } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -6,7 +6,14 @@ import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import { type FormProblems, formOf, isEdited, type NotificationForm, parseForm } from './form.ts';
+import {
+  type FormProblems,
+  formOf,
+  isEdited,
+  isUnencrypted,
+  type NotificationForm,
+  parseForm,
+} from './form.ts';
 import { TestPanel } from './TestPanel.tsx';
 import { texts } from './texts.ts';
 
@@ -107,6 +114,11 @@ export function NotificationsForm({ clusterId, view: told, live }: Notifications
                 isRequired={view.webhook === null}
                 onChange={(url) => set({ url })}
               />
+            ) : null}
+            {isUnencrypted(form, view) ? (
+              <Alert variant="warning" isInline component="p" title={words.unencrypted}>
+                {words.unencryptedHint}
+              </Alert>
             ) : null}
           </div>
         </Panel>

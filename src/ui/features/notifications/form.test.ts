@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
-import { formOf, isEdited, type NotificationForm, parseForm } from './form.ts';
+import { formOf, isEdited, isUnencrypted, type NotificationForm, parseForm } from './form.ts';
 
 const none: NotificationView = { revision: 0, email: null, webhook: null };
 const set: NotificationView = {
@@ -46,4 +46,13 @@ describe('what the admin types', () => {
     });
     expect(typed({ webhookOn: false }, set)).toMatchObject({ settings: { webhook: null } });
   });
+});
+
+it('warns of a webhook without encryption, whether it is typed or saved', () => {
+  const plain = { ...set, webhook: { server: 'http://hooks.example.net' } };
+  expect(isUnencrypted(formOf(set), set)).toBe(false);
+  expect(isUnencrypted({ ...formOf(set), url: ' http://a.example/x' }, set)).toBe(true);
+  expect(isUnencrypted(formOf(plain), plain)).toBe(true);
+  expect(isUnencrypted({ ...formOf(plain), url: 'https://a.example/x' }, plain)).toBe(false);
+  expect(isUnencrypted({ ...formOf(plain), webhookOn: false }, plain)).toBe(false);
 });

@@ -66,3 +66,7 @@ function wrongAddress(addresses: readonly string[], index: PropertyKey | undefin
 
 export const isEdited = (form: NotificationForm, view: NotificationView): boolean =>
   JSON.stringify(form) !== JSON.stringify(formOf(view));
+
+/** True if the webhook would use plain HTTP: the address that is typed, or else the current one. */
+export const isUnencrypted = ({ webhookOn, url }: NotificationForm, { webhook }: NotificationView): boolean =>
+  webhookOn && (url.trim() || (webhook?.server ?? '')).startsWith('http://');

@@ -25,7 +25,11 @@ export const texts = {
     fromHelp: "Leave empty to use the default of the host's mail system.",
     webhook: 'Webhook',
     post: 'Post to a webhook',
-    postHint: 'JSON that Slack, Mattermost and others accept. Retried if delivery fails.',
+    postHint:
+      'JSON for an incoming webhook of Slack or Mattermost, or for a program of your own. Retried if delivery fails.',
+    unencrypted: 'This address is not encrypted',
+    unencryptedHint:
+      'Anyone on the network path can read the messages, and the address, which is all they need to post. Use https:// if the server offers it.',
     url: 'Address',
     urlHelp: 'Stored encrypted with the cluster key, and not shown again.',
     newUrl: (server: string) => `New address, in place of the one at ${server}`,
