@@ -1,4 +1,4 @@
-import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { link, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { temporaryFolder } from '../console/testing/temporaryFolder.ts';
@@ -40,4 +40,24 @@ it('an address that cannot be written anywhere is an error at once', async () =>
   await expect(keepAddress(file, { ...options, onFailure: () => undefined })).rejects.toMatchObject({
     info: { kind: 'storage', message: `The address cannot be written to ${file}.` },
   });
+});
+
+it('the address never gets into a file that another user has prepared', async () => {
+  const folder = await temporaryFolder();
+  const [theirs, shared, linked] = [join(folder, 'theirs'), join(folder, 'shared'), join(folder, 'linked')];
+  await writeFile(theirs, 'theirs');
+  // A second name for the same file stands for a program that has it open.
+  await link(theirs, shared);
+  await symlink(theirs, linked);
+  const options = {
+    newAddress: () => 'key',
+    signal: new AbortController().signal,
+    onFailure: () => undefined,
+  };
+  await keepAddress(shared, options);
+  await expect(keepAddress(linked, options)).rejects.toMatchObject({
+    info: { cause: 'It is a link, a folder or a device.' },
+  });
+  expect(await readFile(shared, 'utf8')).toBe('key\n');
+  expect(await readFile(theirs, 'utf8')).toBe('theirs');
 });

@@ -1,5 +1,6 @@
-import { open } from 'node:fs/promises';
+import { lstat } from 'node:fs/promises';
 import { MinimeError } from '../../src/contract/errors.ts';
+import { writePrivateFile } from '../console/files/writePrivateFile.ts';
 import { KEY_LIFETIME } from './keys.ts';
 
 /**
@@ -11,14 +12,10 @@ export async function keepAddress(
   options: { newAddress: () => string; signal: AbortSignal; onFailure: (error: unknown) => void },
 ): Promise<void> {
   const renew = async () => {
-    const handle = await open(file, 'w', 0o600);
-    try {
-      // A file that was there before keeps its mode, and others may be allowed to read it.
-      await handle.chmod(0o600);
-      await handle.writeFile(`${options.newAddress()}\n`);
-    } finally {
-      await handle.close();
-    }
+    // Replacing /dev/stdout or /dev/null would break other programs.
+    const there = await lstat(file).catch(() => undefined);
+    if (there?.isFile() === false) throw new Error('It is a link, a folder or a device.');
+    await writePrivateFile(file, `${options.newAddress()}\n`);
   };
   await renew().catch((error: unknown) => {
     throw new MinimeError({

@@ -1,4 +1,4 @@
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { z } from 'zod';
@@ -6,6 +6,7 @@ import {
   type EmbeddedServer,
   embeddedServerSchema,
 } from '../../../src/contract/console-api/embeddedProtocol.ts';
+import { writePrivateFile } from '../files/writePrivateFile.ts';
 import type { SshEnvironment } from '../ssh/config/resolve.ts';
 import { knownHostName } from '../ssh/knownHosts/parse.ts';
 
@@ -39,8 +40,8 @@ export class EmbeddedSshFiles {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     // Not ed25519: ssh2 cannot read one in 200 of the ed25519 keys it creates (mscdex/ssh2#1513).
     const made = ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256, comment: 'minime-embedded' });
-    await writeFile(file, made.private, { mode: 0o600 });
-    await writeFile(`${file}.pub`, `${made.public}\n`, { mode: 0o600 });
+    await writePrivateFile(file, made.private);
+    await writePrivateFile(`${file}.pub`, `${made.public}\n`);
     return made.public;
   }
 
@@ -91,8 +92,6 @@ export class EmbeddedSshFiles {
 
   /** Atomic: a reader sees either the old file or the new one. */
   async #replace(name: string, text: string): Promise<void> {
-    const file = join(this.#folder, name);
-    await writeFile(`${file}.new`, `${text}\n`, { mode: 0o600 });
-    await rename(`${file}.new`, file);
+    await writePrivateFile(join(this.#folder, name), `${text}\n`);
   }
 }

@@ -39,6 +39,6 @@ it('deletes the partial file and notifies the host when cancelled', async () => 
   await expect(done).rejects.toMatchObject({ name: 'AbortError' });
   expect(asked).toEqual(['begin', 'read', 'read', 'end']);
   expect(states).toEqual(['running', 'cancelled']);
-  expect(before).toEqual(['disk.img', 'disk.img.part']);
+  expect(before).toEqual(['disk.img', expect.stringMatching(/^disk\.img\.\w+\.part$/)]);
   expect(await readdir(folder)).toEqual([]);
 });

@@ -1,5 +1,7 @@
-/** In characters. Many file systems allow 255 bytes, and a character takes up to four. */
+/** In characters, without the ending. */
 const longestName = 60;
+/** Many file systems allow 255 bytes, of which the ending, a number and the mark of an unfinished file take some. */
+const mostBytes = 200;
 
 /**
  * Makes a file name from a guest safe for the admin's computer. Removes what Windows, macOS or Linux do not
@@ -11,7 +13,9 @@ export function cleanName(name: string): string {
     .trim()
     .replace(/\.+$/, '');
   const { start, end } = parts(clean);
-  const short = Array.from(start).slice(0, longestName).join('') + end;
+  const kept = Array.from(start).slice(0, longestName);
+  while (Buffer.byteLength(kept.join('')) > mostBytes) kept.pop();
+  const short = kept.join('') + end;
   if (short === '') return 'file';
   // Windows reserves these names for devices, whatever follows the first dot.
   return /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i.test(short) ? `_${short}` : short;

@@ -34,12 +34,27 @@ describe('a downloaded file', () => {
     await writeFile(join(folder, 'hosts'), 'mine');
     const file = await NewFile.create(folder, 'hosts');
     await file.write(Buffer.from('theirs'));
-    expect((await readdir(folder)).sort()).toEqual(['hosts', 'hosts (2)', 'hosts (2).part']);
+    expect((await readdir(folder)).sort()).toEqual(['hosts', 'hosts (2)', expect.stringMatching(/\.part$/)]);
     await file.finish();
     expect(await readFile(join(folder, 'hosts (2)'), 'utf8')).toBe('theirs');
     expect(await readFile(join(folder, 'hosts'), 'utf8')).toBe('mine');
     await (await NewFile.create(folder, 'hosts')).discard();
     expect((await readdir(folder)).sort()).toEqual(['hosts', 'hosts (2)']);
+  });
+
+  it('leaves alone a file that is called like an unfinished download of it', async () => {
+    await writeFile(join(folder, 'video.mkv.part'), 'mine');
+    await (await NewFile.create(folder, 'video.mkv')).finish();
+    await (await NewFile.create(folder, 'video.mkv')).discard();
+    expect((await readdir(folder)).sort()).toEqual(['video.mkv', 'video.mkv.part']);
+    expect(await readFile(join(folder, 'video.mkv.part'), 'utf8')).toBe('mine');
+  });
+
+  it('gets a name that fits, however many bytes its characters have', async () => {
+    const name = `${'😀'.repeat(60)}.tar.abcdefgh`;
+    await (await NewFile.create(folder, name)).finish();
+    await (await NewFile.create(folder, name)).finish();
+    expect(await readdir(folder)).toHaveLength(2);
   });
 
   it("goes to the desktop's download folder", async () => {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -18,10 +19,12 @@ export async function defaultDownloadsFolder(home: string = homedir()): Promise<
 export class NewFile {
   /** Final path. An empty file reserves it until the content is complete. */
   readonly path: string;
+  readonly #part: string;
   readonly #file: FileHandle;
 
-  private constructor(path: string, file: FileHandle) {
+  private constructor(path: string, part: string, file: FileHandle) {
     this.path = path;
+    this.#part = part;
     this.#file = file;
   }
 
@@ -31,7 +34,13 @@ export class NewFile {
       for (let number = 1; ; number++) {
         const path = join(folder, numbered(cleanName(wanted), number));
         if (!(await reserve(path))) continue;
-        return new NewFile(path, await open(partOf(path), 'w', 0o600));
+        // `NAME.part` may be an earlier download, or one that a browser has not finished.
+        const part = `${path}.${randomBytes(4).toString('hex')}.part`;
+        const file = await open(part, 'wx', 0o600).catch(async (error: unknown) => {
+          await rm(path, { force: true });
+          throw error;
+        });
+        return new NewFile(path, part, file);
       }
     } catch (error) {
       throw notSaved(folder, error);
@@ -47,7 +56,7 @@ export class NewFile {
   async finish(): Promise<void> {
     try {
       await this.#file.close();
-      await rename(partOf(this.path), this.path);
+      await rename(this.#part, this.path);
     } catch (error) {
       throw notSaved(this.path, error);
     }
@@ -55,12 +64,10 @@ export class NewFile {
 
   async discard(): Promise<void> {
     await this.#file.close().catch(() => undefined);
-    await rm(partOf(this.path), { force: true });
+    await rm(this.#part, { force: true });
     await rm(this.path, { force: true });
   }
 }
-
-const partOf = (path: string): string => `${path}.part`;
 
 /** False if the file already exists. */
 async function reserve(path: string): Promise<boolean> {
