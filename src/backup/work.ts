@@ -9,8 +9,10 @@ import type {
 import type { InPoint } from '../contract/backups/pointFiles.ts';
 import { timeOf } from '../contract/backups/retention.ts';
 import { toErrorInfo } from '../contract/errors.ts';
+import { limits } from '../contract/limits.ts';
 import { isActive } from '../contract/vm/vm.ts';
 import { parseDomain } from '../host/linux/libvirt/definitions/domainXml.ts';
+import { mapAtOnce } from '../host/util/atOnce.ts';
 import { testBoot } from './boot/testBoot.ts';
 import { copyLatest } from './copy.ts';
 import { leaveQueue } from './inTurn.ts';
@@ -143,7 +145,7 @@ export function workers(platform: Platform): Workers {
       const last = good.at(-1);
       return {
         ...(last === undefined ? {} : { name: last.manifest.vm.name }),
-        points: await Promise.all(good.map((point) => viewOf(point, uses))),
+        points: await mapAtOnce(good, limits.pointsAtOnce.value, (point) => viewOf(point, uses)),
         damaged: bad.map(({ name, problem }) => ({ name, at: timeOf(name), problem })),
       };
     },

@@ -14,7 +14,7 @@ const count = (value: number, description: string): Limit => ({ value, unit: 'co
 /** Limits on input that someone else may have written: files, messages and documents. */
 export const limits = {
   quorumDiskFile: bytes(64 * MiB, 'A file on a quorum disk. A larger one is reported and not read.'),
-  vmStateFile: bytes(80 * MiB, 'The UEFI variables or one TPM file of a VM. A larger one is not saved.'),
+  vmStateFile: bytes(80 * MiB, 'The UEFI variables of a VM, or all its TPM files. More is not saved.'),
   repositoryMark: bytes(
     64 * KiB,
     '`repository.json`, a file in `.in-use`, or the `keep` or `manifest.hmac` of a restore point. A larger one is not read.',
@@ -27,7 +27,7 @@ export const limits = {
     128 * MiB,
     'The UEFI variables or one TPM file in a restore point. A larger one counts as damaged.',
   ),
-  pointsAtOnce: count(8, 'Restore points of a VM that are read at the same time. The others wait.'),
+  pointsAtOnce: count(16, 'Restore points of a VM that are read at the same time. The others wait.'),
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
   xmlDepth: count(300, 'Levels of elements in an XML document. libvirt itself accepts fewer.'),
   peerMessages: bytes(
@@ -42,14 +42,22 @@ export const limits = {
   readOnlyCallsAtOnce: count(4, 'Calls of all read-only accounts that a host works on at the same time.'),
   readOnlyCallsWaiting: count(
     64,
-    'Unanswered calls on one connection of a read-only account. With more, the connection is closed.',
+    'Calls of all read-only accounts that wait for their turn. More are refused as `busy`.',
+  ),
+  readOnlyUnread: bytes(
+    32 * MiB,
+    'Answers that a read-only account has not read. With more, its connection is closed.',
   ),
   webhookReason: bytes(300, 'The part of the answer that is shown when a server refuses a webhook.'),
   sshConfig: bytes(
     4 * MiB,
     'An SSH configuration (`~/.ssh/config`, or that of the system) with all that it includes. More is refused.',
   ),
-  sshConfigFiles: count(1000, 'Files that an SSH configuration includes. More are refused.'),
+  sshConfigLines: count(50_000, 'Lines of an SSH configuration with all that it includes. More are refused.'),
+  sshConfigFiles: count(
+    1000,
+    'Files of an SSH configuration; each `Include` of a file counts. More are refused.',
+  ),
   sshIncludeDepth: count(16, 'Levels of `Include` in an SSH configuration, as in ssh. More are refused.'),
   knownHosts: bytes(64 * MiB, 'A `known_hosts` file. A larger one is refused.'),
   sshKeyFile: bytes(1 * MiB, 'A private or public SSH key file. A larger one is not used.'),

@@ -1,8 +1,9 @@
 import type { Readable } from 'node:stream';
 import { AbstractMessageReader, type DataCallback, type Disposable, type Message } from 'vscode-jsonrpc/node';
+import { limits } from '../../../src/contract/limits.ts';
 
 /** In bytes. The section of 2,000 VMs has about 2 MiB, so a larger message is a defect or an attack. */
-const MAX_MESSAGE = 32 * 1024 * 1024;
+const MAX_MESSAGE = limits.hostMessage.value;
 /** In bytes. A header only has the length of the message, and perhaps its type. */
 const MAX_HEADER = 1024;
 const HEADER_END = '\r\n\r\n';

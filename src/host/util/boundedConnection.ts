@@ -1,17 +1,18 @@
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import {
   createMessageConnection,
   type Message,
   type MessageConnection,
   StreamMessageReader,
 } from 'vscode-jsonrpc/node';
+import { limits } from '../../contract/limits.ts';
 import { WholeMessageWriter } from './wholeMessageWriter.ts';
 
 /**
  * Enough for the largest definition allowed on a quorum disk (`readBounded.ts`) in base64, with its
  * envelope.
  */
-const maximumWaiting = 96 * 1024 * 1024;
+const maximumWaiting = limits.peerMessages.value;
 
 /** Converts messages to bytes and back. */
 export interface Codec {
@@ -27,12 +28,17 @@ const json: Codec = {
 /**
  * JSON-RPC with another host. Closes if more unprocessed data arrives than any honest host sends, in one
  * message or in many, so that a hostile host cannot exhaust the memory of this one. It then looks as if the
- * other host had closed the connection.
+ * other host had closed the connection. With `mostUnread`, the same happens if the other end keeps asking, but
+ * does not read the answers.
  */
 export function boundedConnection(
   input: Readable,
   output: NodeJS.WritableStream,
-  { maximum = maximumWaiting, codec = json }: { maximum?: number; codec?: Codec } = {},
+  {
+    maximum = maximumWaiting,
+    codec = json,
+    mostUnread = Number.POSITIVE_INFINITY,
+  }: { maximum?: number; codec?: Codec; mostUnread?: number } = {},
 ): MessageConnection {
   let waiting = 0;
   const reader = new StreamMessageReader(input, {
@@ -48,5 +54,10 @@ export function boundedConnection(
     waiting += chunk.length;
     if (waiting > maximum) input.destroy(new Error(`More than ${maximum} bytes came at once.`));
   });
-  return createMessageConnection(reader, new WholeMessageWriter(output, (message) => codec.encode(message)));
+  const encode = (message: Message): Buffer => {
+    const { writableLength: unread = 0 } = output as Partial<Writable>;
+    if (unread > mostUnread) input.destroy(new Error(`More than ${mostUnread} bytes were not read.`));
+    return codec.encode(message);
+  };
+  return createMessageConnection(reader, new WholeMessageWriter(output, encode));
 }

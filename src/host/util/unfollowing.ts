@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import * as node from 'node:fs/promises';
+import { MinimeError } from '../../contract/errors.ts';
 import type { Files } from './files.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_NOFOLLOW, O_NONBLOCK } = constants;
@@ -40,6 +41,25 @@ export function withoutLinks(flags: string | number): number {
   if (number === undefined) throw new TypeError(`open flags "${flags}" are not known here`);
   return number | O_NOFOLLOW | O_NONBLOCK;
 }
+
+/** Opens a file in a folder where others can write. Rejects for a link, and with `storage` for a pipe or a device. */
+export async function openRegular(path: string, flags: 'r' | 'r+'): Promise<node.FileHandle> {
+  const file = await node.open(path, withoutLinks(flags));
+  try {
+    if ((await file.stat()).isFile()) return file;
+    throw notRegular(path);
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}
+
+export const notRegular = (path: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${path} is not a regular file, so it is not what was written there.`,
+    remedy: 'Find out who else can write to that folder.',
+  });
 
 function readFile(path: string): Promise<Buffer>;
 function readFile(path: string, encoding: 'utf8'): Promise<string>;

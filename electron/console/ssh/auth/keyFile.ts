@@ -1,5 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import ssh2 from 'ssh2';
+import { limits } from '../../../../src/contract/limits.ts';
+import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
 import { typeOfKey } from '../knownHosts/parse.ts';
 import { fromPkcs8 } from './pkcs8.ts';
@@ -17,7 +18,7 @@ export type KeyFile =
 export async function readKeyFile(path: string): Promise<KeyFile | null> {
   let data: Buffer;
   try {
-    data = await readFile(path);
+    data = await readSmallFile(path, limits.sshKeyFile);
   } catch (thrown) {
     if (errorCode(thrown) === 'ENOENT') return null;
     return { state: 'unusable', path, reason: thrown instanceof Error ? thrown.message : String(thrown) };
@@ -114,7 +115,7 @@ export function openSshHeader(data: Buffer): OpenSshHeader | null {
 
 async function publicKeyBeside(path: string): Promise<ssh2.ParsedKey | null> {
   try {
-    const parsed = parse(await readFile(`${path}.pub`));
+    const parsed = parse(await readSmallFile(`${path}.pub`, limits.sshKeyFile));
     return parsed instanceof Error ? null : parsed;
   } catch {
     return null; // without a readable .pub file, the passphrase only has to be asked earlier

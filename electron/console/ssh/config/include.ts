@@ -1,17 +1,19 @@
 import { isAbsolute, join } from 'node:path';
 import SSHConfig, { LineType } from 'ssh-config';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { limits } from '../../../../src/contract/limits.ts';
 import { matchingFiles } from './glob.ts';
-import { readConfigFile } from './read.ts';
+import { type ConfigSize, readConfigFile } from './read.ts';
 
 /** The same limit as in ssh (READCONF_MAX_DEPTH). */
-const MAX_DEPTH = 16;
+const MAX_DEPTH = limits.sshIncludeDepth.value;
 
 export interface IncludeContext {
   home: string;
   /** Base of relative paths: ~/.ssh, or /etc/ssh for the system's configuration. */
   folder: string;
   own: boolean;
+  size: ConfigSize;
   /**
    * The host for which the configuration is read. An Include inside Host or Match only counts if that block
    * matches.
@@ -87,7 +89,7 @@ async function included(line: ConfigLine, context: IncludeContext, depth: number
   for (const pattern of valuesOf(line)) {
     const path = pattern.startsWith('~/') ? join(context.home, pattern.slice(2)) : pattern;
     for (const file of await matchingFiles(isAbsolute(path) ? path : join(context.folder, path))) {
-      const config = await readConfigFile(file, { own: context.own });
+      const config = await readConfigFile(file, context);
       if (config !== null) lines.push(...(await expandIncludes(config, context, depth + 1)));
     }
   }

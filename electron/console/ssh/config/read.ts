@@ -1,18 +1,33 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import SSHConfig from 'ssh-config';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { limits, shownLimit } from '../../../../src/contract/limits.ts';
+import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
 import { isOwnGroup } from './ownGroup.ts';
+
+/** How much of one configuration, with all that it includes, has been read so far. */
+export interface ConfigSize {
+  bytes: number;
+  lines: number;
+  files: number;
+}
 
 /**
  * Parses one ssh_config file. Null if it does not exist. Rejects with `invalid-input`, naming file and line,
  * for errors at which ssh would stop too. With `own`, also rejects if others can change the file, as ssh does
- * for ~/.ssh/config.
+ * for ~/.ssh/config. Adds the file to `size`, and rejects if that is past a limit.
  */
-export async function readConfigFile(file: string, options: { own: boolean }): Promise<SSHConfig | null> {
+export async function readConfigFile(
+  file: string,
+  options: { own: boolean; size: ConfigSize },
+): Promise<SSHConfig | null> {
   let text: string;
+  // Also a file that is missing takes time.
+  options.size.files += 1;
+  checkSize(options.size, file);
   try {
-    text = await readFile(file, 'utf8');
+    text = (await readSmallFile(file, limits.sshConfig)).toString();
     if (options.own) await checkOwner(file);
   } catch (thrown) {
     if (errorCode(thrown) === 'ENOENT') return null;
@@ -20,7 +35,25 @@ export async function readConfigFile(file: string, options: { own: boolean }): P
     const cause = thrown instanceof Error ? thrown.message : String(thrown);
     throw new MinimeError({ kind: 'invalid-input', message: `${file} cannot be read.`, cause });
   }
+  options.size.bytes += Buffer.byteLength(text);
+  options.size.lines += text.split('\n').length;
+  checkSize(options.size, file);
   return parseConfig(text, file);
+}
+
+function checkSize(size: ConfigSize, file: string): void {
+  for (const [used, limit, what] of [
+    [size.bytes, limits.sshConfig, ''],
+    [size.lines, limits.sshConfigLines, ' lines'],
+    [size.files, limits.sshConfigFiles, ' files'],
+  ] as const) {
+    if (used <= limit.value) continue;
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `With ${file}, the SSH configuration has more than ${shownLimit(limit)}${what}.`,
+      remedy: 'Shorten it, or move an Include into the Host block that needs it.',
+    });
+  }
 }
 
 /** Throws `invalid-input` with the line number. The parser itself reports no position. */

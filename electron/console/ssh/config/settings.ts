@@ -43,10 +43,11 @@ export async function readSettings(
   ];
   const all = new SSHConfig();
   for (const { folder, name, own } of files) {
-    const config = await readConfigFile(join(folder, name), { own });
+    const size = { bytes: 0, lines: 0, files: 0 };
+    const config = await readConfigFile(join(folder, name), { own, size });
     if (config === null) continue;
     normalise(config);
-    all.push(...(await expandIncludes(config, { home: places.home, folder, own, asked: who })));
+    all.push(...(await expandIncludes(config, { home: places.home, folder, own, size, asked: who })));
   }
   normalise(all);
   return new HostSettings(compute(all, who));

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { limits } from '../../../../src/contract/limits.ts';
+import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
 import {
   hashName,
@@ -24,7 +26,7 @@ export async function readKnownHosts(
 
 async function readIfPresent(file: string): Promise<string> {
   try {
-    return await readFile(file, 'utf8');
+    return (await readSmallFile(file, limits.knownHosts)).toString();
   } catch (thrown) {
     if (errorCode(thrown) === 'ENOENT') return '';
     throw storage(`${file} cannot be read.`, thrown);

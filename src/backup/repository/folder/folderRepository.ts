@@ -1,13 +1,13 @@
-import { open, statfs } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
-import { MinimeError } from '../../../contract/errors.ts';
+import { type Limit, limits } from '../../../contract/limits.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { diskSteps, temporaryFor, writeAtomically } from '../../../host/util/atomicFile.ts';
 import { readdir, rm } from '../../../host/util/files.ts';
 import { namesIn } from '../../../host/util/filesIfThere.ts';
-import { readBounded } from '../../../host/util/readBounded.ts';
-import { withoutLinks } from '../../../host/util/unfollowing.ts';
+import { readWithin } from '../../../host/util/readBounded.ts';
+import { openRegular } from '../../../host/util/unfollowing.ts';
 import type { Images } from '../../image/images.ts';
 import { changesBetween } from '../images/changes.ts';
 import { readHashes } from '../images/hashList.ts';
@@ -61,7 +61,7 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
     pointNames: async (uuid) =>
       (await namesIn(join(folder, uuid))).filter((name) => pointNameSchema.safeParse(name).success).sort(),
     // Without pauses: all points are read often, and a bad one must not delay the others.
-    read: (at, file) => readOrLost(() => readSmall(pathOf(at, file), largestFile(file)), mustAnswer, []),
+    read: (at, file) => readOrLost(() => readWithin(pathOf(at, file), limitOf(file)), mustAnswer, []),
     note: async (at, note, bytes) => {
       const path = pathOf(at, note);
       if (bytes === null) await rm(path, { force: true });
@@ -97,17 +97,14 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
   };
 }
 
-/** In bytes. Anyone who can write to the repository could otherwise use up the memory of all hosts. */
-const largestFile = (file: string): number => (/^(nvram|tpm)/.test(file) ? 128 : 8) * 2 ** 20;
-
-async function readSmall(path: string, largest: number): Promise<Buffer> {
-  const bytes = await readBounded(path, largest);
-  if (bytes !== undefined) return bytes;
-  throw new MinimeError({ kind: 'storage', message: `${path} is too large to be what was written there.` });
+/** Anyone who can write to the repository could otherwise use up the memory of all hosts. */
+function limitOf(file: string): Limit {
+  if (file === 'keep' || file === 'manifest.hmac') return limits.repositoryMark;
+  return /^(nvram|tpm)/.test(file) ? limits.pointStateFile : limits.pointFile;
 }
 
 async function openStored(images: Images, { image: file, hashes }: StoredDisk): Promise<DiskReader> {
-  const list = await open(hashes.path, withoutLinks('r'));
+  const list = await openRegular(hashes.path, 'r');
   try {
     const image = await images.open(file, 'r');
     return {

@@ -4,9 +4,11 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { Place } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
 import { writeAtomically } from '../../../host/util/atomicFile.ts';
-import { readdir, readFile } from '../../../host/util/files.ts';
+import { readdir } from '../../../host/util/files.ts';
 import { parseJson } from '../../../host/util/json.ts';
+import { readWithin } from '../../../host/util/readBounded.ts';
 import type { Images } from '../../image/images.ts';
 import { explainError, withExplainedErrors } from '../trouble.ts';
 import { makeFolders } from './makeFolders.ts';
@@ -22,7 +24,7 @@ const markerSchema = z.object({ format: z.literal(1), id: z.string().regex(/^[0-
 export async function readMarker(folder: string): Promise<{ id: string }> {
   let text: string;
   try {
-    text = await readFile(join(folder, markerName), 'utf8');
+    text = (await readWithin(join(folder, markerName), limits.repositoryMark)).toString();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw explainError(error, folder);
     throw new MinimeError({

@@ -1,10 +1,13 @@
 import { dirname, join } from 'node:path';
 import { type ClusterHosts, clusterHostsSchema, pointOfFile } from '../../../contract/backups/pointPlace.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { writeAtomically } from '../../../host/util/atomicFile.ts';
 import { mkdir, rm } from '../../../host/util/files.ts';
-import { namesIn, readIfExists } from '../../../host/util/filesIfThere.ts';
+import { isMissing, namesIn } from '../../../host/util/filesIfThere.ts';
 import { parseJson } from '../../../host/util/json.ts';
+import { readWithin } from '../../../host/util/readBounded.ts';
 import type { PointPlace } from '../points/manifest.ts';
 
 /**
@@ -28,11 +31,25 @@ export interface PointUse {
 const markOf = (repository: string, { uuid, name }: PointPlace, user: string): string =>
   join(repository, folderName, `${user}_${uuid}_${name}`);
 
+/**
+ * Undefined if there is none. Empty for a file that Minime cannot have written: its name still protects the point,
+ * which is then listed as used by the VM with that UUID.
+ */
+async function readMark(path: string): Promise<string | undefined> {
+  try {
+    return (await readWithin(path, limits.repositoryMark)).toString();
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    if (error instanceof MinimeError && error.kind === 'storage') return '';
+    throw error;
+  }
+}
+
 /** See `Repository.noteUse`. `repository`: its folder. */
 export async function noteUse(repository: string, at: PointPlace, user: PointUse['user']): Promise<boolean> {
   const mark = markOf(repository, at, user.uuid);
   const text = `${user.name}\n${user.cluster === undefined ? '' : JSON.stringify(user.cluster)}`;
-  const before = await readIfExists(mark);
+  const before = await readMark(mark);
   if (before === text) return false;
   if (before === undefined) await mkdir(dirname(mark), { recursive: true, mode: 0o700 });
   await writeAtomically(mark, text).catch((error: unknown) => {
@@ -54,7 +71,7 @@ export async function usesIn(repository: string): Promise<PointUse[]> {
     const mark = join(folder, file);
     const uuid = vmUuidSchema.safeParse(userUuid).data;
     if (uuid === undefined || pointOfFile(join(point, 'any')) === undefined) continue;
-    const [vmName = '', cluster = ''] = ((await readIfExists(mark)) ?? '').split('\n');
+    const [vmName = '', cluster = ''] = ((await readMark(mark)) ?? '').split('\n');
     const user = { uuid, name: vmName.slice(0, longestName) || uuid };
     const of = clusterHostsSchema.safeParse(parseJson(cluster)).data;
     uses.push({ user: of === undefined ? user : { ...user, cluster: of }, point, mark });

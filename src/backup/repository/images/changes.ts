@@ -1,7 +1,6 @@
-import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
-import { withoutLinks } from '../../../host/util/unfollowing.ts';
+import { openRegular } from '../../../host/util/unfollowing.ts';
 import { blockBytes, blockCount, differentBlocks, hashBytes } from '../../blocks.ts';
 import { changedParts } from '../points/manifest.ts';
 import type { Point } from '../points/points.ts';
@@ -52,7 +51,7 @@ export const changesBetween: Repository['changes'] = async (lists, { first, bloc
 };
 
 async function hashesFrom(path: string, first: number, blocks: number): Promise<Buffer<ArrayBuffer>> {
-  const file = await open(path, withoutLinks('r'));
+  const file = await openRegular(path, 'r');
   try {
     return await readHashes(file, first, blocks);
   } finally {

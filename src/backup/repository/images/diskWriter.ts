@@ -1,5 +1,4 @@
-import { open } from 'node:fs/promises';
-import { withoutLinks } from '../../../host/util/unfollowing.ts';
+import { openRegular } from '../../../host/util/unfollowing.ts';
 import { blockBytes, blockCount, differentBytes, hashBytes, isZero } from '../../blocks.ts';
 import type { Image } from '../../image/image.ts';
 import { changedParts } from '../points/manifest.ts';
@@ -40,7 +39,7 @@ export class DiskWriter implements BlockSink {
 
   /** `isNew`: the image still holds only zeros. */
   static async open(image: Image, hashesPath: string, isNew: boolean): Promise<DiskWriter> {
-    const hashes = await open(hashesPath, withoutLinks('r+'));
+    const hashes = await openRegular(hashesPath, 'r+');
     return new DiskWriter(image, new HashFile(hashes, blockCount(image.size)), isNew);
   }
 

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
 import { type PassedDevice, passedDeviceSchema } from '../../../contract/vm/passedDevice.ts';
 import type { VmContent } from '../../../host/ports/hypervisor.ts';
+import { mapAtOnce } from '../../../host/util/atOnce.ts';
 import { parseJson } from '../../../host/util/json.ts';
 import type { ImageFile } from '../../image/image.ts';
 import type { SigningKeys } from '../../key.ts';
@@ -59,12 +61,15 @@ export async function readPoint(
   at: PointPlace,
   keys: SigningKeys | undefined,
 ): Promise<Point> {
-  const [manifest, signature, mark, verified] = await Promise.all([
+  const reads = [
     repository.read(at, 'manifest.json'),
-    keys === undefined ? '' : repository.read(at, 'manifest.hmac'),
+    keys === undefined ? Promise.resolve('') : repository.read(at, 'manifest.hmac'),
     readNote(repository, at, keepMark),
     readVerified(repository, at),
-  ]);
+  ] as const;
+  // If one fails at once, the others must not go on beside those of the next points.
+  await Promise.allSettled(reads);
+  const [manifest, signature, mark, verified] = await Promise.all(reads);
   return {
     repository,
     folder: join(repository.folder, at.uuid, at.name),
@@ -93,7 +98,7 @@ export async function pointsOf(
       points.bad.push({ uuid, name, problem: reasonOf(error), ...untrusted });
     }
   };
-  await Promise.all((await repository.pointNames(uuid)).map(read));
+  await mapAtOnce(await repository.pointNames(uuid), limits.pointsAtOnce.value, read);
   points.good.sort((one, other) => one.manifest.number - other.manifest.number);
   points.bad.sort((one, other) => (one.name < other.name ? -1 : 1));
   return points;

@@ -48,3 +48,9 @@ it('refuses what is no settings, and says what is wrong', async () => {
   expect(said).toContain('settings.jobs.0.name');
   expect((await readBackupSettings(fake.host)).revision).toBe(0);
 });
+
+it('refuses input past its limit', async () => {
+  const { codes, said } = await run(['--set'], ' '.repeat(5 * 2 ** 20));
+  expect(codes).toEqual([exitCodes.usage]);
+  expect(said).toContain('more than 4 MiB');
+});

@@ -1,9 +1,9 @@
-import { text } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { type BackupSettings, backupSettingsSchema } from '../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { limits, shownLimit } from '../../../contract/limits.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { adminHere } from './admin.ts';
@@ -32,7 +32,7 @@ export function addBackupSettings(
       // Other backup commands do not need this, and should not wait for it.
       const { readBackupSettings, setBackupSettings, tooNew } = await import('../../backups/settings.ts');
       if (set === true) {
-        const { settings, revision } = readEdit(await text(input));
+        const { settings, revision } = readEdit(await readInput(input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
         await (await import('../../history/note.ts')).allTold(host);
       }
@@ -41,6 +41,22 @@ export function addBackupSettings(
       output.write(`${json === true ? JSON.stringify({ revision, settings }) : describe(settings)}\n`);
       finish(exitCodes.done);
     });
+}
+
+async function readInput(input: Terminal['input']): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input as AsyncIterable<Buffer | string>) {
+    chunks.push(Buffer.from(chunk));
+    size += Buffer.byteLength(chunk);
+    if (size <= limits.backupSettingsInput.value) continue;
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `The input has more than ${shownLimit(limits.backupSettingsInput)}. Nothing was changed.`,
+      remedy: 'Edit the output of "vmcl backup settings --json".',
+    });
+  }
+  return Buffer.concat(chunks).toString();
 }
 
 function readEdit(edited: string): z.infer<typeof editSchema> {

@@ -9,6 +9,7 @@ import {
   hostCalls,
   SERVE_PREAMBLE,
 } from '../../../contract/host-api/hostProtocol.ts';
+import { limits } from '../../../contract/limits.ts';
 import { addBackupDisk, removeBackupDisk } from '../../backups/backupDisks.ts';
 import { askForBackup } from '../../backups/requests.ts';
 import { setBackupSettings } from '../../backups/settings.ts';
@@ -54,9 +55,6 @@ interface ServeOptions {
   isReadOnly?: boolean;
 }
 
-/** More than any question of a console takes. */
-const mostAsked = 2 ** 20;
-
 /** Serves a console on a pair of streams until the input ends. */
 export async function serve(
   host: Host,
@@ -65,7 +63,10 @@ export async function serve(
   { sections = new SharedSections(host), isReadOnly = false }: ServeOptions = {},
 ): Promise<void> {
   const connection = isReadOnly
-    ? boundedConnection(input, output, { maximum: mostAsked })
+    ? boundedConnection(input, output, {
+        maximum: limits.readOnlyMessages.value,
+        mostUnread: limits.readOnlyUnread.value,
+      })
     : createMessageConnection(new StreamMessageReader(input), new WholeMessageWriter(output));
   let open = true;
   const push = (change: SectionChange): void => {
@@ -148,7 +149,7 @@ export async function serve(
   for (const name of Object.keys(handlers) as HostCallName[]) {
     // Each handler takes the parameters that the schema of its own call produces.
     const handler = handlers[name] as Handler<unknown, unknown>;
-    const allowed = isReadOnly ? readOnlyHandler(name, handler) : handler;
+    const allowed = isReadOnly ? readOnlyHandler(host, name, handler) : handler;
     registerCall(connection, host, name, hostCalls[name].params as z.ZodType, allowed);
   }
   const closed = new Promise<void>((resolve) => connection.onClose(resolve)).then(() => {

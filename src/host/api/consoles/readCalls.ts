@@ -1,5 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallName } from '../../../contract/host-api/hostProtocol.ts';
+import { limits } from '../../../contract/limits.ts';
+import type { Host } from '../../host.ts';
+import { AtOnce } from '../../util/atOnce.ts';
 import type { Handler } from '../register.ts';
 
 /**
@@ -12,9 +15,31 @@ const readCalls: ReadonlySet<HostCallName> = new Set([
   ...(['fence.devices', 'manifest.verify'] as const),
 ]);
 
-/** The same handler, or one that refuses if the call could change something. */
-export const readOnlyHandler = <P, R>(name: HostCallName, handler: Handler<P, R>): Handler<P, R> =>
-  readCalls.has(name) ? handler : () => Promise.reject(new MinimeError(onlyLooks));
+/** One for all connections to a host, since an account can open any number of them. */
+const turns = new WeakMap<Host, AtOnce>();
+
+/**
+ * A handler that refuses if the call could change something. Other calls take turns, so that they leave the agent time
+ * for the other hosts.
+ */
+export function readOnlyHandler<P, R>(host: Host, name: HostCallName, handler: Handler<P, R>): Handler<P, R> {
+  if (!readCalls.has(name)) return () => Promise.reject(new MinimeError(onlyLooks));
+  // Costs nothing, and a console without an answer to it takes the host program for broken.
+  if (name === 'hello') return handler;
+  const turn = turns.get(host) ?? new AtOnce(limits.readOnlyCallsAtOnce.value);
+  turns.set(host, turn);
+  return (params, context) =>
+    turn.waiting < limits.readOnlyCallsWaiting.value
+      ? turn.run(() => handler(params, context))
+      : Promise.reject(new MinimeError(tooMany));
+}
+
+const tooMany = {
+  kind: 'busy' as const,
+  message: 'Read-only accounts ask this host too much at once.',
+  cause: `${limits.readOnlyCallsWaiting.value} of their calls are waiting.`,
+  remedy: 'Try again. If it stays so, look for a program that calls "vmcl serve --read-only".',
+};
 
 const onlyLooks = {
   kind: 'not-permitted' as const,

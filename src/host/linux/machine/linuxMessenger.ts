@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
-import type { Mail, Messenger } from '../../ports/messenger.ts';
+import type { Messenger } from '../../ports/messenger.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { timeLimit } from '../../util/timeLimit.ts';
 import { formatMail } from './formatMail.ts';

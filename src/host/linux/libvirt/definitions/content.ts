@@ -3,7 +3,9 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, lstat, open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { limits } from '../../../../contract/limits.ts';
 import type { ContentFile, VmContent } from '../../../ports/hypervisor.ts';
+import { readMeasured } from '../../../util/readBounded.ts';
 import { withoutLinks } from '../../../util/unfollowing.ts';
 import { libvirtPaths } from '../paths.ts';
 import { eachFile } from '../state-files/heldFolder.ts';
@@ -12,7 +14,7 @@ import type { NvramFiles } from '../state-files/nvramFiles.ts';
 /** The lock and log of swtpm are not part of the TPM state. */
 const notState = /(^|\/)(\.lock|.*\.log)$/;
 /** An NVRAM file has at most 64 MiB (aarch64). Anything larger is not NVRAM. */
-const maximumBytes = 80 * 1024 * 1024;
+const maximumBytes = limits.vmStateFile.value;
 const maximumTpmFiles = 100;
 
 export async function readContent(
@@ -24,8 +26,8 @@ export async function readContent(
 ): Promise<VmContent> {
   const nvram = nvramPath === undefined ? undefined : await files.read(nvramPath);
   const tpm: ContentFile[] = [];
-  await eachTpmFile(join(tpmFolder, uuid), async (path, file) => {
-    tpm.push({ path, bytes: await file.readFile() });
+  await eachTpmFile(join(tpmFolder, uuid), async (path, file, size) => {
+    tpm.push({ path, bytes: await readMeasured(file, size) });
   });
   return { xml, tpm, ...(nvram === undefined ? {} : { nvram }) };
 }
@@ -71,15 +73,16 @@ export function hashContent(content: VmContent): string {
  */
 async function eachTpmFile(
   folder: string,
-  visit: (path: string, file: FileHandle) => Promise<void>,
+  visit: (path: string, file: FileHandle, size: number) => Promise<void>,
 ): Promise<void> {
   let [files, bytes] = [0, 0];
   // Root may have put a link in place of this folder: only root can write to the one above it.
   await eachFile(`${folder}/.`, async (path, file) => {
     if (notState.test(path)) return;
-    bytes += (await file.stat()).size;
+    const { size } = await file.stat();
+    bytes += size;
     if (++files > maximumTpmFiles || bytes > maximumBytes) throw notTpmState(folder);
-    await visit(path, file);
+    await visit(path, file, size);
   });
 }
 
@@ -115,7 +118,7 @@ export async function readIfThere(path: string): Promise<Buffer | undefined> {
     const file = await open(path, byRoot ? 'r' : withoutLinks('r'));
     try {
       const found = await file.stat();
-      return found.isFile() && found.size <= maximumBytes ? await file.readFile() : undefined;
+      return found.isFile() && found.size <= maximumBytes ? await readMeasured(file, found.size) : undefined;
     } finally {
       await file.close();
     }
