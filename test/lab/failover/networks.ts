@@ -21,9 +21,9 @@ export function networkTests(site: () => Site): void {
     );
     await untilAllHear(site(), 'n2');
     const { hosts } = await site().console.snapshot();
-    expect(hosts).toHaveLength(hostNames.length);
+    expect(hosts).toHaveLength(site().hostNames.length);
     for (const { sections } of hosts) {
-      expect(sections.cluster?.members.map(({ online }) => online)).toEqual(hostNames.map(() => true));
+      expect(sections.cluster?.members.map(({ online }) => online)).toEqual(site().hostNames.map(() => true));
       expect(sections.history?.failovers.filter(({ begun }) => begun >= linkCutAt)).toEqual([]);
     }
     await lab.mendLink('n2', 1);
@@ -135,7 +135,7 @@ async function untilAllHear(site: Site, from: string): Promise<void> {
   const value = String(Date.now());
   const attribute = ['attrd_updater', '--name', 'lab-echo'];
   await site.lab.exec(from, [...attribute, '--update', value, '--private']);
-  for (const host of hostNames) {
+  for (const host of site.hostNames) {
     await site.poll(`${host} has heard from ${from}`, async () => {
       const { stdout } = await site.lab.run(host, [...attribute, '--query', '--node', from]);
       return stdout.includes(value);
