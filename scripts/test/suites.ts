@@ -116,6 +116,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['test/lab/machine', 'test/lab/image', 'test/lab/lab.ts'],
   },
   {
+    name: 'lab-guests',
+    needs: ['lab'],
+    runs: [lab('storageLocks', 'realGuest')],
+    minutes: 3,
+    guards: ['test/lab/machine', 'test/lab/real-guest', 'test/lab/guests.ts'],
+  },
+  {
     name: 'deployment',
     needs: ['lab'],
     runs: [lab('deployment')],

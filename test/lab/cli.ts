@@ -8,6 +8,7 @@ import type { GuestOptions } from './guestXml.ts';
 import { ensureImage } from './image/image.ts';
 import { Lab } from './lab.ts';
 import { Bmcs } from './machine/bmc.ts';
+import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
 import { labPassword, labUsers, type Release, releases } from './names.ts';
 import { labNetworks } from './network.ts';
 import { installPrerequisites, requirePrerequisites } from './prerequisites.ts';
@@ -30,9 +31,9 @@ program
   .description('bring the lab up, or finish and repair it')
   .option('--hosts <number>', 'how many hosts (1 to 32)', toNumber, 3)
   .addOption(releaseOption())
-  .action(async ({ hosts, release }: { hosts: number; release?: Release }) => {
-    const wanted = release === undefined ? {} : { release };
-    const lab = await Lab.up({ name: labName(), hosts, ...wanted, onProgress: say });
+  .addOption(keepLocksOption())
+  .action(async (wanted: { hosts: number; release?: Release; keepLocks?: KeepLocks }) => {
+    const lab = await Lab.up({ ...wanted, name: labName(), onProgress: say });
     await printStatus(lab.name);
   });
 
@@ -85,7 +86,10 @@ program
 program
   .command('kill <host>')
   .description("cut the host's power")
-  .action(async (host: string) => (await attach()).kill(host));
+  .addOption(keepLocksOption())
+  .action(async (host: string, options: { keepLocks?: KeepLocks }) =>
+    (await attach()).cutPower([host], options),
+  );
 
 program
   .command('boot <host>')
@@ -173,7 +177,8 @@ const vm = program.command('vm').description('virtual machines of the hosts');
 
 vm.command('add <host> <name>')
   .description('define a virtual machine that writes a record to its disk every second')
-  .option('--memory <MiB>', 'default 96, with --nvram 160', toNumber)
+  .option('--real', 'Debian with systemd, the guest agent and a database; built on first use')
+  .option('--memory <MiB>', 'default 96, with --nvram 160, with --real 256', toNumber)
   .option('--vcpus <number>', 'default 1', toNumber)
   .option('--local', "disk on the host's own disk instead of the shared directory")
   .option('--bridge <name>', 'a network interface on this bridge of the host (vmbr0 exists)')
@@ -182,7 +187,7 @@ vm.command('add <host> <name>')
   .option('--start', 'start it now')
   .action(async (host: string, name: string, flags: VmFlags) => {
     const lab = await attach();
-    await lab.addVm(host, guestOptions(name, flags));
+    await lab.addVm(host, guestOptions(name, flags), say);
     if (flags.start === true) await lab.startVm(host, name);
   });
 
@@ -197,6 +202,15 @@ vm.command('stop <host> <name>')
 vm.command('remove <host> <name>')
   .description('undefine it; its disk stays')
   .action(async (host: string, name: string) => (await attach()).guests.remove(host, name));
+
+vm.command('rows <host> <name>')
+  .description('wait until a real guest writes, check its database, and show its last row')
+  .action(async (host: string, name: string) => {
+    const database = (await attach()).guests.database(host, name);
+    const committed = await database.untilWriting();
+    await database.check(committed);
+    say(`The database of ${name} is intact, and has the rows 1 to ${committed.last}.`);
+  });
 
 vm.command('list')
   .description('the virtual machines of all hosts')
@@ -225,6 +239,7 @@ program.hook('preAction', (_, action) => {
 });
 
 interface VmFlags {
+  real?: boolean;
   memory?: number;
   vcpus?: number;
   local?: boolean;
@@ -238,6 +253,7 @@ function guestOptions(name: string, flags: VmFlags): GuestOptions {
   return {
     name,
     disk: flags.local === true ? 'local' : 'shared',
+    ...(flags.real === undefined ? {} : { real: flags.real }),
     ...(flags.memory === undefined ? {} : { memoryMiB: flags.memory }),
     ...(flags.vcpus === undefined ? {} : { vcpus: flags.vcpus }),
     ...(flags.bridge === undefined ? {} : { bridge: flags.bridge }),
@@ -266,6 +282,13 @@ async function printStatus(name: string): Promise<void> {
 
 function releaseOption(): Option {
   return new Option('--release <number>', `release of Debian (default ${releases[0]})`).choices(releases);
+}
+
+function keepLocksOption(): Option {
+  return new Option(
+    '--keep-locks <seconds|boot>',
+    "as on NFS, a host's locks in the shared directory stay after a power cut: so long, or until it boots",
+  ).argParser((text) => checkKeepLocks(/^\d+$/.test(text) ? Number(text) : text));
 }
 
 function toNumber(text: string): number {

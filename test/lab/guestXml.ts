@@ -4,7 +4,9 @@ import { sharedMountPoint } from './names.ts';
 export interface GuestOptions {
   /** Any name that libvirt accepts: blanks, quotes and non-ASCII letters are allowed, a slash is not. */
   name: string;
-  /** Default 96, or 160 with `nvram` (for firmware and kernel). */
+  /** Debian with systemd, the guest agent and a database that it writes to, instead of a boot sector. */
+  real?: boolean;
+  /** Default 96, 160 with `nvram` (for firmware and kernel), or 256 with `real`. */
   memoryMiB?: number;
   /** Default 1. */
   vcpus?: number;
@@ -33,7 +35,7 @@ export const guestNvramPath = (vm: string): string => `/var/lib/libvirt/qemu/nvr
 
 /**
  * The libvirt domain of a guest. It is emulated, so KVM is not needed. It runs image/guest.asm, or with
- * `nvram` image/guest-init.sh on a kernel.
+ * `nvram` image/guest-init.sh on a kernel, or with `real` the system in real-guest/.
  */
 export function guestXml(options: GuestOptions): string {
   const uefi = {
@@ -52,11 +54,16 @@ export function guestXml(options: GuestOptions): string {
       ? { graphics: { '@type': 'vnc', '@port': '-1', '@listen': '127.0.0.1', '@passwd': 'lab-only' } }
       : {}),
   };
+  const real = options.real === true;
+  const agent = {
+    channel: { '@type': 'unix', target: { '@type': 'virtio', '@name': 'org.qemu.guest_agent.0' } },
+  };
+  const usualMemoryMiB = options.nvram === true ? 160 : 96;
   const bootmenu = { '@enable': 'yes', '@timeout': '60000' };
   const domain = {
     '@type': 'qemu',
     name: options.name,
-    memory: { '@unit': 'MiB', '#': options.memoryMiB ?? (options.nvram === true ? 160 : 96) },
+    memory: { '@unit': 'MiB', '#': options.memoryMiB ?? (real ? 256 : usualMemoryMiB) },
     vcpu: options.vcpus ?? 1,
     os: {
       type: { '@arch': 'x86_64', '@machine': 'q35', '#': 'hvm' },
@@ -74,12 +81,13 @@ export function guestXml(options: GuestOptions): string {
         '@type': 'file',
         '@device': 'disk',
         // The guest's writes must survive a host failure, and a boot sector cannot request a flush.
-        driver: { '@name': 'qemu', '@type': 'qcow2', '@cache': 'writethrough' },
+        driver: { '@name': 'qemu', '@type': 'qcow2', ...(real ? {} : { '@cache': 'writethrough' }) },
         source: { '@file': guestDiskPath(options) },
         target: { '@dev': 'vda', '@bus': 'virtio' },
       },
       ...(options.bridge === undefined ? {} : nic),
-      ...(options.screen === undefined ? {} : screen),
+      ...(options.screen === undefined && !real ? {} : screen),
+      ...(real ? agent : {}),
       serial: { '@type': 'pty', target: { '@port': '0' } },
     },
   };

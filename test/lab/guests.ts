@@ -1,10 +1,13 @@
-import { mkdtemp, open, rm } from 'node:fs/promises';
+import { chmod, copyFile, mkdtemp, open, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { type CommandOptions, must } from './command.ts';
+import { exists } from './disks.ts';
 import { type GuestOptions, guestDiskName, guestDiskPath, guestXml } from './guestXml.ts';
-import { sharedMountPoint, sharedPath } from './names.ts';
+import { rootDirectory, sharedMountPoint, sharedPath } from './names.ts';
+import { GuestDatabase } from './real-guest/database.ts';
+import { ensureRealGuest } from './real-guest/disk.ts';
 
 /** Enough for a day of records. A new qcow2 file takes 200 KiB. */
 const diskSize = '64M';
@@ -23,6 +26,7 @@ export interface GuestRecord {
   boot: string;
 }
 
+type Progress = (message: string) => void;
 type Exec = (host: string, argv: readonly string[], options?: CommandOptions) => Promise<string>;
 
 /** The virtual machines of a lab's hosts. */
@@ -36,10 +40,11 @@ export class Guests {
   }
 
   /** Creates a guest's disk if it does not exist, and defines the guest without starting it. */
-  async add(host: string, options: GuestOptions): Promise<void> {
+  async add(host: string, options: GuestOptions, onProgress: Progress = () => undefined): Promise<void> {
     if (options.name.includes('/')) {
       throw new MinimeError({ kind: 'invalid-input', message: 'The name of a VM cannot hold a slash.' });
     }
+    if (options.real === true) await this.#copyRealDisk(host, options, onProgress);
     const disk = guestDiskPath(options);
     const createDisk = `test -e "$2" || {
       qemu-img convert -q -f raw -O qcow2 "$1" "$2.new" && qemu-img resize -q "$2.new" ${diskSize} && mv "$2.new" "$2"
@@ -49,6 +54,29 @@ export class Guests {
     const define = 'set -e; file=$(mktemp); cat >"$file"; virsh --quiet define "$file"; rm "$file"';
     await this.#exec(host, ['sh', '-c', define], { stdin: guestXml(options) });
     if (options.autostart === true) await this.#exec(host, ['virsh', '--quiet', 'autostart', options.name]);
+  }
+
+  async #copyRealDisk(host: string, options: GuestOptions, onProgress: Progress): Promise<void> {
+    if (options.nvram === true) {
+      throw new MinimeError({
+        kind: 'invalid-input',
+        message: 'The real guest does not boot with UEFI firmware.',
+      });
+    }
+    const disk =
+      options.disk === 'local'
+        ? join(rootDirectory(this.#lab, host), guestDiskPath(options))
+        : join(sharedPath(this.#lab), guestDiskName(options.name));
+    if (await exists(disk)) return;
+    await copyFile(await ensureRealGuest(onProgress), `${disk}.new`);
+    // As libvirt creates disks.
+    await chmod(`${disk}.new`, 0o600);
+    await rename(`${disk}.new`, disk);
+  }
+
+  /** The database of a real guest that runs on this host, or of a VM that was restored from one. */
+  database(host: string, vm: string): GuestDatabase {
+    return new GuestDatabase(vm, (argv) => this.#exec(host, argv));
   }
 
   async start(host: string, vm: string): Promise<void> {

@@ -9,6 +9,7 @@ import { cachedImage, ensureImage, type Image } from './image/image.ts';
 import { bringUp, prepareState, switchOn, takeDown } from './lifecycle.ts';
 import { withLock } from './lock.ts';
 import { execIn, isPowered, waitUntilUp } from './machine/container.ts';
+import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
 import { cutPower } from './machine/powerCut.ts';
 import { hostKeyFingerprint, knownHostsPath, labKeyPath } from './machine/rootfs.ts';
 import {
@@ -53,6 +54,8 @@ export interface UpOptions {
   hosts?: number;
   /** Debian release of the hosts. By default 13, or that of the existing lab. */
   release?: Release;
+  /** Makes the shared directory behave like NFS in every power cut; see `setKeepLocks`. */
+  keepLocks?: KeepLocks;
   onProgress?: (message: string) => void;
 }
 
@@ -89,6 +92,7 @@ export class Lab {
     if (!Number.isInteger(count) || count < 1 || count > maximumHosts) {
       throw new MinimeError({ kind: 'invalid-input', message: `A lab has 1 to ${maximumHosts} hosts.` });
     }
+    const keepLocks = options.keepLocks === undefined ? undefined : checkKeepLocks(options.keepLocks);
     await requirePrerequisites();
     return await locked(name, onProgress, async () => {
       const present = await readState(name);
@@ -103,6 +107,7 @@ export class Lab {
       const image =
         present === undefined ? await ensureImage(release, onProgress) : await cachedImage(present.image);
       const state = await prepareState(name, count, release, image);
+      if (keepLocks !== undefined) await writeState({ ...state, keepLocks });
       await bringUp(state, image, onProgress);
       return await Lab.#open(state);
     });
@@ -193,9 +198,22 @@ export class Lab {
 
   /** Cuts the power of hosts, at the same moment: none of them notices that another one is gone. */
   async kill(...hosts: string[]): Promise<void> {
+    await this.cutPower(hosts);
+  }
+
+  /** Like `kill`. `keepLocks` replaces the setting of the lab for this power cut. */
+  async cutPower(hosts: readonly string[], { keepLocks }: { keepLocks?: KeepLocks } = {}): Promise<void> {
     for (const host of hosts) this.host(host);
     await locked(this.name, silent, async () => {
-      await Promise.all(hosts.map((host) => cutPower(this.name, host)));
+      const keep = checkKeepLocks(keepLocks ?? (await readState(this.name))?.keepLocks ?? 0);
+      await Promise.all(hosts.map((host) => cutPower(this.name, host, keep)));
+    });
+  }
+
+  /** Sets how long the locks of a host in the shared directory stay after each later power cut, as on NFS. */
+  async setKeepLocks(keepLocks: KeepLocks): Promise<void> {
+    await this.#change(async (state) => {
+      state.keepLocks = checkKeepLocks(keepLocks);
     });
   }
 
@@ -288,8 +306,12 @@ export class Lab {
   }
 
   /** Adds a virtual machine to a host's libvirt; see `GuestOptions`. */
-  async addVm(host: string, options: GuestOptions): Promise<void> {
-    await this.guests.add(this.host(host).name, options);
+  async addVm(
+    host: string,
+    options: GuestOptions,
+    onProgress: (message: string) => void = silent,
+  ): Promise<void> {
+    await this.guests.add(this.host(host).name, options, onProgress);
   }
 
   async startVm(host: string, vm: string): Promise<void> {

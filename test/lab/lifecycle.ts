@@ -7,6 +7,7 @@ import type { Image } from './image/image.ts';
 import { findLeftovers, mountsBelow, outerInterfaces } from './leftovers.ts';
 import { groupsNamed } from './machine/cgroups.ts';
 import { execIn, isPowered, powerOff, powerOn, waitUntilUp } from './machine/container.ts';
+import { releaseLocks } from './machine/keptLocks.ts';
 import { devicesFile, makeKeys, prepareRoot, writeSurroundings } from './machine/rootfs.ts';
 import {
   hostName,
@@ -90,6 +91,7 @@ export async function switchOn(state: LabState, host: string, image: Image): Pro
   if (await isPowered(state.name, host)) {
     await execIn(state.name, host, ['systemd-tmpfiles', '--create', devicesFile]);
   } else {
+    await releaseLocks(state.name, host);
     await powerOn(state.name, host, image);
   }
 }

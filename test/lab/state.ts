@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { must } from './command.ts';
 import { withLock } from './lock.ts';
+import { keepLocksSchema } from './machine/keptLocks.ts';
 import { labDirectory, labNameSchema, labsDirectory, lockPath, releases, slots } from './names.ts';
 
 const stateSchema = z.object({
@@ -20,6 +21,8 @@ const stateSchema = z.object({
   cutLinks: z.array(z.object({ host: z.string(), link: z.number().int() })),
   /** Hosts that are cut off from all others. Empty if there is no partition. */
   partition: z.array(z.string()),
+  /** How long the locks of a host stay after a power cut. Absent if they do not. */
+  keepLocks: keepLocksSchema.optional(),
   /** The kept lab whose hosts these were. */
   snapshot: z.string().optional(),
 });

@@ -2,6 +2,7 @@ import { open, readFile } from 'node:fs/promises';
 import { must } from '../command.ts';
 import { loopDevices } from '../disks.ts';
 import { freeze, initProcess, powerOff } from './container.ts';
+import { holdLocks, type KeepLocks } from './keptLocks.ts';
 
 /** The last multi-mount protection block that the host wrote to a disk: "in use by this host". */
 interface MmpBlock {
@@ -16,11 +17,15 @@ interface MmpBlock {
  * systems on shared disks without writing back. The kernel still marks their multi-mount protection block as
  * free, so the old block is restored afterwards.
  */
-export async function cutPower(lab: string, host: string): Promise<void> {
+export async function cutPower(lab: string, host: string, keepLocks: KeepLocks): Promise<void> {
   const init = await initProcess(lab, host);
   const blocks: MmpBlock[] = [];
   if (init !== undefined) {
     await freeze(lab, host);
+    await holdLocks(lab, host, keepLocks).catch(async (error: unknown) => {
+      await powerOff(lab, host);
+      throw error;
+    });
     const devices = (await loopDevices(lab)).filter((device) => device.host === host);
     for (const mount of await mountsOf(init)) {
       const device = devices.find((candidate) => candidate.number === mount.number);
