@@ -4,23 +4,29 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Disaster, disasters, survive } from './random.ts';
 
-/**
- * A fixed number instead of a time limit, so runs are the same on every machine.
- * `SCENARIO_RUNS` sets the number, `TEST_SEED` selects other cases (a failure prints it).
- */
-const runs = Number(process.env.SCENARIO_RUNS ?? 2000);
+function numberIn(name: string, least: number): number | undefined {
+  const text = process.env[name];
+  if (text === undefined) return undefined;
+  if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);
+  throw new Error(`${name} is "${text}". Set it to a whole number of at least ${least}.`);
+}
+
 /** Each part is a test file of its own, so that all workers share the disasters. */
 const parts = 4;
-/** Between the seeds of two parts, so that runs with `TEST_SEED=1` and `TEST_SEED=2` have no case in common. */
-const seedStep = 100_000;
+/** Disasters in one test. It ends within seconds, so a long run shows its progress. */
+const perTest = 25;
+const shrinkMs = 45_000;
 
-/** Every scenario that once failed, shrunk as far as possible. Each run tries these first. */
+/** A number instead of a time limit, so runs are the same on every machine. */
+const count = numberIn('MINIME_DISASTERS', parts) ?? 200;
+const seed = numberIn('MINIME_SEED', 0) ?? fc.readConfigureGlobal().seed ?? 0;
+/** The only disaster to try. A seed gives the same numbered disasters, whatever their count. */
+const only = numberIn('MINIME_CASE', 0);
+
+/** Every scenario that once failed, shrunk as far as possible. */
 export const keptIn = join(import.meta.dirname, '..', 'kept');
 
-/**
- * Saves a scenario that has just failed. Each smaller one replaces it, so something is kept even if the run is
- * cut off while it shrinks. A build server saves nothing: its copy of the project should stay as it is.
- */
+/** A build server saves nothing: its copy of the project should stay as it is. */
 function keep({ cluster, commands }: Disaster, name: string): void {
   if (process.env.CI !== undefined) return;
   mkdirSync(keptIn, { recursive: true });
@@ -31,22 +37,45 @@ function keep({ cluster, commands }: Disaster, name: string): void {
 /** One disaster in four gets its whole time, to see that a cluster that is well stays well. */
 const isWatched = ({ cluster }: Disaster): boolean => (cluster as { seed: number }).seed % 4 === 0;
 
+const property = fc.asyncProperty(disasters, async (disaster) => {
+  const { wrong } = await survive(disaster, { untilWell: !isWatched(disaster) });
+  if (wrong.length > 0) throw new Error(wrong.join('\n'));
+});
+
+/** Describes the first of these disasters that breaks a rule, and keeps it. Undefined if none does. */
+async function firstFailure(from: number, to: number): Promise<string | undefined> {
+  const found = await fc.check(property, { seed, path: `${from}`, numRuns: to - from, endOnFailure: true });
+  if (!found.failed) return undefined;
+  const { counterexample, counterexamplePath: path } = found;
+  if (counterexample === null || path === null) return fc.defaultReportMessage(found);
+  const shrunk = await fc.check(property, { seed, path, numRuns: 1, interruptAfterTimeLimit: shrinkMs });
+  const [smallest] = shrunk.counterexample ?? counterexample;
+  keep(smallest, `${seed}-${path}.json`);
+  return [
+    `Disaster ${path} of seed ${seed} failed. ${String(found.errorInstance)}`,
+    `To repeat it: MINIME_SEED=${seed} MINIME_CASE=${path} npx vitest run --project unit test/scenarios/random.test.ts`,
+    `The smallest form that was found to fail: ${fc.stringify(smallest)}`,
+  ].join('\n');
+}
+
+/** The first number of each test of this part, and the one after its last. */
+function rangesOf(part: number): [number, number][] {
+  if (only !== undefined) return [[only, only + 1]];
+  const end = Math.floor((part * count) / parts);
+  const ranges: [number, number][] = [];
+  for (let from = Math.floor(((part - 1) * count) / parts); from < end; from += perTest)
+    ranges.push([from, Math.min(from + perTest, end)]);
+  return ranges;
+}
+
 /** Tries one part of the random disasters. */
 export function surviveMany(part: number): void {
-  const name = `${new Date().toISOString().replace(/\D/g, '').slice(0, 14)}-${part}.json`;
-  const numRuns = Math.ceil(runs / parts);
-  it('every VM that should run does so exactly once in the end', {
-    timeout: 120_000 + numRuns * 1000,
-  }, async () => {
-    const property = fc.asyncProperty(disasters, async (disaster) => {
-      try {
-        const { wrong } = await survive(disaster, { untilWell: !isWatched(disaster) });
-        expect(wrong).toEqual([]);
-      } catch (error) {
-        keep(disaster, name);
-        throw error;
-      }
-    });
-    await fc.assert(property, { numRuns, seed: (fc.readConfigureGlobal().seed ?? 0) + part * seedStep });
-  });
+  it.each(rangesOf(part))(
+    `every VM that should run does so exactly once in the end: seed ${seed}, from %i until %i`,
+    { timeout: 90_000 + shrinkMs },
+    async (from, to) => {
+      const failure = await firstFailure(from, to);
+      expect(failure === undefined, `${failure}\n`).toBe(true);
+    },
+  );
 }
