@@ -61,10 +61,12 @@ afterAll(async () => {
 /** Each step needs the previous ones. Without them it would only run into its timeout. */
 let failedBefore = false;
 
-beforeEach(({ skip }) => skip(failedBefore, 'a step before it has failed'));
+beforeEach(() => {
+  if (failedBefore) throw new Error('Not tried: a step before it has failed.');
+});
 
 afterEach(async ({ task }) => {
-  if (task.result?.state === 'fail') {
+  if (task.result?.state === 'fail' && !failedBefore) {
     failedBefore = true;
     await page.screenshot({ path: `test-results/${task.name.replaceAll(/[^a-z0-9]+/gi, '-')}.png` });
   }

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { shellCopy } from './electron/breakages.ts';
-import { launchShell, makeFolder, onDouble, removeFolder, runShell, testedOn } from './electron/shell.ts';
+import { launchShell, makeFolder, onlyOnDouble, removeFolder, runShell, testedOn } from './electron/shell.ts';
 
 /** What the Electron shell does from start to quit, and what it keeps until the next start. */
 describe(`lifecycle of the Electron shell (${testedOn})`, () => {
@@ -69,7 +69,7 @@ describe(`lifecycle of the Electron shell (${testedOn})`, () => {
     }
   });
 
-  test.runIf(onDouble)('a second start shows the window of the first and exits', async () => {
+  test.each(onlyOnDouble)('a second start shows the window of the first and exits', async () => {
     const first = await launchShell({ appFolder, dataFolder });
     try {
       await first.app.evaluate(({ BrowserWindow }) => {
@@ -90,7 +90,7 @@ describe(`lifecycle of the Electron shell (${testedOn})`, () => {
   });
 
   // Only on the double: Electron's own dialog would wait for a click.
-  test.runIf(onDouble)('a failed start reports the reason in one line and in a dialog', async () => {
+  test.each(onlyOnDouble)('a failed start reports the reason in one line and in a dialog', async () => {
     mkdirSync(join(dataFolder, 'settings.json'));
     const { code, output } = await runShell(appFolder, dataFolder);
     expect(code).toBe(1);

@@ -10,7 +10,7 @@ import { fuses, makeStandInRuntime, type Packaging, packageOn } from './electron
 import {
   launchShell,
   makeFolder,
-  onDouble,
+  onlyOnDouble,
   projectFolder,
   removeFolder,
   runShell,
@@ -67,6 +67,7 @@ describe('packaging on a stand-in runtime', () => {
   test('the archive contains every imported package, and none that is only for building or testing', () => {
     const manifest = readManifest(readFileSync(join(projectFolder, 'package.json'), 'utf8'));
     const packages = new Set(packed.map(packageOf).filter((name) => name !== null));
+    expect([...importedPackages()]).toContain('ssh2');
     for (const name of importedPackages()) expect(packages).toContain(name);
     for (const name of Object.keys(manifest.devDependencies ?? {})) expect(packages).not.toContain(name);
     for (const name of ['ws', 'cpu-features', 'nan']) expect(packages).not.toContain(name);
@@ -105,7 +106,7 @@ describe('packaging on a stand-in runtime', () => {
       }
     });
 
-    test.runIf(onDouble)('does not start if one of its packages is missing', async () => {
+    test.each(onlyOnDouble)('does not start if one of its packages is missing', async () => {
       rmSync(join(appFolder, 'node_modules/ssh2'), { recursive: true });
       const { code, output } = await runShell(appFolder, join(folder, 'data'));
       expect(code).toBe(1);

@@ -152,12 +152,12 @@ describe('the web shell in an app window', () => {
     const ran = await page.evaluate(`new Promise((resolve) => {
       const script = document.createElement('script');
       script.textContent = 'window.foreign = true';
+      // An inline script that is allowed runs before this call returns.
       document.body.append(script);
-      fetch('http://127.0.0.1:1/').catch(() => undefined);
-      setTimeout(() => resolve(window.foreign === true), 100);
+      resolve(window.foreign === true);
     })`);
     expect(ran).toBe(false);
-    expect(complaints.filter((text) => text.includes('Content Security Policy')).length).toBeGreaterThan(0);
+    await expect.poll(() => complaints.join('\n')).toContain('Content Security Policy');
   });
 
   test('does not let in another page of the same browser', async () => {

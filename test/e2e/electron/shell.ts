@@ -20,6 +20,8 @@ function realElectron(): boolean {
 }
 
 export const onDouble = !realElectron();
+/** For `test.each`: declares the test once on the double, and not at all on Electron. */
+export const onlyOnDouble = onDouble ? ['double'] : [];
 export const testedOn = onDouble ? 'tested on a double of Electron' : 'tested on Electron';
 
 /** The running shell. */

@@ -16,8 +16,8 @@ export interface Consoles {
 }
 
 /**
- * Starts a console for the suite that calls it. Its steps build on each other: after one has failed, the rest is
- * skipped, because it would only run into its timeouts.
+ * Starts a console for the suite that calls it. Its steps build on each other: after one has failed, the rest fails
+ * at once, because it would only run into its timeouts.
  */
 export function freshConsoles(): Consoles {
   let browser: Browser;
@@ -51,9 +51,11 @@ export function freshConsoles(): Consoles {
     for (const { web } of open) await web.close();
     await browser?.close();
   });
-  beforeEach(({ skip }) => skip(failedBefore, 'a step before it has failed'));
+  beforeEach(() => {
+    if (failedBefore) throw new Error('Not tried: a step before it has failed.');
+  });
   afterEach(async ({ task }) => {
-    if (task.result?.state === 'fail') {
+    if (task.result?.state === 'fail' && !failedBefore) {
       failedBefore = true;
       const step = task.name.replaceAll(/[^a-z0-9]+/gi, '-');
       for (const { name, page } of open) await page.screenshot({ path: `test-results/${step}${name}.png` });

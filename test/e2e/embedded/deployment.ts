@@ -9,7 +9,7 @@ import {
 } from '../console/deployment.ts';
 import { examine, findingsInBothThemes } from '../console/look.ts';
 import { freshConsoles } from './consoles.ts';
-import { breakIt, openRecord, openTab, startEmbedded } from './steps.ts';
+import { breakIt, openTab, startEmbedded } from './steps.ts';
 
 const second = 'embedded-2';
 
@@ -66,20 +66,6 @@ export function theDeployment(): void {
       await look('deploy-running');
       await untilDeployed(page, look);
       await page.getByRole('link', { name: 'Open e2e' }).click();
-      await page.getByText('3 of 3 online').waitFor();
-      await page.getByText('3 of 3 at home').waitFor();
-    });
-
-    test('the deployed cluster restarts the VMs of a killed host', async () => {
-      const { page } = consoles;
-      // The VMs of embedded-3 are on its quorum disk. Until then no other host knows of them.
-      await page.getByText('3 of 3 current', { exact: true }).waitFor();
-      await breakIt(page, 'Kill embedded-3');
-      await openRecord(page, 'embedded-3');
-      await page.getByText('3 of 3', { exact: true }).waitFor();
-      await page.getByText('Completed', { exact: true }).first().waitFor();
-      await breakIt(page, 'Boot embedded-3');
-      await openTab(page, 'Overview');
       await page.getByText('3 of 3 online').waitFor();
       await page.getByText('3 of 3 at home').waitFor();
     });

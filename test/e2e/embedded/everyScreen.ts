@@ -9,8 +9,8 @@ import { twoAdminsEditPriorities } from './twoAdmins.ts';
  * What an admin without any host does with Minime on the embedded cluster, starting at the first screen. Each
  * step builds on the one before.
  */
-export function theFirstMinute(): void {
-  describe('the first minute', { concurrent: false }, () => {
+export function everyScreen(): void {
+  describe('every screen of the embedded cluster', { concurrent: false }, () => {
     const consoles = freshConsoles();
 
     test('two clicks start a cluster with a dozen VMs', async () => {

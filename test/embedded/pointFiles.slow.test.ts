@@ -72,10 +72,11 @@ describe('files in restore points of the embedded cluster', { timeout: 300_000, 
       ]);
       counts.push(JSON.parse(await readFile(await download([], ['count.json']), 'utf8')).count);
     }
-    expect(counts[1]).toBeGreaterThan(counts[0] ?? 0);
+    expect(counts[1]).toBeGreaterThan(Number(counts[0]));
     const { entries } = await site.core.call('files.list', { id, volume, folders: ['data'] });
     const archive = await download([], ['data']);
     const packed = execFileSync('tar', ['tzf', archive], { encoding: 'utf8' });
+    expect(entries).not.toEqual([]);
     for (const { name } of entries) expect(packed).toContain(`data/${name}`);
     expect((await readdir(site.downloads)).sort()).toEqual(['count (2).json', 'count.json', 'data.tar.gz']);
     expect(archive).toBe(join(site.downloads, 'data.tar.gz'));

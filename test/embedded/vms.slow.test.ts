@@ -112,16 +112,13 @@ describe('working with VMs in the console', { timeout: 300_000 }, () => {
       ['embedded-1', 1],
       ['embedded-2', 1],
     ]);
-    // At this speed, a host on a busy machine may not answer in time.
-    for (let left = 5, isDone = false; left > 0 && !isDone; left--) {
-      const wanted = { node: at.node, uuid, name: 'wiki', to: 'embedded-2' };
-      const { operationId } = await core.call('vm.startOn', { clusterId, vms: [wanted] });
-      const { operations } = await until('it to end', (now) =>
-        now.operations.every(({ id, endedAt }) => id !== operationId || endedAt !== undefined),
-      );
-      // Only failed operations stay in the list.
-      isDone = operations.every(({ id }) => id !== operationId);
-    }
+    const wanted = { node: at.node, uuid, name: 'wiki', to: 'embedded-2' };
+    const { operationId } = await core.call('vm.startOn', { clusterId, vms: [wanted] });
+    const { operations } = await until('it to end', (now) =>
+      now.operations.every(({ id, endedAt }) => id !== operationId || endedAt !== undefined),
+    );
+    // Only failed operations stay in the list.
+    expect(operations.filter(({ id }) => id === operationId)).toEqual([]);
     await until('it to run there', runsOn(uuid, 'embedded-2'));
 
     const problem = { problem: 'host-failed||x', title: 'embedded-3 failed', severity: 'error' as const };
@@ -159,7 +156,7 @@ describe('rebooting a host from the console', { timeout: 300_000 }, () => {
       ({ embedded }) => embedded?.hosts.some(({ name, power }) => name === node && power === 'off') === true,
     );
     const running = (down.embedded?.vms ?? []).filter(({ state }) => state === 'running');
-    expect(running.length).toBeGreaterThanOrEqual((down.embedded?.vms.length ?? 0) - 1);
+    expect(running.length).toBeGreaterThanOrEqual(Number(down.embedded?.vms.length) - 1);
     expect(await ended(operationId)).toMatchObject({ state: 'done' });
     // The VM that went down with the host may stay where it was started, because there is little room at
     // home.

@@ -155,7 +155,7 @@ describe('deployment on bare embedded hosts', { timeout: 300_000 }, () => {
     const bare = await site.until('all hosts to be bare', (now) =>
       now.hosts.every(({ connection }) => connection.state === 'bare'),
     );
-    expect(bare.embedded?.vms.every(({ state }) => state === 'running')).toBe(true);
+    expect(new Set(bare.embedded?.vms.map(({ state }) => state))).toEqual(new Set(['running']));
 
     const again = await run({ ...(await chosen()), clusterName: 'again' });
     expect(again.done.error).toBeUndefined();

@@ -109,7 +109,7 @@ describe('backups of the embedded cluster', { timeout: 300_000, concurrent: fals
       return vms.length === 12 && vms.every(({ last }) => last !== undefined);
     });
     expect(vmsIn(done).every(({ next }) => next !== undefined)).toBe(true);
-    expect(done.hosts.flatMap(({ sections }) => sections.backups?.problems ?? [])).toEqual([]);
+    expect(done.hosts.map(({ sections }) => sections.backups?.problems)).toEqual([[], [], []]);
   });
 
   it('read only what changed, even after a failover of the VM', async () => {
@@ -198,6 +198,7 @@ describe('backups of the embedded cluster', { timeout: 300_000, concurrent: fals
     const { uuid, name, last } = vmsIn(done).find(isCopied) as VmBackup;
     const of = { clusterId, node: 'embedded-1', vm: uuid };
     const [original] = (await core.call('backups.points', { ...of, folder })).points.slice(-1);
+    expect(original).toBeDefined();
     expect(last?.name).toBe(original?.name);
     const { host } = vmIn(done, name);
     const request = { kind: 'copy', vm: { uuid, name }, repository: 'Offsite' } as const;

@@ -36,6 +36,7 @@ describe('a fire drill from the console', { timeout: 300_000 }, () => {
     await expect.poll(untried).toEqual([]);
     const { rehearsal, startedAtS } = await rehearse();
     expect(rehearsal.vms.map(({ name }) => name).sort()).toEqual(onTarget?.sort());
+    expect(rehearsal.vms.map(({ outcome }) => outcome)).toContain('starts');
     for (const { uuid, outcome, problems } of rehearsal.vms) {
       if (outcome !== 'starts') continue;
       expect(problems).toEqual([]);

@@ -1,0 +1,3 @@
+import { everyScreen } from './embedded/everyScreen.ts';
+
+everyScreen();
