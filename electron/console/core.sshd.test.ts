@@ -135,8 +135,7 @@ describe('the core and a real sshd', () => {
     const problems = core.events.flatMap((event) =>
       event.name === 'prompt.opened' && event.data.kind === 'secret' ? [event.data.problem] : [],
     );
-    expect(problems[0]).toBeUndefined();
-    expect(problems.slice(1).every((problem) => problem !== undefined)).toBe(true);
+    expect(problems.map((problem) => problem !== undefined)).toEqual([false, true, true]);
 
     Object.assign(core.answers, { password: [secret(user.password)] });
     await core.call('hosts.connect', { hostId });

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { once } from 'node:events';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket as NodeWebSocket, WebSocketServer } from 'ws';
 import type { ConsoleEvent, Snapshot } from '../../src/contract/console-api/consoleApi.ts';
@@ -184,10 +184,14 @@ describe('the bridge of a web page', () => {
     const bridge = await connectWebBridge(page);
     const ends: unknown[] = [];
     bridge.onLink((connected, end) => ends.push([connected, end?.message]));
+    const closed = Promise.all(sockets.map((socket) => once(socket, 'close')));
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
     await shell.close();
-    await vi.waitFor(() => expect(ends).toEqual([[false, 'Minime was closed.']]));
+    await closed;
+    expect(ends).toEqual([[false, 'Minime was closed.']]);
     expect(await bridge.call('snapshot', {})).toMatchObject({ error: { message: 'Minime was closed.' } });
-    await delay(400); // Longer than the first pause before a retry.
+    await vi.advanceTimersByTimeAsync(60_000);
     expect(sockets).toHaveLength(1);
     expect(session.size).toBe(0);
   });
@@ -199,7 +203,7 @@ describe('the bridge of a web page', () => {
     for (const socket of sockets) socket.removeAllListeners('close');
     const end = new Promise((resolve) => bridge.onLink((_connected, why) => resolve(why?.message)));
     await shell.close();
-    expect(await Promise.race([end, delay(20_000, 'no report', { ref: false })])).toBe('Minime was closed.');
+    expect(await end).toBe('Minime was closed.');
   });
 
   test('trusts no other program on the port of a web shell that has ended, and sends it nothing secret', async () => {

@@ -65,7 +65,8 @@ describe("an admin's actions on VMs", () => {
     const starts = Promise.all([ask('n1', 'start', 'web'), ask('n1', 'start', 'web')]);
     await site.outcome(site.host('n1').agent.startOwnVms());
     // Requests that arrive while it is starting are rejected as `busy`.
-    for (const [result] of await site.outcome(starts)) expect(result?.problem?.kind ?? 'busy').toBe('busy');
+    for (const results of await site.outcome(starts))
+      expect(results.map(({ problem }) => problem?.kind ?? 'busy')).toEqual(['busy']);
     expect(site.runsOn('web')).toBe('n1');
     expect(site.cluster.guests.doubleStarts).toEqual([]);
   });

@@ -42,6 +42,7 @@ it('behaves the same in real time and with real files', { timeout: 60_000 }, asy
     await happened('n3 mounted on n3');
     cluster.kill('n1');
     await happened('n1 mounted on n2');
+    expect(events).toContain('n1 is lost');
     expect(events.indexOf('n1 is fenced: fence_sbd')).toBeGreaterThan(events.indexOf('n1 is lost'));
     expect(await nodeFiles.readFile(join(folder, 'quorum-disks/n1/owner.json'), 'utf8')).toContain(
       '"home":"n1"',

@@ -68,7 +68,7 @@ describe('a host that is fuller than all others and gets no VM', () => {
     const loads = hosts.map(
       ({ memoryFreeAfter }, index) => 1 - memoryFreeAfter / (fullHost.hosts[index]?.memoryTotal ?? 1),
     );
-    expect(vms.every(({ outcome }) => outcome === 'start')).toBe(true);
+    expect(new Set(vms.map(({ outcome }) => outcome))).toEqual(new Set(['start']));
     expect(loads[1]).toBeCloseTo(0.58, 1);
     expect(loads[2]).toBeCloseTo(0.54, 1);
   });

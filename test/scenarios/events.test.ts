@@ -46,6 +46,7 @@ describe('the events of a cluster', () => {
     const { n1 = [], n2 = [] } = await journals('at 5s partition n1\nat 60s heal\nuntil 400s');
     expect(shown(n1).filter((text) => text.startsWith('link'))).toEqual([]);
     expect(shown(n2).filter((text) => text.startsWith('link'))).toEqual([]);
+    expect(shown(n2)).toContain('host-lost n1');
     expect(shown(n1)).toEqual(expect.arrayContaining(['host-lost n1', 'host-lost n2', 'host-lost n3']));
   });
 
@@ -62,6 +63,7 @@ describe('the events of a cluster', () => {
     const late = await journals('at 0s kill\nat 5s boot n1 n2\nat 60s boot n3\nuntil 300s');
     expect(returned(late['n1'])).toEqual(['n3']);
     const together = await journals('at 0s kill\nat 5s boot\nuntil 300s');
+    expect(together['n1']).toBeDefined();
     expect(returned(together['n1'])).toEqual([]);
   });
 

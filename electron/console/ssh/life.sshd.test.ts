@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { HostConnection } from './hostConnection.ts';
 import type { HostState } from './state.ts';
@@ -160,11 +159,15 @@ describe('the life of a connection', () => {
     const host = await t.connected();
     const running = host.exec(['sleep', '100']);
     await host.run(['true']);
+    const states: string[] = [];
+    host.onState(({ state }) => states.push(state));
     host.disconnect();
     await expect(running).rejects.toMatchObject({ kind: 'cancelled' });
-    await sleep(1500);
-    expect(host.state.state).toBe('disconnected');
+    // Another attempt would be announced as soon as the connection has ended.
     await until(() => t.sshd.sessions().length === 0, 'sshd has seen the end');
+    await (await t.connected()).run(['true']);
+    expect(states.filter((state) => state !== 'disconnected')).toEqual([]);
+    expect(host.state.state).toBe('disconnected');
   });
 });
 

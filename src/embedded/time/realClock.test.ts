@@ -25,15 +25,17 @@ it('continues from a given time', () => {
 });
 
 it('is no faster than real time while its process is busy, so that hosts do not time out', () => {
+  // Time passes, but no timer gets its turn.
+  let now = 0;
+  const time = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  onTestFinished(() => time.mockRestore());
   const clock = new RealClock(100);
-  const began = performance.now();
-  let last = 0;
-  while (performance.now() - began < 100) {
-    expect(clock.elapsed()).toBeGreaterThanOrEqual(last);
-    last = clock.elapsed();
-  }
+  const seen = [1, 100, 5000].map((ms) => {
+    now = ms;
+    return clock.elapsed();
+  });
   clock.stop();
-  expect(last).toBeLessThan(performance.now() - began + 1000);
+  expect(seen).toEqual([100, 500, 5400]);
 });
 
 it('is fast while nothing waits for it', async () => {

@@ -35,10 +35,10 @@ function expectAllWell(cluster: FakeCluster, wanted: readonly string[]): void {
     const expected = cluster.whereIs(uuid)[0] ?? 'n1';
     expect([name, onDisks]).toEqual([name, [expected]]);
   }
-  expect(cluster.whereIs([...cluster.vms.values()].find(({ name }) => name === 'off')?.uuid ?? '')).toEqual(
-    [],
-  );
+  const off = [...cluster.vms.values()].filter(({ name }) => name === 'off');
+  expect(off.map(({ uuid }) => cluster.whereIs(uuid))).toEqual([[]]);
   expect(cluster.documents.size).toBe(0);
+  expect(cluster.records.size).toBeGreaterThan(0);
   for (const { times, vms } of cluster.records.values()) {
     expect(times.ended).toBeDefined();
     const attempts = vms.flatMap(({ name, attempts }) => attempts.map((attempt) => ({ name, ...attempt })));

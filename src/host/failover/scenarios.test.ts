@@ -73,7 +73,7 @@ describe('a start that fails or hangs', () => {
     };
     await run(killed(cluster));
     const begun = record(cluster).times.begun;
-    expect((vmOf(cluster, 'quick').runningAt ?? 0) - begun).toBeLessThan(3000);
+    expect(Number(vmOf(cluster, 'quick').runningAt) - begun).toBeLessThan(3000);
     const waited = (vmOf(cluster, 'later').runningAt ?? 0) - begun;
     expect(waited).toBeGreaterThan(59_000);
     expect(waited).toBeLessThan(65_000);
@@ -117,9 +117,9 @@ describe('a start that fails or hangs', () => {
       ],
     };
     await run(killed(cluster));
-    const [first = 0, second = 0] = ['a', 'b'].map((name) => vmOf(cluster, name).runningAt ?? 0);
-    expect(second - first).toBeGreaterThanOrEqual(Math.min(agentAfterMs, 18_000));
-    expect(second - first).toBeLessThanOrEqual(atMost + 1000);
+    const waited = Number(vmOf(cluster, 'b').runningAt) - Number(vmOf(cluster, 'a').runningAt);
+    expect(waited).toBeGreaterThanOrEqual(Math.min(agentAfterMs, 18_000));
+    expect(waited).toBeLessThanOrEqual(atMost + 1000);
   });
 
   it('respects the limit of concurrent starts per host', async () => {
@@ -312,11 +312,11 @@ describe('several failures', () => {
     );
     expect(vms.map((uuid) => cluster.whereIs(uuid).length)).toEqual([1, 1]);
     const spans = [...cluster.records.values()].map(({ vms: [vm] }) => [
-      vm?.attempts[0]?.startedAt ?? 0,
-      vm?.runningAt ?? 0,
+      Number(vm?.attempts[0]?.startedAt),
+      Number(vm?.runningAt),
     ]);
-    const [first = [0, 0], second = [0, 0]] = spans.sort(([a = 0], [b = 0]) => a - b);
-    expect(second[0]).toBeGreaterThanOrEqual(first[1] ?? 0);
+    const [first, second] = spans.sort(([a = 0], [b = 0]) => a - b);
+    expect(second?.[0]).toBeGreaterThanOrEqual(Number(first?.[1]));
     expect(cluster.documents.size).toBe(0);
   });
 });

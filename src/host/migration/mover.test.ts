@@ -184,7 +184,9 @@ it('ends moves that were cancelled while the cluster engine did not answer', asy
     return Promise.reject(new MinimeError({ kind: 'busy', message: 'A backup is being made.' }));
   };
   await expect(evacuate()).rejects.toMatchObject({ kind: 'timeout' });
-  expect((await readMoves(host))?.endedAt).toBeUndefined();
+  const moves = await readMoves(host);
+  expect(moves).toBeDefined();
+  expect(moves?.endedAt).toBeUndefined();
   for (const request of await readRequests(host)) await dropRequest(host, request);
   host.engine = engine;
   // Without these notes, only what consoles see of the moves tells that they have not ended.

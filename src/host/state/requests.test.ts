@@ -41,8 +41,17 @@ it('drops one request and keeps the others', async () => {
 
 it('keeps a newer request for the same VM that arrives while the old one is dropped', async () => {
   const locks = new Map<string, Promise<unknown>>();
+  const held = new Set<string>();
+  let onHeldBack = (): void => undefined;
+  const heldBack = new Promise<void>((resolve) => {
+    onHeldBack = resolve;
+  });
   host.exclusively = (what, work) => {
-    const done = (locks.get(what) ?? Promise.resolve()).then(work);
+    if (held.has(what)) onHeldBack();
+    const done = (locks.get(what) ?? Promise.resolve()).then(() => {
+      held.add(what);
+      return work().finally(() => held.delete(what));
+    });
     locks.set(what, done);
     return done;
   };
@@ -53,8 +62,8 @@ it('keeps a newer request for the same VM that arrives while the old one is drop
   const readFile = async (path: string, encoding?: 'utf8') => {
     const text = await nofollowFiles.readFile(path, encoding as 'utf8');
     adding ??= addRequest(host, newer);
-    // Long enough to write it, if nothing holds it back.
-    await Promise.race([adding, new Promise((resolve) => setTimeout(resolve, 200))]);
+    // Until it is written, or waits for the lock.
+    await Promise.race([adding, heldBack]);
     return text;
   };
   const route = routeFiles(folder, { ...nofollowFiles, readFile: readFile as never, watchFolder });

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Host } from '../host.ts';
 import { activityWriter } from '../state/activity.ts';
 import { expectVm } from '../state/expect.ts';
@@ -76,13 +76,19 @@ describe('what is more urgent than a trial', () => {
   });
 
   it('ends a trial at once', async () => {
+    const looks: (string | undefined)[] = [];
     const ended = unlessUrgent(
       fake.host,
       new AbortController().signal,
       (signal) => new Promise((resolve) => signal.addEventListener('abort', () => resolve('ended'))),
+      async (host) => {
+        const found = await urgentWork(host);
+        looks.push(found);
+        return found;
+      },
     );
-    // The folders are watched as soon as the trial begins.
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    // After the first look, only the watched folders can report it.
+    await vi.waitFor(() => expect(looks).toContain(undefined));
     await startsVm();
     expect(await ended).toBe('ended');
   });

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { timeLimit } from './timeLimit.ts';
 
 /** Nothing runs meanwhile, as if the machine stood still. */
@@ -18,10 +17,12 @@ it('leaves time for an answer after the machine has stood still', async () => {
   expect(expired).toBe(false);
 });
 
-it('is over in the end, unless it was cancelled', async () => {
+it('is over in the end, unless it was cancelled', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
   let over = 0;
   timeLimit(20, () => over++);
   timeLimit(20, () => over++).cancel();
-  await sleep(40);
-  await expect.poll(() => over).toBe(1);
+  vi.runAllTimers();
+  expect(over).toBe(1);
 });

@@ -56,8 +56,8 @@ describe('the console', () => {
     await open(healthy(), overview);
     const ruler = document.getElementById('recharts_measurement_span');
     // PatternFly changes the attribute of all children of the body.
+    expect(ruler?.closest('[aria-hidden="true"]')).toBeTruthy();
     expect(ruler?.closest('[aria-hidden="true"]')?.parentElement).not.toBe(document.body);
-    expect(ruler).not.toBeNull();
   });
 
   it('shows a dead host as down with the age of its data, never as fine', async () => {

@@ -149,6 +149,7 @@ describe('comparing with the live CIB', () => {
     expect(containsAll(live(specOf(2)), wanted)).toBe(false);
     expect(containsAll(live(withWatchdog), wanted)).toBe(false);
     const all = findAll(wanted, (one) => 'id' in one.attributes);
+    expect(all).not.toEqual([]);
     const original = live(specOf(3));
     for (const [index, { attributes }] of all.entries()) {
       for (const name of Object.keys(attributes)) {
@@ -163,6 +164,7 @@ describe('comparing with the live CIB', () => {
 
   it('finds the elements of a host that leaves', () => {
     const there = live(withAgent);
+    expect(elementsOfNode('n3')).not.toEqual([]);
     for (const one of elementsOfNode('n3')) {
       expect(hasElement(there, one)).toBe(true);
       expect(hasElement(live(specOf(2)), one)).toBe(false);

@@ -61,10 +61,10 @@ describe('the files that let hosts log in to each other', () => {
     expect(authorized_keys?.shown).toContain('(the public key that n2 makes in this deployment) minime-n2\n');
     expect(authorized_keys?.shown).toContain(key('c'));
     expect(known_hosts?.bytes).toBeNull();
-    expect(sshd_config?.bytes).not.toBeNull();
+    expect(sshd_config?.bytes).toBeTruthy();
     expect(hasAllKeys(plan)).toBe(false);
     // n2 has the keys of all other hosts.
-    expect(filesOf(plan, 1)['authorized_keys']?.bytes).not.toBeNull();
+    expect(filesOf(plan, 1)['authorized_keys']?.bytes).toBeTruthy();
   });
 
   it('are complete once the missing keys have been created', async () => {

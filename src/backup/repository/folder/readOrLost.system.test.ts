@@ -58,7 +58,7 @@ it('a restore point is not noted as damaged while its storage does not answer', 
     await rename(join(folder, 'repository.json'), join(folder, 'away'));
     const verifying = verify(systemClock, points, () => true, { signal, onProgress: () => undefined });
     await expect(verifying).rejects.toMatchObject({ info: { kind: 'unreachable' } });
-    expect((await site.points()).good[0]?.verified).toBeUndefined();
+    expect((await site.points()).good.map(({ verified }) => verified)).toEqual([undefined]);
   } finally {
     await rm(folder, { recursive: true });
   }

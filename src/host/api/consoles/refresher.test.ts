@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Refresher, restAfter } from './refresher.ts';
 
 /** Work that a test finishes, one run at a time. */
@@ -18,7 +18,8 @@ class Work {
   }
 }
 
-const soon = { timeout: 30_000, interval: 1 };
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
 
 describe('Refresher', () => {
   it('starts at once, and handles a burst of requests in one more run', async () => {
@@ -29,12 +30,14 @@ describe('Refresher', () => {
     for (let index = 0; index < 50; index++) refresher.request();
     expect(work.runs).toBe(1);
     work.finish();
-    await vi.waitFor(() => expect(work.runs).toBe(2), soon);
+    await vi.runAllTimersAsync();
+    expect(work.runs).toBe(2);
     work.finish();
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await vi.runAllTimersAsync();
     expect(work.runs).toBe(2);
     refresher.request();
-    await vi.waitFor(() => expect(work.runs).toBe(3), soon);
+    await vi.runAllTimersAsync();
+    expect(work.runs).toBe(3);
     work.finish();
   });
 
@@ -42,11 +45,12 @@ describe('Refresher', () => {
     let runs = 0;
     const work = async (): Promise<void> => void runs++;
     const refresher = new Refresher(work, 0, () => Promise.resolve(true));
-    const began = performance.now();
     refresher.request();
     refresher.request();
-    await vi.waitFor(() => expect(runs).toBe(2), soon);
-    expect(performance.now() - began).toBeGreaterThan(900);
+    await vi.advanceTimersByTimeAsync(999);
+    expect(runs).toBe(1);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(runs).toBe(2);
     await refresher.stop();
   });
 
@@ -65,7 +69,8 @@ describe('Refresher', () => {
   it('stops without waiting for the end of its pause', async () => {
     const refresher = new Refresher(() => Promise.resolve(), 3_600_000);
     refresher.request();
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await vi.advanceTimersByTimeAsync(0);
+    expect(vi.getTimerCount()).toBe(1);
     await expect(refresher.stop()).resolves.toBeUndefined();
   });
 });

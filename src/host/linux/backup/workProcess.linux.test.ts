@@ -50,13 +50,16 @@ describe('backup work in its own process', () => {
   });
 
   it('yields the processor to VMs, unless it has a time limit, which it would miss on a busy host', async () => {
+    // Only root can give a process more priority than its own.
+    const nice = (wanted: number): string =>
+      `nice ${process.getuid?.() === 0 ? wanted : Math.max(wanted, getPriority())}.`;
     // The parent sets the priority before it sends the request.
     const work = doing(
       `say({ error: { kind: 'internal', message: 'nice ' + require('node:os').getPriority() + '.' } });`,
     );
-    await expect(work.do('verify', { folder, vm })).rejects.toThrow('nice 10.');
+    await expect(work.do('verify', { folder, vm })).rejects.toThrow(nice(10));
     const look = { folder, make: false, onSystemDisk: false };
-    await expect(work.do('look', look)).rejects.toThrow(`nice ${Math.max(0, getPriority())}.`);
+    await expect(work.do('look', look)).rejects.toThrow(nice(0));
   });
 
   it('has time to start on a busy host, but is given up if the repository hangs', async () => {

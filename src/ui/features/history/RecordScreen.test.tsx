@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type FailoverRecord, summaryOf } from '../../../contract/cluster/failover.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -50,11 +50,15 @@ describe('the record of a failover', () => {
   });
 
   it('shows one in progress, however long its host takes to answer', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
     await open(takingOver(), async () => {
-      await new Promise((resolve) => setTimeout(resolve, 2_300));
+      await new Promise((resolve) => setTimeout(resolve, 10_000));
       return runningRecord();
     });
-    expect(await screen.findByText('starting on kvm2')).toBeTruthy();
+    // In steps, so that the screen is drawn between its timers.
+    for (let second = 0; second < 10; second++) await act(() => vi.advanceTimersByTimeAsync(1000));
+    expect(screen.getByText('starting on kvm2')).toBeTruthy();
   });
 
   it('follows a failover in progress to its end', async () => {

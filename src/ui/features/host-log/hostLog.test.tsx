@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { HostLogScreen } from './HostLogScreen.tsx';
@@ -17,10 +17,12 @@ it('shows the newest entry first, finds words, and reads the log again for anoth
   const { bridge } = await act(async () => await renderConsole(<HostLogScreen hostId="kvm2" />, healthy()));
   const open = () => bridge.streamRequests.filter((request) => request.type === 'open');
   const id = open().at(-1)?.id ?? 0;
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   const say = async (text: string) =>
     await act(async () => {
       bridge.replyStream({ type: 'data', id, data: new TextEncoder().encode(text) });
-      await new Promise((resolve) => setTimeout(resolve, 250));
+      await vi.advanceTimersByTimeAsync(250);
     });
   await act(async () => bridge.replyStream({ type: 'opened', id }));
   const all = entry(1, 'disk is slow') + entry(2, 'disk answers again');

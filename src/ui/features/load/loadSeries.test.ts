@@ -33,7 +33,9 @@ describe('load over time', () => {
       false,
       false,
     ]);
-    expect(chartPoints(samples, 'day', hour).every(({ cpu }) => cpu !== null)).toBe(true);
+    expect(new Set(chartPoints(samples, 'day', hour).map(({ cpu }) => cpu !== null))).toEqual(
+      new Set([true]),
+    );
   });
 
   it('draws nothing without samples', () => expect(chartPoints([], 'day', 5)).toEqual([]));

@@ -19,6 +19,7 @@ it('shows all restore points in the order of their times, also those that cannot
 it('proposes the latest restore point that is not known to be damaged', () => {
   const problems = { at: 1, problems: ['The disk vda is damaged.'] };
   const damaged = found.points.map((point, index) => (index > 6 ? { ...point, verified: problems } : point));
+  expect(found.points.length).toBeGreaterThan(7);
   expect(bestOf(slotsOf({ ...found, points: damaged }))?.name).toBe(found.points[6]?.name);
   expect(bestOf(slots.slice(0, 1))).toBe(slots[0]);
   expect(bestOf([])).toBeUndefined();
