@@ -91,8 +91,11 @@ export const longSuites = (seed: number): LongSuite[] => [
   {
     name: 'screens',
     needs: ['chromium'],
-    runs: [e2e('backup-screens', 'embedded-deployment', 'priorities', 'small-windows', 'vm-list')],
-    minutes: 4,
+    runs: [
+      e2e('backup-screens', 'embedded-deployment', 'embedded-screens'),
+      e2e('priorities', 'small-windows', 'vm-list'),
+    ],
+    minutes: 6,
     guards: ['src/ui', 'test/e2e', 'test/ui'],
   },
   {
