@@ -75,6 +75,13 @@ StandardOutput=socket
 StandardError=journal
 OOMScoreAdjust=-500
 MemoryMax=2G
+NoNewPrivileges=yes
+CapabilityBoundingSet=~CAP_SYS_MODULE CAP_SYS_BOOT CAP_SYS_TIME CAP_SYS_PACCT CAP_WAKE_ALARM CAP_MAC_OVERRIDE
+CapabilityBoundingSet=~CAP_SYS_ADMIN CAP_SYS_RAWIO CAP_MKNOD CAP_NET_ADMIN CAP_NET_RAW CAP_MAC_ADMIN CAP_SYSLOG
+RestrictNamespaces=yes
+RestrictRealtime=yes
+LockPersonality=yes
+SystemCallArchitectures=native
 SyslogIdentifier=minime-restore-points
 `,
 });
