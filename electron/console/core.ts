@@ -11,7 +11,7 @@ import { createMachineCalls } from './backups/machineCalls.ts';
 import { type Clock, systemClock } from './clock.ts';
 import { createClusterCalls } from './clusters/clusterCalls.ts';
 import { createMembers } from './clusters/members.ts';
-import { readHostResources } from './deploy/index.ts';
+import { probeOf, programDiffers, readHostResources } from './deploy/index.ts';
 import { type CallHandlers, createDispatch } from './dispatch.ts';
 import { createEmbeddedCalls } from './embedded/embeddedCalls.ts';
 import { EmbeddedCluster } from './embedded/embeddedCluster.ts';
@@ -96,9 +96,18 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     logger,
     environmentOf: (entry) => (entry?.embedded === true ? embedded.environment : environment),
   });
+  const hostResources = () => readHostResources(resources.hostFiles, resources.hostProgram, version);
   const sessions = createSessions({
     openLink: (entry) => links.open(entry),
     consoleVersion: version,
+    async programDiffers(host, signal) {
+      try {
+        return await programDiffers(probeOf(host, signal), await hostResources());
+      } catch (error) {
+        if (!signal.aborted) logger.warn({ host: host.label, err: error }, 'host programs were not compared');
+        return false;
+      }
+    },
     events,
     clock,
     logger,
@@ -171,7 +180,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
       logger,
       embedded: () => embedded.view(),
       version,
-      hostResources: () => readHostResources(resources.hostFiles, resources.hostProgram, version),
+      hostResources,
     }),
   } satisfies CallHandlers;
 

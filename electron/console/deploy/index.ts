@@ -4,6 +4,8 @@ export { deploy } from './deploy.ts';
 export { commonFolders } from './facts/commonFolders.ts';
 export { hostFacts } from './facts/hostFacts.ts';
 export { hostStorage } from './facts/hostStorage.ts';
+export { programDiffers } from './facts/installedProgram.ts';
+export { probeOf } from './facts/probe.ts';
 export { installFenceAgent } from './fence-agents/install.ts';
 export { fenceAgentForm } from './fence-agents/metadata.ts';
 export { requireUnlocked, whileLocked } from './host-lock/hostLock.ts';

@@ -7,7 +7,7 @@ import type { Clock } from '../clock.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import type { HostState } from '../ssh/state.ts';
 import type { HostLink } from './hostLink.ts';
-import type { FoundVmcl } from './openVmcl.ts';
+import type { FoundVmcl, ProgramDiffers } from './openVmcl.ts';
 import { createSectionStore } from './sectionStore.ts';
 import type { VmclClient } from './vmclClient.ts';
 import { VmclKeeper } from './vmclKeeper.ts';
@@ -46,6 +46,7 @@ export interface HostSessionOptions {
   entry: HostEntry;
   link: HostLink;
   consoleVersion: string;
+  programDiffers?: ProgramDiffers | undefined;
   events: SessionEvents;
   clock: Clock;
   logger: Logger;
@@ -72,6 +73,8 @@ class Session implements HostSession {
     this.#link = link;
     this.#keeper = new VmclKeeper({
       ...{ link, consoleVersion, clock, logger, isReadOnly: entry.readOnly === true },
+      // Neither kind of host can be updated from here.
+      programDiffers: entry.readOnly === true || entry.embedded === true ? undefined : options.programDiffers,
       onSection: ({ section, data }) => this.#section(section, data),
       onFound: (found, pushed) => this.#found(found, pushed),
       onBroken: (error, next) =>
@@ -162,6 +165,7 @@ class Session implements HostSession {
 
   /** The session becomes bare, version-mismatch or online. */
   #found(found: FoundVmcl, pushed: ReadonlySet<SectionName>): void {
+    const compared = found.kind === 'absent' || found.program === undefined ? {} : { program: found.program };
     switch (found.kind) {
       case 'absent':
         this.#sections.clear();
@@ -170,7 +174,7 @@ class Session implements HostSession {
       case 'other-protocol': {
         const { error, version } = found;
         this.#show({
-          ...{ state: 'version-mismatch', error },
+          ...{ state: 'version-mismatch', error, ...compared },
           ...(version === null ? {} : { vmclVersion: version }),
         });
         return;
@@ -185,7 +189,12 @@ class Session implements HostSession {
         }
         const clockAheadMs = status.at - this.#options.clock.now();
         const isOff = Math.abs(clockAheadMs) > CLOCKS_AGREE_MS;
-        this.#show({ state: 'online', vmclVersion: version, ...(isOff ? { clockAheadMs } : {}) });
+        this.#show({
+          state: 'online',
+          vmclVersion: version,
+          ...compared,
+          ...(isOff ? { clockAheadMs } : {}),
+        });
       }
     }
   }

@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Connection } from '../../../src/contract/console-api/inventory.ts';
 import { type ErrorInfo, MinimeError } from '../../../src/contract/errors.ts';
 import { HOST_PROTOCOL, SERVE_PREAMBLE } from '../../../src/contract/host-api/hostProtocol.ts';
 import { hostPaths, viewCommand } from '../../../src/contract/host-api/manifest.ts';
+import { compareVersions } from '../../../src/contract/version.ts';
 import type { RemoteHost, RemoteStream } from '../ssh/remoteHost.ts';
 import {
   createVmclClient,
@@ -27,13 +29,17 @@ export interface OpenedVmcl {
 
 export type FoundVmcl =
   | { kind: 'absent' }
-  | { kind: 'other-protocol'; version: string | null; error: ErrorInfo }
-  | { kind: 'serving'; vmcl: OpenedVmcl };
+  | { kind: 'other-protocol'; version: string | null; error: ErrorInfo; program?: Connection['program'] }
+  | { kind: 'serving'; vmcl: OpenedVmcl; program?: Connection['program'] };
+
+/** Compares the host program on a host with this console's. Never rejects: false if that is not possible. */
+export type ProgramDiffers = (host: RemoteHost, signal: AbortSignal) => Promise<boolean>;
 
 interface OpenOptions {
   consoleVersion: string;
   /** True for an account that can only look. */
   isReadOnly: boolean;
+  programDiffers?: ProgramDiffers | undefined;
   signal: AbortSignal;
 }
 
@@ -43,7 +49,7 @@ interface OpenOptions {
  */
 export async function openVmcl(
   host: RemoteHost,
-  { consoleVersion, isReadOnly, signal }: OpenOptions,
+  { consoleVersion, isReadOnly, programDiffers, signal }: OpenOptions,
   events: VmclClientEvents,
 ): Promise<FoundVmcl> {
   const { code } = await host.exec(['test', '-x', hostPaths.command], { signal });
@@ -71,13 +77,16 @@ export async function openVmcl(
     ({ version } = hello);
     if (hello.protocol !== HOST_PROTOCOL) {
       close();
-      return { kind: 'other-protocol', version, error: otherProtocol(host.label, hello) };
+      const program = hello.protocol > HOST_PROTOCOL ? 'newer' : 'different';
+      return { kind: 'other-protocol', version, error: otherProtocol(host.label, hello), program };
     }
+    const isNewer = compareVersions(hello.version, consoleVersion) > 0;
+    const program = isNewer ? 'newer' : (await programDiffers?.(host, signal)) ? 'different' : undefined;
     const status = await client.subscribe({ signal, timeoutMs: SUBSCRIBE_MS });
     const ping = async (timeoutMs: number) => {
       await client.call('hello', { protocol: HOST_PROTOCOL, consoleVersion }, { signal, timeoutMs });
     };
-    return { kind: 'serving', vmcl: { client, version: hello.version, status, ping, close } };
+    return { kind: 'serving', vmcl: { client, version: hello.version, status, ping, close }, program };
   } catch (error) {
     const reason = error instanceof MinimeError ? await reasonOfEnd(remote, host.label, error) : error;
     close();

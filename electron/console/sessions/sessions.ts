@@ -8,6 +8,7 @@ import { unknownHost } from '../inventory/inventory.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import type { HostLink } from './hostLink.ts';
 import { createHostSession, type HostSession } from './hostSession.ts';
+import type { ProgramDiffers } from './openVmcl.ts';
 import { Returns } from './returns.ts';
 import { createThrottle } from './throttle.ts';
 
@@ -37,13 +38,14 @@ export interface Sessions {
 export interface SessionsOptions {
   openLink: (entry: HostEntry) => HostLink;
   consoleVersion: string;
+  programDiffers?: ProgramDiffers;
   events: EventHub;
   clock: Clock;
   logger: Logger;
 }
 
 export function createSessions(options: SessionsOptions): Sessions {
-  const { events, clock, logger, consoleVersion } = options;
+  const { events, clock, logger, consoleVersion, programDiffers } = options;
   const open = new Map<string, HostSession>();
 
   const loads = createThrottle<{ at: number; data: Sections['load'] }>(
@@ -74,6 +76,7 @@ export function createSessions(options: SessionsOptions): Sessions {
       const session: HostSession = createHostSession({
         entry,
         consoleVersion,
+        programDiffers,
         clock,
         logger,
         link: options.openLink(entry),

@@ -2,7 +2,7 @@ import type { Connection, ConnectionState } from '../../../src/contract/console-
 import type { MinimeError } from '../../../src/contract/errors.ts';
 
 /** The state of the SSH connection. The session decides what `connected` means for vmcl (bare, online …). */
-export interface HostState extends Omit<Connection, 'state' | 'vmclVersion'> {
+export interface HostState extends Omit<Connection, 'state' | 'vmclVersion' | 'program'> {
   state: Exclude<ConnectionState, 'bare' | 'version-mismatch' | 'online'> | 'connected';
 }
 

@@ -85,6 +85,11 @@ export const connectionSchema = z.object({
   nextAttemptAt: z.number().optional(),
   vmclVersion: z.string().optional(),
   /**
+   * How the host's program compares with this console's. `different`: it or one of its files has other content,
+   * whatever the version. `newer`: it has a higher version or protocol. Absent if it is the same, or was not compared.
+   */
+  program: z.enum(['different', 'newer']).optional(),
+  /**
    * How far the clock of the host is ahead of this machine's, in milliseconds; negative if it is behind. Absent
    * if they agree to within seconds.
    */

@@ -5,6 +5,7 @@ import { pino } from 'pino';
 import type { DeployContext, HostResources } from '../../../electron/console/deploy/index.ts';
 import { readHostResources } from '../../../electron/console/deploy/index.ts';
 import { HostConnection } from '../../../electron/console/ssh/hostConnection.ts';
+import { version } from '../../../package.json' with { type: 'json' };
 import type { OperationStep } from '../../../src/contract/console-api/operation.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
@@ -58,7 +59,7 @@ export class LabAdmin {
     const resources = await readHostResources(
       join(projectFolder, 'resources/host'),
       join(projectFolder, 'out/host/vmcl.cjs'),
-      '0.1.0',
+      version,
     );
     const admin = new LabAdmin(lab, await mkdtemp(join(tmpdir(), 'minime-admin-')), resources);
     for (const { name } of lab.hosts) admin.hosts.set(name, await admin.connect(name, 'root'));

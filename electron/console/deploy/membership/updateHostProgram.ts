@@ -7,6 +7,7 @@ import type { Design } from '../plan/design.ts';
 import { dispatchPaths, hasAllKeys, withMadeKeys } from '../plan/dispatch.ts';
 import { configurationSteps } from '../plan/engine/configuration.ts';
 import { prepare } from '../plan/plan.ts';
+import { isRemovalOfFiles } from '../plan/retired.ts';
 import { commandStep, type Step } from '../plan/step.ts';
 import { deploymentSteps } from '../plan/steps.ts';
 import { judgeStatus } from '../verify/judge.ts';
@@ -36,7 +37,8 @@ async function planUpdate(
 
 /**
  * Updates the host program of all members to this console's version, one host at a time. Includes everything
- * it needs to work with the other hosts: keys, agents, units, and finally the resources of the cluster. Each
+ * it needs to work with the other hosts: keys, agents, units, then the resources of the cluster. Finally,
+ * files that this release no longer has are removed. Each
  * file is replaced atomically and the engine keeps running, so VMs stay protected throughout. Stops at the
  * first host that has errors afterwards; the remaining hosts keep their version. Throws `conflict` if a host
  * has a newer version, or if the update would make changes that were not reviewed.
@@ -49,10 +51,6 @@ export async function updateHostProgram(
   const { signal, resources } = context;
   const members = membersOf(cluster, context);
   const plan = await planUpdate(cluster, members, context);
-  const newer = plan.hosts.find(({ existing }) =>
-    isNewer(existing.manifest?.vmclVersion ?? '0', resources.version),
-  );
-  if (newer !== undefined) throw olderConsole(newer.node.name, newer.existing.manifest?.vmclVersion ?? '');
   const changes = await reviewOf(plan, signal);
   if (changes.steps.length > 0 && changes.id !== reviewed) throw notReviewed(changes);
   const programPaths = new Set<string>([
@@ -69,6 +67,7 @@ export async function updateHostProgram(
     await execute([...mine, healthStep(node, cluster, context)], context);
   }
   await execute(configurationSteps(whole), context);
+  await execute(steps.filter(isRemovalOfFiles), context);
 }
 
 async function makeKeys(plan: Design, context: DeployContext): Promise<Design> {
@@ -81,7 +80,9 @@ async function makeKeys(plan: Design, context: DeployContext): Promise<Design> {
   return await withMadeKeys(plan, context.signal);
 }
 
-function concernsProgram({ action, id }: Step, paths: ReadonlySet<string>): boolean {
+function concernsProgram(step: Step, paths: ReadonlySet<string>): boolean {
+  const { action, id } = step;
+  if (isRemovalOfFiles(step)) return false;
   if (action.kind === 'file') return paths.has(action.path);
   const slugs = [
     'files/folders',
@@ -92,7 +93,7 @@ function concernsProgram({ action, id }: Step, paths: ReadonlySet<string>): bool
     'program/dispatch',
     'program/agent',
   ];
-  return slugs.some((slug) => id.endsWith(`/${slug}`));
+  return id.includes('/program/retired-unit/') || slugs.some((slug) => id.endsWith(`/${slug}`));
 }
 
 /** A busy host needs many seconds to start the new program, which then reads everything again. */
@@ -121,18 +122,6 @@ async function runs(probe: Probe, version: string): Promise<boolean> {
   return answer.code === 0 && answer.stdout.includes(version);
 }
 
-/** Compares the numbers between the dots. */
-function isNewer(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((version) =>
-    version.split('.').map((part) => Number.parseInt(part, 10) || 0),
-  );
-  for (let place = 0; place < 3; place++) {
-    const difference = (a?.[place] ?? 0) - (b?.[place] ?? 0);
-    if (difference !== 0) return difference > 0;
-  }
-  return false;
-}
-
 function notReviewed({ steps }: UpdateReview): MinimeError {
   return new MinimeError({
     kind: 'conflict',
@@ -140,15 +129,5 @@ function notReviewed({ steps }: UpdateReview): MinimeError {
       'Nothing was updated, because keys, addresses or fencing would change in a way that was not reviewed.',
     cause: [...new Set(steps.map(({ host, title }) => `${host}: ${title}.`))].join(' '),
     remedy: 'Start the update again, and look at what it would change.',
-  });
-}
-
-function olderConsole(host: string, version: string): MinimeError {
-  return new MinimeError({
-    kind: 'conflict',
-    host,
-    message: `The host program on ${host} is newer than this console.`,
-    cause: `It is version ${version}.`,
-    remedy: 'Use a newer Minime console.',
   });
 }

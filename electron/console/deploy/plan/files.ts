@@ -10,6 +10,7 @@ import { AUTHKEY, type Design, ownCluster } from './design.ts';
 import { dispatchFiles, dispatchOf, hostMadeFiles } from './dispatch.ts';
 import type { Inspection } from './inspection.ts';
 import { quorumDiskSource } from './quorumDisks.ts';
+import type { Retired } from './retired.ts';
 import { formatSbdConfig } from './sbd/sbdConfig.ts';
 import { watchdogFiles } from './sbd/watchdog.ts';
 import type { FileAction } from './step.ts';
@@ -81,23 +82,23 @@ export const stillFree =
  * Lists what deployment installs on this host. It is written first, so that the remains of an interrupted
  * deployment can be removed. Checksums of files whose content is not known yet are added later.
  */
-export function manifestOf(plan: Design, host: Inspection, files: readonly PlannedFile[]): PlannedFile {
+export function manifestOf(
+  plan: Design,
+  host: Inspection,
+  files: readonly PlannedFile[],
+  /** Listed too until it is removed, so that an interrupted update finds it again. */
+  retired: Retired = { files: [], units: [] },
+): PlannedFile {
   const before = host.existing.manifest;
+  const installed = installedBy(plan, files);
   const manifest: Manifest = {
     format: 1,
     clusterId: plan.clusterId,
     vmclVersion: plan.resources.version,
     writtenAt: Date.now(),
-    files: [
-      ...files.map(({ path, bytes, mode }) => ({
-        path,
-        ...(bytes === null ? {} : { sha256: sha256(bytes) }),
-        mode,
-      })),
-      ...hostMadeFiles,
-    ],
+    files: [...installed.files, ...retired.files],
     packages: [...new Set([...(before?.packages ?? []), ...host.packages.added])].toSorted(),
-    units: [...HOST_UNITS, ...engineUnits(plan)],
+    units: [...installed.units, ...retired.units],
   };
   return {
     title: 'Write the list of what is installed',
@@ -109,6 +110,21 @@ export function manifestOf(plan: Design, host: Inspection, files: readonly Plann
     same: (there) => sameManifest(there, manifest),
   };
 }
+
+export const installedBy = (
+  plan: Design,
+  files: readonly PlannedFile[],
+): Pick<Manifest, 'files' | 'units'> => ({
+  files: [
+    ...files.map(({ path, bytes, mode }) => ({
+      path,
+      ...(bytes === null ? {} : { sha256: sha256(bytes) }),
+      mode,
+    })),
+    ...hostMadeFiles,
+  ],
+  units: [...HOST_UNITS, ...engineUnits(plan)],
+});
 
 const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 

@@ -4,7 +4,10 @@ import type {
   DeploymentSpec,
   PlanStep,
 } from '../../../../src/contract/deployment/deployment.ts';
+import { MinimeError } from '../../../../src/contract/errors.ts';
+import { compareVersions } from '../../../../src/contract/version.ts';
 import { type DeployContext, nodesOf } from '../context.ts';
+import type { ExistingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import { probeOf } from '../facts/probe.ts';
 import { secretParametersOf } from '../fence-agents/secrets.ts';
@@ -25,7 +28,7 @@ export async function plan(
 
 /**
  * Inspects all hosts and designs the deployment. Throws `unreachable` if a host is not connected, and
- * `conflict` if one is in another cluster. Every operation gets its plan here, so none can overwrite a
+ * `conflict` if one is in another cluster or has a newer release. Every operation gets its plan here, so none can overwrite a
  * cluster.
  */
 export async function prepare(
@@ -35,9 +38,21 @@ export async function prepare(
   const { signal, resources } = context;
   const nodes = nodesOf(spec.hosts, context);
   const hosts = await Promise.all(nodes.map((node) => inspect(node, spec, signal)));
+  for (const { node, existing } of hosts) refuseDowngrade(node.name, existing, resources.version);
   const designed = await design(spec, hosts, resources, secretParametersOf(spec), signal);
   for (const { node, existing } of hosts) refuseForeign(node.name, existing, ownCluster(designed));
   return designed;
+}
+
+function refuseDowngrade(host: string, { manifest }: ExistingCluster, version: string): void {
+  if (manifest === undefined || compareVersions(manifest.vmclVersion, version) <= 0) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    host,
+    message: `The host program on ${host} is newer than this console.`,
+    cause: `It is version ${manifest.vmclVersion}, and would be replaced with ${version}.`,
+    remedy: 'Use a newer Minime console.',
+  });
 }
 
 export async function planOf(prepared: Design, signal: AbortSignal): Promise<DeploymentPlan> {

@@ -23,7 +23,9 @@ export function programSteps({ node }: Inspection): Step[] {
     }),
     commandStep(node, 'program', 'agent', `Restart ${AGENT_UNIT} if it runs an older program (VMs run on)`, {
       argv: ['systemctl', 'try-restart', AGENT_UNIT],
-      done: async (probe) => !(await startedBefore(probe, AGENT_UNIT, hostPaths.program)),
+      done: async (probe) =>
+        !(await startedBefore(probe, AGENT_UNIT, hostPaths.program)) &&
+        !(await startedBefore(probe, AGENT_UNIT, `${UNIT_FOLDER}/${AGENT_UNIT}`)),
       verify: false,
       timeoutMs: RESTART_TIMEOUT_MS,
     }),

@@ -5,11 +5,12 @@ import type { Design } from './design.ts';
 import { keySteps } from './dispatch.ts';
 import { configurationSteps, longerWaitSteps } from './engine/configuration.ts';
 import { engineSteps, membershipSteps } from './engine/engine.ts';
-import { COROSYNC_CONF, filesOf, manifestOf, type PlannedFile, stillFree } from './files.ts';
+import { COROSYNC_CONF, filesOf, installedBy, manifestOf, type PlannedFile, stillFree } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { packageSteps } from './packages/packages.ts';
 import { programSteps } from './program.ts';
 import * as quorumDisks from './quorumDisks.ts';
+import { type Retired, retiredFileSteps, retiredOf, retiredUnitSteps } from './retired.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
 import { commandStep, fileStep, type Step } from './step.ts';
 
@@ -25,7 +26,8 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
   return [
     ...plan.hosts.flatMap((host) => {
       const files = filesOf(plan, host);
-      const manifest = manifestOf(plan, host, files);
+      const retired = retiredOf(host.existing.manifest, installedBy(plan, files));
+      const manifest = manifestOf(plan, host, files, retired);
       return [
         ...leftOverSteps(plan, host),
         ...manifestSteps(host, manifest),
@@ -37,7 +39,10 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...quorumDisks.sightSteps(plan, host.node),
         ...quorumDisks.privacySteps(plan, host.node),
         ...engineSteps(plan, host, signal),
+        ...retiredUnitSteps(host.node, retired),
         ...programSteps(host),
+        ...retiredFileSteps(host.node, retired),
+        ...lastManifestSteps(host, manifestOf(plan, host, files), retired),
       ];
     }),
     ...longerWaitSteps(plan),
@@ -82,6 +87,12 @@ function manifestSteps({ node }: Inspection, manifest: PlannedFile): Step[] {
 function completeManifestStep({ node }: Inspection, manifest: PlannedFile): Step {
   const { title, ...file } = manifest;
   return fileStep(node, 'files', `${title}, complete`, file);
+}
+
+function lastManifestSteps({ node }: Inspection, manifest: PlannedFile, retired: Retired): Step[] {
+  const { title, ...file } = manifest;
+  if (retired.files.length + retired.units.length === 0) return [];
+  return [fileStep(node, 'program', `${title}, without what was removed`, file)];
 }
 
 function fileSteps({ node }: Inspection, files: readonly PlannedFile[]): Step[] {

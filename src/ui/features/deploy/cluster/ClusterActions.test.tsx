@@ -82,6 +82,19 @@ it('offers the update if no host program speaks the protocol of this console, so
 });
 
 it.each([
+  ['has other content under the same version', [{ program: 'different' }], 1],
+  ['speaks another protocol under the same version', [{ state: 'version-mismatch' }], 1],
+  ['speaks a newer protocol', [{ state: 'version-mismatch', program: 'newer' }], 0],
+  ['is older, and another is newer', [{ vmclVersion: '0.0.1' }, { vmclVersion: '9.0.0' }], 0],
+] as const)('offers an update, but no downgrade, if a host program %s', async (_what, changes, buttons) => {
+  const snapshot = healthy();
+  for (const [index, host] of snapshot.hosts.entries())
+    host.connection = { ...host.connection, ...[...changes][index] };
+  await act(async () => renderConsole(<Shown />, snapshot));
+  expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(buttons);
+});
+
+it.each([
   ['failed', 1],
   ['done', 0],
 ] as const)('offers the update again if the last one %s, only then', async (state, buttons) => {

@@ -1,33 +1,28 @@
+import type { Connection } from '../../../../contract/console-api/inventory.ts';
+import { compareVersions } from '../../../../contract/version.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import type { ConsoleState } from '../../../store/state.ts';
 
-/** Compares dotted version numbers, without anything after a hyphen. Negative if `a` is older. */
-export function compareVersions(a: string, b: string): number {
-  const parts = (version: string) =>
-    (version.split('-')[0] ?? '').split('.').map((part) => Number.parseInt(part, 10) || 0);
-  const [left, right] = [parts(a), parts(b)];
-  for (let index = 0; index < Math.max(left.length, right.length); index += 1) {
-    const difference = (left[index] ?? 0) - (right[index] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
-}
-
 /**
- * True if a host has an older host program than this console, or if the last update has not reached its end: the
- * hosts may have the new program by then, but not all that belongs to it.
+ * True if the program of a host differs from this console's, or if the last update has not reached its end: the hosts
+ * may have the new program by then, but not all that belongs to it. Never while a host has a newer one, which the
+ * update would replace with an older one.
  */
 export const needsUpdate =
   (cluster: Cluster) =>
-  (state: ConsoleState): boolean =>
-    hasOlderProgram(cluster, state) || wasInterrupted(cluster, state);
+  (state: ConsoleState): boolean => {
+    const programs = programsOf(cluster, state);
+    return !programs.includes('newer') && (programs.includes('different') || wasInterrupted(cluster, state));
+  };
 
-function hasOlderProgram({ hosts }: Cluster, { app, sections }: ConsoleState): boolean {
-  if (app === null) return false;
-  return hosts.some(({ host }) => {
-    const running =
-      host === null ? undefined : (host.connection.vmclVersion ?? sections.system[host.id]?.vmclVersion);
-    return running !== undefined && compareVersions(running, app.version) < 0;
+function programsOf({ hosts }: Cluster, { app, sections }: ConsoleState): Connection['program'][] {
+  if (app === null) return [];
+  return hosts.map(({ host }) => {
+    if (host === null) return undefined;
+    const { state, program, vmclVersion = sections.system[host.id]?.vmclVersion } = host.connection;
+    const age = compareVersions(vmclVersion ?? app.version, app.version);
+    if (age > 0) return 'newer';
+    return program ?? (age < 0 || state === 'version-mismatch' ? 'different' : undefined);
   });
 }
 

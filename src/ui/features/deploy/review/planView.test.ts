@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PlanStep } from '../../../../contract/deployment/deployment.ts';
-import { compareVersions } from '../cluster/updates.ts';
+import { compareVersions } from '../../../../contract/version.ts';
 import { commandLine, hostsOf, stepsByPhase } from './planView.ts';
 
 const command = (host: string, phase: PlanStep['phase'], done = false): PlanStep => ({

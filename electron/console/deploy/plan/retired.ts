@@ -1,0 +1,61 @@
+import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import type { Node } from '../context.ts';
+import type { Probe } from '../facts/probe.ts';
+import { UNIT_FOLDER } from '../hostFiles.ts';
+import { commandStep, type Step } from './step.ts';
+
+/** What an earlier release installed on a host, and this one no longer has. */
+export type Retired = Pick<Manifest, 'files' | 'units'>;
+
+/** Only Minime's own: a manifest also lists the configuration of Corosync and SBD. Never what hosts have stored. */
+const isOwnFile = (path: string): boolean =>
+  /^\/(etc|usr)(\/[\w@-][\w@.-]*)+$/.test(path) && /\/(\d+-)?minime\b/.test(path);
+const isOwnUnit = (name: string): boolean => /^minime-[\w@.-]+$/.test(name);
+
+export function retiredOf(before: Manifest | undefined, now: Retired): Retired {
+  const paths = new Set(now.files.map(({ path }) => path));
+  return {
+    files: before?.files.filter(({ path }) => isOwnFile(path) && !paths.has(path)) ?? [],
+    units: before?.units.filter((unit) => isOwnUnit(unit) && !now.units.includes(unit)) ?? [],
+  };
+}
+
+/** Before the new units start, which may do the same work. */
+export function retiredUnitSteps(node: Node, { units }: Retired): Step[] {
+  return units.map((unit) =>
+    commandStep(node, 'program', `retired-unit/${unit}`, `Stop ${unit}, which this release no longer has`, {
+      argv: ['systemctl', 'disable', '--now', unit],
+      done: async (probe) =>
+        (await probe.exec('systemctl', 'is-active', '--quiet', unit)).code !== 0 &&
+        (await probe.exec('systemctl', 'is-enabled', unit)).stdout.trim() !== 'enabled',
+    }),
+  );
+}
+
+/** Last of all: until then, the old program or Pacemaker's old configuration may need these files. */
+export function retiredFileSteps(node: Node, { files }: Retired): Step[] {
+  const paths = files.map(({ path }) => path);
+  if (paths.length === 0) return [];
+  const areGone = async (probe: Probe): Promise<boolean> =>
+    (await Promise.all(paths.map((path) => probe.exec('test', '-e', path)))).every(({ code }) => code !== 0);
+  const remove = commandStep(
+    node,
+    'program',
+    'retired-files',
+    'Delete the files that this release no longer has',
+    {
+      argv: ['rm', '--force', '--', ...paths],
+      done: areGone,
+    },
+  );
+  const reload = commandStep(node, 'program', 'retired-files-reload', 'Have systemd forget their units', {
+    argv: ['systemctl', 'daemon-reload'],
+    done: async () => false,
+    verify: false,
+  });
+  return paths.some((path) => path.startsWith(`${UNIT_FOLDER}/`)) ? [remove, reload] : [remove];
+}
+
+/** These steps, and the last writing of the manifest, which then no longer lists the files. */
+export const isRemovalOfFiles = ({ id, node }: Step): boolean =>
+  id.startsWith(`${node.name}/program/retired-files`) || id === `${node.name}/program${hostPaths.manifest}`;
