@@ -204,8 +204,15 @@ export const longSuites = (seed: number): LongSuite[] => [
   {
     name: 'update',
     needs: ['lab', 'sshd'],
-    runs: [lab('olderRelease')],
+    runs: [lab('update')],
     minutes: 10,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
+  },
+  {
+    name: 'debian-12',
+    needs: ['lab', 'sshd'],
+    runs: [lab('olderRelease')],
+    minutes: 3,
+    guards: deploying,
   },
 ];

@@ -2,7 +2,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { deploy } from '../../electron/console/deploy/index.ts';
 import { Report } from './deployment/admin.ts';
 import { DeploymentSite, three } from './deployment/site.ts';
-import { rollingUpdateTests } from './update/rollingUpdate.ts';
 
 /**
  * All other suites run the newest release. In older ones, package names and versions of the cluster engine
@@ -25,9 +24,4 @@ test('hosts with Debian 12 form a verified cluster', async () => {
   await deploy(admin.spec(three), admin.context(report));
   expectProven(report, three);
   expect(await lab.exec('n1', ['cat', '/etc/debian_version'])).toMatch(/^12\./);
-});
-
-rollingUpdateTests(() => {
-  if (site === undefined) throw new Error('it is opened before the tests');
-  return site.lab;
 });

@@ -1,0 +1,219 @@
+import { readFile } from 'node:fs/promises';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { version as current } from '../../package.json' with { type: 'json' };
+import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
+import type { Manifest } from '../../src/backup/repository/points/manifest.ts';
+import { hostPaths } from '../../src/contract/host-api/manifest.ts';
+import { needsUpdate } from '../../src/ui/features/deploy/cluster/updates.ts';
+import { applySnapshot } from '../../src/ui/store/reduce.ts';
+import { selectClusters } from '../../src/ui/store/selectors/clusters.ts';
+import { initialState } from '../../src/ui/store/state.ts';
+import { runBackupTask } from '../support/backupTasks.ts';
+import { isHealthy } from '../support/goodOrder.ts';
+import { LabConsole } from '../support/labConsole.ts';
+import { endedFailover } from './failover/ended.ts';
+import { hostLogs } from './hostLogs.ts';
+import { Lab } from './lab.ts';
+import { bootsOf, hostsRunning } from './runningGuests.ts';
+import {
+  addRetiredUnit,
+  backupMachine,
+  deployEarlier,
+  type EarlierCluster,
+  homes,
+  retiredPath,
+  retiredUnit,
+} from './update/earlierCluster.ts';
+import { buildEarlierRelease, earlier, earlierProgram } from './update/earlierRelease.ts';
+
+/**
+ * The earlier release deploys a cluster, and this one updates it, one host first. Meanwhile hosts of both releases
+ * fail, each time with a host of the other release as owner of the failover. Each test continues the one before.
+ */
+const name = process.env.MINIME_LAB ?? 'update';
+const hostNames = Object.keys(homes);
+const begun = Date.now();
+/** SBD and Pacemaker wait for most of a host's return. */
+const returnMs = 240_000;
+let lab: Lab;
+let console_: LabConsole;
+let cluster: EarlierCluster;
+let hasFailed = false;
+
+beforeAll(async () => {
+  await buildHostProgram('out/host/vmcl.cjs');
+  await buildEarlierRelease();
+  lab = await Lab.fresh({ name, hosts: hostNames.length });
+  cluster = await deployEarlier(lab);
+  await addRetiredUnit(lab, 'n1');
+  console_ = await LabConsole.open(lab);
+  await console_.addHosts();
+  await console_.until('the hosts are healthy', (now) => isHealthy(now, hostNames.length));
+  await console_.confirmMembers();
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state !== 'fail' || hasFailed) return;
+  hasFailed = true;
+  console.log(await hostLogs(lab, begun));
+});
+afterAll(async () => {
+  await console_?.close();
+  await Lab.down(name);
+});
+
+async function expectVersions(versions: string[], offersUpdate: boolean): Promise<void> {
+  const shown = async () => {
+    const snapshot = await console_.snapshot();
+    const state = applySnapshot(initialState(), snapshot);
+    return {
+      versions: snapshot.hosts.map(({ connection }) => connection.vmclVersion),
+      offersUpdate: selectClusters(state).some((one) => needsUpdate(one)(state)),
+    };
+  };
+  await expect.poll(shown).toEqual({ versions, offersUpdate });
+}
+
+type Guests = Record<string, { host: string; boots: string[] }>;
+
+/** Each VM must run exactly once. */
+async function guests(): Promise<Guests> {
+  const found = Object.values(homes).map(async (vm) => {
+    const [host = '', ...others] = await hostsRunning(lab, vm);
+    expect({ vm, runs: host !== '', others }).toEqual({ vm, runs: true, others: [] });
+    return [vm, { host, boots: await bootsOf(lab, vm) }] as const;
+  });
+  return Object.fromEntries(await Promise.all(found));
+}
+
+const failovers: string[] = [];
+
+/** Cuts the power of a host, and boots it again. Its VMs must restart once on others, and all others not notice. */
+async function lose(host: string, owner: string): Promise<void> {
+  const before = await guests();
+  const since = Date.now();
+  await lab.kill(host);
+  const record = await endedFailover(console_, cluster.clusterId, {
+    kind: 'failover',
+    failed: [host],
+    since,
+  });
+  expect(record.owners.map((each) => each.host)).toEqual([owner]);
+  failovers.push(record.id);
+  await lab.boot(host);
+  await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length), returnMs);
+  const expected = Object.entries(before).map(([vm, guest]) => [
+    vm,
+    guest.host === host ? { host: expect.any(String), boots: [...guest.boots, expect.any(String)] } : guest,
+  ]);
+  expect(await guests()).toEqual(Object.fromEntries(expected));
+}
+
+/** The restore points of `db`, by repository. */
+const points = new Map<string, Manifest[]>();
+
+/** The host that runs `db` adds a point to both repositories. It must build on the earlier ones, which stay. */
+async function backUp(): Promise<void> {
+  const [host = ''] = await hostsRunning(lab, 'db');
+  for (const { name: repository, folder } of cluster.repositories) {
+    const vm = { uuid: cluster.uuids.db ?? '', name: 'db' };
+    await runBackupTask(console_, host, { kind: 'back-up', vm, repository });
+    const argv = [hostPaths.command, 'backup', 'list', '--repository', folder, '--json'];
+    const listed = JSON.parse(await lab.exec(host, argv)) as { points: Manifest[] };
+    expect(listed.points).toMatchObject([
+      ...(points.get(repository) ?? []),
+      { host, disks: [{ origin: 1 }] },
+    ]);
+    points.set(repository, listed.points);
+  }
+}
+
+/** What admins have set, as each host reports it. */
+const settings = async () =>
+  (await console_.snapshot()).hosts.map(({ sections: { policy, backups } }) => ({
+    policy: policy?.policy,
+    notifications: policy?.notifications,
+    backups: backups?.settings,
+  }));
+const eventsOf = async (host: string): Promise<string[]> =>
+  (await console_.view(host)).sections.history?.events.map(({ id }) => id) ?? [];
+
+const update = async () =>
+  await console_.finished(
+    (
+      await console_.call('deploy.updateHostProgram', {
+        clusterId: cluster.clusterId,
+        reviewed: await review(),
+      })
+    ).operationId,
+  );
+const review = async (): Promise<string> =>
+  (await console_.call('deploy.reviewUpdate', { clusterId: cluster.clusterId })).id;
+
+let before: { settings: Awaited<ReturnType<typeof settings>>; events: string[] };
+
+test('hosts of the earlier release get a history and backups, and the update is offered', async () => {
+  await lose('n3', 'n1');
+  await backUp();
+  await expectVersions([earlier.version, earlier.version, earlier.version], true);
+  before = { settings: await settings(), events: await eventsOf('n1') };
+  expect(before.settings[0]).toMatchObject({
+    policy: { revision: 1 },
+    backups: { jobs: [{ name: 'Nightly' }] },
+  });
+  expect(before.events).not.toEqual([]);
+});
+
+test('one host is updated, and continues its backups', async () => {
+  const running = await guests();
+  // The program on n2 cannot be replaced while it is a mount point, so the update ends there.
+  await lab.exec('n2', ['mount', '--bind', hostPaths.program, hostPaths.program]);
+  expect(await update()).toMatchObject({ state: 'failed', error: { host: 'n2' } });
+  await expectVersions([current, earlier.version, earlier.version], true);
+  expect(await guests()).toEqual(running);
+  await backUp();
+});
+
+test('an old host fails, and the updated one restarts its VMs', async () => {
+  await lose('n2', 'n1');
+  await expectVersions([current, earlier.version, earlier.version], true);
+});
+
+test('the updated host fails, and old ones restart its VMs and continue their backups', async () => {
+  await lose('n1', 'n2');
+  await backUp();
+  await expectVersions([current, earlier.version, earlier.version], true);
+});
+
+test('the rest is updated, and what the release no longer has is removed', async () => {
+  const running = await guests();
+  const { state, error } = await update();
+  expect({ state, error }).toEqual({ state: 'done' });
+  await expectVersions([current, current, current], false);
+  expect(await guests()).toEqual(running);
+  const unit = await lab.exec('n1', ['systemctl', 'show', '--property=LoadState,ActiveState', retiredUnit]);
+  expect(unit.trim().split('\n').sort()).toEqual(['ActiveState=inactive', 'LoadState=not-found']);
+  expect(await lab.exec('n1', ['cat', hostPaths.manifest])).not.toContain(retiredPath);
+});
+
+test('nothing stored is lost, and the backup machine works with its old program', async () => {
+  await expect.poll(settings).toMatchObject(before.settings);
+  expect(await eventsOf('n1')).toEqual(expect.arrayContaining(before.events));
+  expect(failovers).toHaveLength(3);
+  for (const id of failovers) {
+    const { record } = await console_.call('history.get', { clusterId: cluster.clusterId, id });
+    expect(record.times.ended).toBeDefined();
+  }
+  await backUp();
+  for (const { folder } of cluster.repositories)
+    await lab.exec('n1', [hostPaths.command, 'backup', 'verify', '--repository', folder]);
+  const there = await lab.exec(backupMachine, ['cat', '/root/.minime/vmcl.cjs']);
+  expect(there === (await readFile(earlierProgram, 'utf8')), 'it has the old program').toBe(true);
+});
+
+test('the update is offered again once a file differs, within one version', async () => {
+  await lab.exec('n3', ['tee', '--append', hostPaths.program], { stdin: '\n' });
+  await console_.call('hosts.connect', { hostId: console_.hostIds.get('n3') ?? '' });
+  await expectVersions([current, current, current], true);
+  expect(await update()).toMatchObject({ state: 'done' });
+  await expectVersions([current, current, current], false);
+});
