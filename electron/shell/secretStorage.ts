@@ -25,8 +25,8 @@ export interface SafeStorageSecretsOptions {
 }
 
 /**
- * Stores secrets encrypted with the system's keyring. Null if that would not protect them. Call it once the
- * app is ready.
+ * Stores secrets encrypted with the system's keyring. Null if that would not protect them, or if the file is newer.
+ * Call it once the app is ready.
  */
 export async function openSafeStorageSecrets(
   options: SafeStorageSecretsOptions,
@@ -36,12 +36,16 @@ export async function openSafeStorageSecrets(
   if (options.platform === 'linux' && unprotectedBackends.includes(encryption.getSelectedStorageBackend())) {
     return null;
   }
-  const { file, value, notice } = await openJsonFile<SecretsFile>(join(options.folder, 'secrets.json'), {
-    schema: fileSchema,
-    fallback: { format: 1, secrets: {} },
-    now: Date.now(),
-  });
-  if (notice !== undefined) logger.warn(notice, 'stored secrets put aside');
+  const { file, value, notice, isNewer } = await openJsonFile<SecretsFile>(
+    join(options.folder, 'secrets.json'),
+    {
+      schema: fileSchema,
+      fallback: { format: 1, secrets: {} },
+      now: Date.now(),
+    },
+  );
+  if (notice !== undefined) logger.warn(notice, 'stored secrets are not used');
+  if (isNewer) return null;
   const ciphertexts = new Map(Object.entries(value.secrets));
   const save = () => file.write({ format: 1, secrets: Object.fromEntries(ciphertexts) });
 

@@ -4,6 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import type { ZodType } from 'zod';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { NewerError, readStored, type Stored } from '../../../src/contract/stored/stored.ts';
+import { isSameJson, withUnknownFields } from '../../../src/contract/stored/unknownFields.ts';
 
 /**
  * A small JSON document used by one process. Mode 0600, validated when read, replaced atomically when
@@ -17,8 +19,9 @@ export interface JsonFile<T> {
 export interface OpenedJsonFile<T> {
   file: JsonFile<T>;
   value: T;
-  /** Present if the file was damaged. `value` is then the fallback. */
+  /** Present if the file was damaged, or is newer. `value` is then the fallback. */
   notice?: Finding;
+  isNewer?: true;
 }
 
 export interface JsonFileOptions<T> {
@@ -32,7 +35,7 @@ export interface JsonFileOptions<T> {
 
 /**
  * Reads the file, or uses the fallback if there is none. A damaged file is renamed and kept, never
- * overwritten.
+ * overwritten. One of a newer release stays as it is, and all writes are refused. Unknown fields survive a write.
  */
 export async function openJsonFile<T>(path: string, options: JsonFileOptions<T>): Promise<OpenedJsonFile<T>> {
   const file = jsonFileAt<T>(path);
@@ -43,8 +46,14 @@ export async function openJsonFile<T>(path: string, options: JsonFileOptions<T>)
     if (isCode(error, 'ENOENT')) return { file, value: options.fallback };
     throw storageError(`${path} could not be read.`, error);
   }
-  const problem = parse(text, options.schema);
-  if ('value' in problem) return { file, value: problem.value };
+  const { json, found } = parse(text, options.schema);
+  if (found.state === 'good') {
+    const { value } = found;
+    if (isSameJson(json, value)) return { file, value };
+    const known = structuredClone(value);
+    return { file: { write: (next) => file.write(withUnknownFields(json, known, next) as T) }, value };
+  }
+  if (found.state === 'newer') return leftAlone(path, found.cause, options.fallback);
 
   const aside = `${path}.damaged-${new Date(options.now).toISOString().replaceAll(':', '-')}`;
   if (options.readOnly !== true) {
@@ -60,7 +69,7 @@ export async function openJsonFile<T>(path: string, options: JsonFileOptions<T>)
       severity: 'warning',
       subject: path,
       title: `The file ${basename(path)} was damaged and is not used.`,
-      cause: problem.cause,
+      cause: found.cause,
       remedy:
         options.readOnly === true
           ? `Repair ${path}, then start Minime again.`
@@ -69,18 +78,29 @@ export async function openJsonFile<T>(path: string, options: JsonFileOptions<T>)
   };
 }
 
-function parse<T>(text: string, schema: ZodType<T>): { value: T } | { cause: string } {
+function parse<T>(text: string, schema: ZodType<T>): { json?: unknown; found: Stored<T> } {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch (error) {
-    return { cause: error instanceof Error ? error.message : String(error) };
+    return { found: { state: 'damaged', cause: error instanceof Error ? error.message : String(error) } };
   }
-  const parsed = schema.safeParse(json);
-  if (parsed.success) return { value: parsed.data };
-  const issue = parsed.error.issues[0];
+  return { json, found: readStored(json, schema) };
+}
+
+function leftAlone<T>(path: string, cause: string, fallback: T): OpenedJsonFile<T> {
   return {
-    cause: issue === undefined ? 'Its content is not valid.' : `${issue.path.join('.')}: ${issue.message}`,
+    file: { write: () => Promise.reject(new NewerError(path, cause)) },
+    value: fallback,
+    isNewer: true,
+    notice: {
+      id: 'file-newer',
+      severity: 'warning',
+      subject: path,
+      title: `The file ${basename(path)} was written by a newer Minime. It is left alone and not used.`,
+      cause,
+      remedy: 'Start the newer Minime, or give this one a data folder of its own with MINIME_DATA.',
+    },
   };
 }
 

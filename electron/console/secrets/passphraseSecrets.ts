@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import { openJsonFile } from '../files/jsonFile.ts';
+import { memorySecrets } from './memorySecrets.ts';
 import type { SecretStorage } from './secretStorage.ts';
 
 /** scrypt's N. Each guess takes 128 MiB of memory and about half a second. */
@@ -32,7 +33,7 @@ const secretsSchema = z.record(z.string(), z.string());
 
 export interface OpenedSecrets {
   storage: SecretStorage;
-  /** Present if the file was damaged. The remembered secrets are lost then. */
+  /** Present if the file was damaged. The remembered secrets are lost then. Also if it is newer: then new ones stay in memory. */
   notice?: Finding;
 }
 
@@ -47,11 +48,12 @@ export async function openPassphraseSecrets(
   now: number,
   newCost: number = COST,
 ): Promise<OpenedSecrets> {
-  const { file, value, notice } = await openJsonFile<SecretsFile | null>(path, {
+  const { file, value, notice, isNewer } = await openJsonFile<SecretsFile | null>(path, {
     schema: fileSchema,
     fallback: null,
     now,
   });
+  if (isNewer && notice !== undefined) return { storage: memorySecrets(), notice };
   const passphrase = await askPassphrase(value === null);
   const salt = value === null ? randomBytes(16) : Buffer.from(value.salt, 'base64');
   const cost = value === null ? newCost : value.cost;

@@ -39,11 +39,12 @@ export async function disposable({ good, bad }: Points, retention: Retention, no
 
 /**
  * Names of the points on which a damaged one builds. If it cannot tell, that is at most the latest good one
- * before it.
+ * before it. One of a newer release may build on any.
  */
-function belowBad(good: readonly Point[], { name, parents }: BadPoint): readonly string[] {
+function belowBad(good: readonly Point[], { name, parents, isNewer }: BadPoint): readonly string[] {
   const names = good.map(({ manifest }) => manifest.name).sort();
-  return parents ?? names.filter((each) => each < name).slice(-1);
+  const earlier = names.filter((each) => each < name);
+  return parents ?? (isNewer ? earlier : earlier.slice(-1));
 }
 
 /**

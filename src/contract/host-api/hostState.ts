@@ -163,6 +163,8 @@ export const storedDefinitionSchema = z.object({
    * host.
    */
   state: z.enum(['current', 'stale', 'orphan', 'tampered', 'unreadable']).catch('unreadable'),
+  /** Set if it is unreadable because a newer release wrote it. */
+  isNewer: z.literal(true).optional(),
 });
 
 /**

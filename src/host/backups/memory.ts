@@ -8,12 +8,13 @@ import {
 } from '../../contract/backups/backup.ts';
 import type { RepositorySurvey } from '../../contract/backups/backupWork.ts';
 import { type ErrorInfo, errorInfoSchema } from '../../contract/errors.ts';
+import type { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { isPlausible } from '../util/isPlausible.ts';
 import { coalesce } from '../util/nextTurn.ts';
+import { newerFile, writeStored } from '../util/storedFile.ts';
 import type { Known } from './due.ts';
 import { noteUse } from './use.ts';
 
@@ -174,7 +175,7 @@ export class BackupMemory {
     const path = fileOf(this.#host);
     try {
       await mkdir(this.#host.paths.state, { recursive: true, mode: 0o755 });
-      await writeAtomically(path, `${JSON.stringify(this.#content)}\n`);
+      await writeStored(path, memorySchema, this.#content);
     } catch (error) {
       this.#host.log.warn({ error }, 'what is known of backups could not be kept');
     }
@@ -193,3 +194,6 @@ function lastOf(
   if (found === undefined) return {};
   return { last: isNews || known === undefined || found.at < known.at ? found : known };
 }
+
+export const newerBackupMemory = (host: Host): Promise<NewerError | undefined> =>
+  newerFile(fileOf(host), memorySchema);

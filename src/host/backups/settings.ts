@@ -6,6 +6,7 @@ import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { parseJson } from '../util/json.ts';
 import { Revisions } from '../util/revisions.ts';
+import { nextText } from '../util/storedFile.ts';
 
 const revisions = new Revisions('backups');
 
@@ -61,7 +62,13 @@ export async function setBackupSettings(
   { revision, by }: { revision: number; by: string },
 ): Promise<number> {
   const kept = { settings, editedAt: host.clock.now(), editedBy: by };
-  const next = await revisions.replace(host.engine, revision, JSON.stringify(kept));
+  const text = nextText(
+    (await revisions.read(host.engine)).text,
+    keptSchema,
+    kept,
+    'The document with the backup settings',
+  );
+  const next = await revisions.replace(host.engine, revision, text);
   if (next === undefined) throw overtaken((await readBackupSettings(host)).editedBy);
   await noteEvent(host, {
     kind: 'backups-changed',

@@ -8,12 +8,15 @@ import {
   mergeEvents,
   truncated,
 } from '../../contract/cluster/events.ts';
+import type { NewerError } from '../../contract/stored/stored.ts';
+import { withUnknownFields } from '../../contract/stored/unknownFields.ts';
 import type { Host } from '../host.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
 import { Remembered } from '../util/remembered.ts';
+import { newerFile, nextText } from '../util/storedFile.ts';
 
 const journalSchema = z.object({
   format: z.literal(1),
@@ -85,7 +88,7 @@ export async function changeJournal(
     const journal = { ...after, events };
     try {
       await mkdir(host.paths.history, { recursive: true, mode: 0o700 });
-      await writeAtomically(path, `${JSON.stringify({ format: 1, ...journal })}\n`);
+      await writeAtomically(path, `${journalText(await readIfExists(path), journal, path)}\n`);
       unwritten.delete(path);
     } catch (error) {
       host.log.error({ error }, 'the events of this host cannot be written, and will be lost if it restarts');
@@ -95,6 +98,17 @@ export async function changeJournal(
   });
 }
 
+/** Keeps what this release does not understand: fields, kinds, and whole events. Throws `NewerError`. */
+function journalText(before: string | undefined, journal: EventJournal, path: string): string {
+  const stored = journalSchema.safeParse(parseJson(before ?? '')).data?.events ?? [];
+  const parsed = stored.map((event) => clusterEventSchema.safeParse(event).data);
+  const understood = stored.filter((_, index) => parsed[index] !== undefined);
+  const others = stored.filter((_, index) => parsed[index] === undefined).slice(0, maxEvents);
+  const known = parsed.filter((event) => event !== undefined);
+  const events = [...(withUnknownFields(understood, known, journal.events) as unknown[]), ...others];
+  return nextText(before, journalSchema, { format: 1, ...journal, events }, path);
+}
+
 /** Adds events that other hosts noted. */
 export async function keepEvents(host: Host, events: readonly ClusterEvent[]): Promise<void> {
   if (events.length === 0) return;
@@ -102,3 +116,6 @@ export async function keepEvents(host: Host, events: readonly ClusterEvent[]): P
 }
 
 export const newEventId = (): string => randomUUID();
+
+export const newerJournal = (host: Host): Promise<NewerError | undefined> =>
+  newerFile(pathOf(host), journalSchema);

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { type FailoverRecord, failoverRecordSchema } from '../../contract/cluster/failover.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { NewerError, readStored } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir, readFile, rm, stat } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
+import { writeStored } from '../util/storedFile.ts';
 
 /** Records of failovers on this host, one file each. The oldest are deleted. */
 const keptRecords = 200;
@@ -34,8 +35,8 @@ export const compareVersions = (a: RecordVersion, b: RecordVersion): number =>
   a.owners - b.owners || Number(a.ended) - Number(b.ended) || a.stamp - b.stamp;
 
 /**
- * Saves a record unless this host has a more advanced one of the same failover. Several processes of a host
- * may receive the same record at once.
+ * Saves a record unless this host has a more advanced one of the same failover, or one of a newer release. Several
+ * processes of a host may receive the same record at once.
  */
 export async function storeRecord(
   host: Pick<Host, 'paths' | 'exclusively'>,
@@ -44,25 +45,33 @@ export async function storeRecord(
   const { history } = host.paths;
   await host.exclusively('history', async () => {
     const before = await readRecord(history, record.id);
+    if (before instanceof NewerError) return;
     if (before !== undefined && compareVersions(versionOf(record), versionOf(before)) < 0) return;
     await mkdir(history, { recursive: true, mode: 0o700 });
     const path = join(history, `${record.id}${ending}`);
-    await writeAtomically(path, `${JSON.stringify(record)}\n`);
+    await writeStored(path, failoverRecordSchema, record);
     if (before === undefined) await thin(history);
   });
 }
 
-/** Newest first. Leaves out files that are not valid records. */
+/** One for each record that a newer release wrote. */
+export async function newerRecords({ history }: Paths): Promise<NewerError[]> {
+  const records = await Promise.all((await idsIn(history)).map((id) => readRecord(history, id)));
+  return records.filter((record) => record instanceof NewerError);
+}
+
+/** Newest first. Leaves out files that are not valid records, and `newerRecords`. */
 export async function listRecords({ history }: Paths): Promise<FailoverRecord[]> {
   const records = await Promise.all((await idsIn(history)).map((id) => readRecord(history, id)));
   return records
-    .filter((record) => record !== undefined)
+    .filter((record): record is FailoverRecord => record !== undefined && !(record instanceof NewerError))
     .sort((a, b) => b.times.begun - a.times.begun || (a.id < b.id ? -1 : 1));
 }
 
 /** Rejects with `not-found` if there is no valid record with this id. */
 export async function getRecord(paths: Paths, id: string): Promise<FailoverRecord> {
   const record = await readRecord(paths.history, id);
+  if (record instanceof NewerError) throw record;
   if (record !== undefined) return record;
   throw new MinimeError({
     kind: 'not-found',
@@ -79,7 +88,7 @@ export async function getRecord(paths: Paths, id: string): Promise<FailoverRecor
 const known = new Map<string, { stamp: string; record: FailoverRecord }>();
 const mostKnown = 5 * keptRecords;
 
-async function readRecord(history: string, id: string): Promise<FailoverRecord | undefined> {
+async function readRecord(history: string, id: string): Promise<FailoverRecord | NewerError | undefined> {
   const path = join(history, `${z.uuid().parse(id)}${ending}`);
   try {
     // A record is replaced as a whole, by a new file.
@@ -87,7 +96,9 @@ async function readRecord(history: string, id: string): Promise<FailoverRecord |
     const stamp = `${ino}:${size}:${ctimeMs}`;
     const before = known.get(path);
     if (before?.stamp === stamp) return before.record;
-    const record = failoverRecordSchema.safeParse(JSON.parse(await readFile(path, 'utf8'))).data;
+    const found = readStored(JSON.parse(await readFile(path, 'utf8')), failoverRecordSchema);
+    if (found.state === 'newer') return new NewerError(path, found.cause);
+    const record = found.state === 'good' ? found.value : undefined;
     if (known.size >= mostKnown) known.clear();
     if (record?.times.ended !== undefined) known.set(path, { stamp, record });
     return record;
@@ -109,5 +120,8 @@ async function thin(history: string): Promise<void> {
   if (ids.length <= keptRecords) return;
   const records = await listRecords({ history });
   const kept = new Set(records.slice(0, keptRecords).map(({ id }) => id));
-  for (const id of ids) if (!kept.has(id)) await rm(join(history, `${id}${ending}`), { force: true });
+  for (const id of ids.filter((each) => !kept.has(each))) {
+    if (!((await readRecord(history, id)) instanceof NewerError))
+      await rm(join(history, `${id}${ending}`), { force: true });
+  }
 }

@@ -7,13 +7,17 @@ import {
 } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { newerRemedy } from '../../contract/stored/stored.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { parseJson } from '../util/json.ts';
 import { Revisions } from '../util/revisions.ts';
+import { newerText, nextText } from '../util/storedFile.ts';
 import { seal, unseal } from './seal.ts';
 
 const revisions = new Revisions('notifications');
+
+const what = 'The document with the notification settings';
 
 const keptSchema = z.object({
   email: emailSettingsSchema.nullable(),
@@ -30,12 +34,18 @@ interface InForce {
   revision: number;
   /** Undefined if there are no settings, or if they cannot be read. */
   kept: Kept | undefined;
+  /** As it is stored, but unsealed. */
+  text: string | undefined;
 }
 
 async function readInForce(host: Host): Promise<InForce> {
   const { revision, text: sealed } = await revisions.read(host.engine);
   const text = sealed === undefined ? undefined : unseal(sealed, await host.clusterKey());
-  return { revision, kept: text === undefined ? undefined : keptSchema.safeParse(parseJson(text)).data };
+  return {
+    revision,
+    text,
+    kept: text === undefined ? undefined : keptSchema.safeParse(parseJson(text)).data,
+  };
 }
 
 /** The configured channels, if any. Rejects with `unreachable` while the engine is down. */
@@ -47,9 +57,12 @@ export async function readChannels(host: Host): Promise<Channels> {
 export async function viewNotifications(
   host: Host,
 ): Promise<{ view: NotificationView; problems: Finding[] }> {
-  const { revision, kept } = await readInForce(host);
+  const { revision, kept, text } = await readInForce(host);
   if (kept === undefined) {
-    return { view: { revision, ...noChannels }, problems: revision === 0 ? [] : [unreadable] };
+    const newer = newerText(text, keptSchema, what);
+    const problem =
+      newer === undefined ? unreadable : { ...unreadable, cause: newer.message, remedy: newerRemedy };
+    return { view: { revision, ...noChannels }, problems: revision === 0 ? [] : [problem] };
   }
   const { email, webhook, editedAt, editedBy } = kept;
   return {
@@ -77,7 +90,7 @@ export async function setNotifications(
   if (before.revision !== revision) throw overtaken(before.kept?.editedBy);
   const webhook = settings.webhook === 'keep' ? (before.kept?.webhook ?? null) : settings.webhook;
   const kept: Kept = { email: settings.email, webhook, editedAt: host.clock.now(), editedBy: by };
-  const text = seal(JSON.stringify(kept), await host.clusterKey());
+  const text = seal(nextText(before.text, keptSchema, kept, what), await host.clusterKey());
   const next = await revisions.replace(host.engine, revision, text);
   if (next === undefined) throw overtaken(undefined);
   await noteEvent(host, {

@@ -5,13 +5,18 @@ import {
   type NewAcknowledgement,
 } from '../../contract/cluster/acknowledgement.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
+import { findingOf } from '../util/findingOf.ts';
 import { parseJson } from '../util/json.ts';
 import { Revisions } from '../util/revisions.ts';
+import { newerText, nextText } from '../util/storedFile.ts';
 
 const revisions = new Revisions('acknowledged');
 const keptSchema = z.array(acknowledgementSchema);
+
+const what = 'The list of acknowledged problems';
 
 const hourMs = 3600_000;
 /** The cluster engine stores them, and has limited room. The oldest are dropped. */
@@ -24,6 +29,12 @@ const tries = 5;
 /** Acknowledgements that have not expired. Rejects with `unreachable` while the cluster engine is down. */
 export async function readAcknowledged(host: Host): Promise<Acknowledgement[]> {
   return unexpired((await revisions.read(host.engine)).text, host.clock.now());
+}
+
+/** A list of a newer release counts as empty, so all its problems are shown again. */
+export async function acknowledgedProblems(host: Host): Promise<Finding[]> {
+  const newer = newerText((await revisions.read(host.engine)).text, keptSchema, what);
+  return newer === undefined ? [] : [findingOf(newer, { id: 'acknowledged-newer', severity: 'warning' })];
 }
 
 /** Pure. */
@@ -69,7 +80,10 @@ async function change(
     const before = unexpired(text, host.clock.now());
     const after = edit(before).slice(0, mostKept);
     if (JSON.stringify(after) === JSON.stringify(before)) return;
-    if ((await revisions.replace(host.engine, revision, JSON.stringify(after))) !== undefined) return;
+    if (
+      (await revisions.replace(host.engine, revision, nextText(text, keptSchema, after, what))) !== undefined
+    )
+      return;
   }
   throw new MinimeError({
     kind: 'busy',

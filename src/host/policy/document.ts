@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { type Policy, policySchema } from '../../contract/cluster/policy.ts';
+import { readStored } from '../../contract/stored/stored.ts';
 import { parseJson } from '../util/json.ts';
 import { Remembered } from '../util/remembered.ts';
+import { nextText } from '../util/storedFile.ts';
 
 /**
  * Policy documents are named after their revision, so that only one of two editors can create the next one.
@@ -26,10 +28,14 @@ export interface PolicyRevision {
 export type PolicyReading =
   | { state: 'good'; found: PolicyRevision }
   /** Written by a newer version, cut short, or otherwise invalid: `problem` says how. */
-  | { state: 'bad'; revision: number; problem: string };
+  | { state: 'bad'; revision: number; problem: string; isNewer: boolean };
 
-export const formatPolicy = ({ policy, revision, editedAt, editedBy }: PolicyRevision): string =>
-  JSON.stringify({ editedAt, editedBy, policy: { ...policy, revision } });
+/** `before`: the revision that this one follows. Keeps its unknown fields, and throws `NewerError`. */
+export const formatPolicy = (
+  { policy, revision, editedAt, editedBy }: PolicyRevision,
+  before?: string,
+): string =>
+  nextText(before, envelopeSchema, { editedAt, editedBy, policy: { ...policy, revision } }, 'The policy');
 
 const known = new Remembered<PolicyReading>();
 
@@ -37,10 +43,10 @@ export const parsePolicy = (revision: number, text: string): PolicyReading =>
   known.of(`${revision} ${text}`, () => parse(revision, text));
 
 function parse(revision: number, text: string): PolicyReading {
-  const parsed = envelopeSchema.safeParse(parseJson(text));
-  if (!parsed.success)
-    return { state: 'bad', revision, problem: z.prettifyError(parsed.error).slice(0, 500) };
-  const { policy, editedAt, editedBy } = parsed.data;
+  const parsed = readStored(parseJson(text), envelopeSchema);
+  if (parsed.state !== 'good')
+    return { state: 'bad', revision, problem: parsed.cause.slice(0, 500), isNewer: parsed.state === 'newer' };
+  const { policy, editedAt, editedBy } = parsed.value;
   return { state: 'good', found: { policy: { ...policy, revision }, revision, editedAt, editedBy } };
 }
 

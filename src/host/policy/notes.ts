@@ -4,6 +4,7 @@ import { hostDocuments } from '../../contract/cluster/documents.ts';
 import { type PolicySection } from '../../contract/host-api/hostState.ts';
 import type { Host } from '../host.ts';
 import { parseJson } from '../util/json.ts';
+import { nextText } from '../util/storedFile.ts';
 
 /** Small facts that all hosts of the cluster must know, stored beside the policy. */
 const maintenancePrefix = hostDocuments.maintenance('');
@@ -51,7 +52,8 @@ export async function noteFenceTest(
   method: Fencing['method'],
   at = host.clock.now(),
 ): Promise<void> {
-  const text = JSON.stringify({ at, target, method });
+  const before = (await host.engine.documents(fenceTestedName)).get(fenceTestedName);
+  const text = nextText(before, fenceTestedSchema, { at, target, method }, 'The note of the last fence test');
   await host.engine.removeDocument(fenceTestedName);
   await host.engine.createDocument(fenceTestedName, text);
 }

@@ -70,7 +70,7 @@ describe('the policy', () => {
     expect(surplusRevisions(huge)).toEqual([]);
   });
 
-  it.each(['', '{', '{"policy":{"format":2}}', 'null'])(
+  it.each(['', '{', '{"policy":{"format":1}}', 'null'])(
     'that cannot be understood (%j) is a problem, and the one before it counts',
     async (text) => {
       await setPolicy(fake.host, edit(0, 'Good'), 'anna');

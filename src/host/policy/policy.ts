@@ -1,11 +1,13 @@
 import { initialPolicy, type Policy } from '../../contract/cluster/policy.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { newerRemedy } from '../../contract/stored/stored.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { policyEvent } from './changes.ts';
 import {
   formatPolicy,
+  type PolicyReading,
   type PolicyRevision,
   policyName,
   policyPrefix,
@@ -38,7 +40,7 @@ export async function readPolicyInForce(host: Host): Promise<PolicyInForce> {
   const good = readings.find((reading) => reading.state === 'good');
   const problems = readings
     .slice(0, good === undefined ? undefined : readings.indexOf(good))
-    .flatMap((reading) => (reading.state === 'bad' ? [unreadable(reading.revision, reading.problem)] : []));
+    .flatMap((reading) => (reading.state === 'bad' ? [unreadable(reading)] : []));
   const [first] = readings;
   const newest = first === undefined ? 0 : first.state === 'good' ? first.found.revision : first.revision;
   return { found: good?.found ?? null, newest, problems };
@@ -61,9 +63,10 @@ export async function setPolicy(
   changes: readonly string[] = [],
 ): Promise<number> {
   const { found, newest } = await readPolicyInForce(host);
-  if (policy.revision !== newest) throw await overtaken(host, policy.revision);
   const revision = newest + 1;
-  const text = formatPolicy({ policy, revision, editedAt: host.clock.now(), editedBy });
+  const before = (await host.engine.documents(policyPrefix)).get(policyName(newest));
+  const text = formatPolicy({ policy, revision, editedAt: host.clock.now(), editedBy }, before);
+  if (policy.revision !== newest) throw await overtaken(host, policy.revision);
   if (!(await host.engine.createDocument(policyName(revision), text)))
     throw await overtaken(host, policy.revision);
   const documents = await host.engine.documents(policyPrefix);
@@ -110,13 +113,13 @@ async function overtaken(host: Host, theirs: number): Promise<MinimeError> {
   });
 }
 
-const unreadable = (revision: number, problem: string): Finding => ({
+const unreadable = ({ revision, problem, isNewer }: Extract<PolicyReading, { state: 'bad' }>): Finding => ({
   id: 'policy-unreadable',
   severity: 'error',
   subject: policyName(revision),
   title: `Revision ${revision} of the policy cannot be understood.`,
-  cause: `It was written by a newer Minime, or is damaged; an older revision, or else the initial policy, counts. ${problem}`,
-  remedy: 'Update the host program from the console, or apply the policy again.',
+  cause: `It ${isNewer ? 'was written by a newer Minime' : 'is damaged'}; an older revision, or else the initial policy, counts. ${problem}`,
+  remedy: isNewer ? newerRemedy : 'Apply the policy again.',
 });
 
 /** For planning, which always needs a policy. */

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { initialPolicy, type Policy, policySchema } from '../../contract/cluster/policy.ts';
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import type { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir, readFile } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
+import { newerFile, writeStored } from '../util/storedFile.ts';
 import { policyOf, readPolicyInForce } from './policy.ts';
 
 const pathOf = (host: Host): string => join(host.paths.state, 'policy.json');
@@ -43,7 +44,7 @@ async function keep(host: Host, policy: Policy): Promise<void> {
   try {
     if ((await readIfExists(pathOf(host)).catch(() => undefined)) === text) return;
     await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
-    await writeAtomically(pathOf(host), text);
+    await writeStored(pathOf(host), policySchema, policy);
   } catch (error) {
     host.log.warn({ error }, 'no copy of the policy could be kept');
   }
@@ -57,3 +58,6 @@ async function lastKept(host: Host): Promise<Policy | undefined> {
     return undefined;
   }
 }
+
+export const newerPolicyCopy = (host: Host): Promise<NewerError | undefined> =>
+  newerFile(pathOf(host), policySchema);

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { hostDocuments, isDiskNote } from '../../contract/cluster/documents.ts';
 import type { ClusterEngine } from '../ports/clusterEngine.ts';
 import { parseJson } from '../util/json.ts';
+import { nextText } from '../util/storedFile.ts';
 import type { HomeDefinition } from './homeDisk.ts';
 import type { FoundRecord, RunRecord } from './runRecord.ts';
 
@@ -46,11 +47,13 @@ export async function readDiskNote(engine: Engine, home: string): Promise<DiskNo
   return notes.sort((a, b) => b.stamp - a.stamp)[0];
 }
 
-/** Replaces all existing notes of this disk. */
+/** Replaces all existing notes of this disk. Rejects with `NewerError` if one is newer. */
 export async function writeDiskNote(engine: Engine, home: string, note: DiskNote): Promise<void> {
   const name = `${prefixOf(home)}${note.stamp}`;
   const definitions = Buffer.from(note.definitions.join(''), 'hex').toString('base64');
-  await engine.createDocument(name, JSON.stringify({ definitions, running: note.running }));
+  const [, before] = (await notesOf(engine, home)).sort(([a], [b]) => (a < b ? 1 : -1))[0] ?? [];
+  const what = `The cluster's note about the quorum disk of ${home}`;
+  await engine.createDocument(name, nextText(before, schema, { definitions, running: note.running }, what));
   for (const [other] of await notesOf(engine, home)) if (other !== name) await engine.removeDocument(other);
 }
 

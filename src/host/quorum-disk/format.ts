@@ -1,6 +1,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { readStored, replaceStored } from '../../contract/stored/stored.ts';
 import { passedDeviceSchema } from '../../contract/vm/passedDevice.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { VmContent } from '../ports/hypervisor.ts';
@@ -55,12 +56,13 @@ export interface Definition extends Omit<Body, 'format' | 'xml' | 'nvram' | 'tpm
 export type Verdict =
   /** `file`: the bytes that were decoded. They may contain more, from a newer version of the host program. */
   | { state: 'good'; definition: Definition; file: Buffer }
-  | { state: 'tampered' | 'unreadable'; cause: string };
+  | { state: 'tampered' | 'unreadable'; cause: string; isNewer?: true };
 
 /** More than any state file needs. We only unpack signed data, so this protects us from our own mistakes. */
 const maximumUnpacked = 80 * 1024 * 1024;
 
-export function encodeDefinition(definition: Definition, key: Buffer): Buffer {
+/** `before`: a file with a valid signature that this one replaces. Its unknown fields are kept. */
+export function encodeDefinition(definition: Definition, key: Buffer, before?: Buffer): Buffer {
   const { content, ...rest } = definition;
   const body: Body = {
     format: 1,
@@ -74,7 +76,10 @@ export function encodeDefinition(definition: Definition, key: Buffer): Buffer {
     })),
     ...(content.devices === undefined ? {} : { devices: content.devices }),
   };
-  return Buffer.from(`${JSON.stringify({ ...body, hmac: sign(body, key).toString('hex') })}\n`);
+  const { hmac: _, ...old } =
+    before === undefined ? { hmac: '' } : signedSchema.parse(parseJson(before.toString('utf8')));
+  const whole = replaceStored(old, bodySchema, body, `The definition of ${definition.name}`) as object;
+  return Buffer.from(`${JSON.stringify({ ...whole, hmac: sign(whole, key).toString('hex') })}\n`);
 }
 
 const known = new Remembered<Verdict>();
@@ -92,10 +97,12 @@ function decode(bytes: Buffer, text: string, key: Buffer): Verdict {
   if (!timingSafeEqual(Buffer.from(hmac, 'hex'), sign(body, key))) {
     return { state: 'tampered', cause: 'Its signature was not made with the key of this cluster.' };
   }
-  const parsed = bodySchema.safeParse(body);
-  if (!parsed.success)
+  const parsed = readStored(body, bodySchema);
+  if (parsed.state === 'newer')
+    return { state: 'unreadable', cause: `It was written by a newer Minime. ${parsed.cause}`, isNewer: true };
+  if (parsed.state !== 'good')
     return { state: 'unreadable', cause: 'It was written by an incompatible version of the host program.' };
-  const { format: _, xml, nvram, tpm, snapshots, devices, ...rest } = parsed.data;
+  const { format: _, xml, nvram, tpm, snapshots, devices, ...rest } = parsed.value;
   try {
     const content: VmContent = {
       xml,

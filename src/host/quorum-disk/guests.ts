@@ -43,5 +43,8 @@ export async function writeGuest(disk: DiskKey, guest: Guest): Promise<void> {
   const isHere = ({ uuid, at }: Guest): boolean =>
     stored.has(`${uuid}.json`) || Math.abs(guest.at - at) < arrivalMs;
   const others = before.filter((each) => each.uuid !== guest.uuid && isHere(each));
-  await writeSigned(disk, fileName, 'guests', { format: 1, vms: isGuest ? [...others, guest] : others });
+  await writeSigned(disk, fileName, 'guests', guestsSchema, {
+    format: 1,
+    vms: isGuest ? [...others, guest] : others,
+  });
 }

@@ -15,7 +15,7 @@ export const journalLineText = (line: JournalLine, { key }: Pick<DiskKey, 'key'>
 export const parseJournal = (text: string, identity: Identity): JournalContent =>
   readJournal(text, identity).content;
 
-/** The valid lines, unchanged. */
+/** The valid lines and those of a newer release, unchanged. */
 export const validText = (text: string, identity: Identity): string =>
   readJournal(text, identity)
     .genuine.map((line) => `${line}\n`)
@@ -38,8 +38,10 @@ function readJournal(
     }
     const parsed = journalLineSchema.safeParse(opened.body);
     const last = content.lines.at(-1);
-    if (!parsed.success) reject('It was written by an incompatible version.');
-    else if (parsed.data.home !== home || parsed.data.clusterId !== clusterId)
+    if (!parsed.success) {
+      reject('It was written by a newer Minime.');
+      genuine.push(raw);
+    } else if (parsed.data.home !== home || parsed.data.clusterId !== clusterId)
       reject(`It is a line of the journal of ${parsed.data.home}, put here.`);
     else if (last !== undefined && parsed.data.seq <= last.seq) reject('It is an old line, put here again.');
     else {

@@ -54,7 +54,7 @@ export async function changeMoved(
   const before = await movedOrNone(disk);
   const after = change(before);
   if (JSON.stringify(after) === JSON.stringify(before)) return;
-  await writeSigned(disk, fileName, 'moved', { format: 1, vms: after });
+  await writeSigned(disk, fileName, 'moved', movedSchema, { format: 1, vms: [...after] });
 }
 
 /** VMs that another host is responsible for. */

@@ -36,4 +36,4 @@ export const readRunRecord = (disk: DiskKey): Promise<Found<RunRecord>> =>
 
 /** Atomic. The caller must hold the sync lock of the home host. */
 export const writeRunRecord = (disk: DiskKey, record: RunRecord): Promise<void> =>
-  writeSigned(disk, name, 'run-record', record);
+  writeSigned(disk, name, 'run-record', runRecordSchema, record);

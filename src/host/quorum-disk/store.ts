@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { NewerError } from '../../contract/stored/stored.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import { type AtomicSteps, diskSteps, writeAtomically } from '../util/atomicFile.ts';
 import { rename, rm } from '../util/files.ts';
@@ -97,20 +98,30 @@ export class DefinitionStore {
     };
   }
 
-  /** Atomic: if it rejects, the old definition remains. */
+  /** Atomic: if it rejects, the old definition remains. Rejects with `NewerError` if that is newer. */
   async write(definition: Definition): Promise<void> {
     const { folder, key, steps = diskSteps } = this.#options;
     const temporary = join(this.#temporary, definition.uuid);
-    const bytes = encodeDefinition(definition, key);
+    const bytes = encodeDefinition(definition, key, await this.#replaceable(definition.uuid));
     await withRoom(folder, () => writeAtomically(this.#pathOf(definition.uuid), bytes, { temporary, steps }));
   }
 
   /** Moves the definition aside instead of deleting it, and deletes the oldest of those moved aside. */
   async remove(uuid: string): Promise<void> {
+    await this.#replaceable(uuid);
     await makeFolder(this.#removed);
     await rename(this.#pathOf(uuid), join(this.#removed, `${uuid}${ending}`));
     await diskSteps.flushFolder(this.#definitions);
     await thinRemoved(this.#options.folder, keepRemoved);
+  }
+
+  /** The present file, if it is valid. Rejects with `NewerError` if it is newer. */
+  async #replaceable(uuid: string): Promise<Buffer | undefined> {
+    const found = await this.read(uuid).catch(() => undefined);
+    if (found === undefined || found.state === 'good') return found?.file;
+    if (found.isNewer)
+      throw new NewerError(`The definition ${uuid} on the quorum disk of ${this.#options.home}`, found.cause);
+    return undefined;
   }
 
   #pathOf(uuid: string): string {

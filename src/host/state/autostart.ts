@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
+import { NewerError, readStored } from '../../contract/stored/stored.ts';
+import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
+import { writeStored } from '../util/storedFile.ts';
 
 /**
  * VMs whose autostart was on, by uuid, with their names. The hypervisor's autostart is switched off for
@@ -20,12 +22,13 @@ const pathOf = (host: Host): string => join(host.paths.state, 'autostart.json');
 export async function rememberedAutostart(host: Host): Promise<Map<string, string>> {
   const text = await readIfExists(pathOf(host));
   if (text === undefined) return new Map();
-  const parsed = rememberedSchema.safeParse(parseJson(text));
-  if (parsed.success) return new Map(Object.entries(parsed.data.vms));
+  const found = readStored(parseJson(text), rememberedSchema);
+  if (found.state === 'good') return new Map(Object.entries(found.value.vms));
+  if (found.state === 'newer') throw new NewerError(pathOf(host), found.cause);
   throw new MinimeError({
     kind: 'invalid-input',
     message: `${pathOf(host)} cannot be understood.`,
-    cause: 'It was changed by hand or by a newer version.',
+    cause: 'It is damaged, or was changed by hand.',
     remedy: 'Remove it, and switch autostart on again for the VMs that should have it.',
   });
 }
@@ -37,14 +40,16 @@ async function changeRemembered(
   await host.exclusively('autostart', async () => {
     const before = await rememberedAutostart(host);
     const after = change(before);
-    if (text(before) === text(after)) return;
+    if (isSameJson(contentOf(before), contentOf(after))) return;
     await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
-    await writeAtomically(pathOf(host), `${text(after)}\n`);
+    await writeStored(pathOf(host), rememberedSchema, contentOf(after));
   });
 }
 
-const text = (vms: ReadonlyMap<string, string>): string =>
-  JSON.stringify({ format: 1, vms: Object.fromEntries([...vms].sort(([a], [b]) => (a < b ? -1 : 1))) });
+const contentOf = (vms: ReadonlyMap<string, string>): z.infer<typeof rememberedSchema> => ({
+  format: 1,
+  vms: Object.fromEntries([...vms].sort(([a], [b]) => (a < b ? -1 : 1))),
+});
 
 /** Remembers a VM that came from another host, where its autostart was on. */
 export const rememberAutostart = (host: Host, uuid: string, name: string): Promise<void> =>

@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { NewerError } from '../../contract/stored/stored.ts';
 import { trialSchema } from '../../contract/vm/trial.ts';
 import type { Host } from '../host.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { newerFile, writeStored } from '../util/storedFile.ts';
 
 /** Trials that this host has run. They survive a reboot, so that a failover right after it can use them. */
 const keptSchema = z.array(
@@ -31,10 +33,11 @@ export async function keepTrial(host: Host, trial: KeptTrial): Promise<void> {
 }
 
 export async function keepTrials(host: Host, trials: readonly KeptTrial[]): Promise<void> {
-  const write = async (folder: string, path: string, text: string): Promise<void> => {
-    await mkdir(folder, { recursive: true, mode: 0o755 });
-    await writeAtomically(path, text);
-  };
-  await write(host.paths.state, fileOf(host), `${JSON.stringify(trials)}\n`);
-  await write(host.paths.run, markOf(host), String(host.clock.now()));
+  await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
+  await writeStored(fileOf(host), keptSchema, [...trials]);
+  await mkdir(host.paths.run, { recursive: true, mode: 0o755 });
+  await writeAtomically(markOf(host), String(host.clock.now()));
 }
+
+export const newerTrials = (host: Host): Promise<NewerError | undefined> =>
+  newerFile(fileOf(host), keptSchema);

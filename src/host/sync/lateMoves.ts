@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
 import { changeMoved, type MovedVm, movedVmSchema, withMoved } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
-import { writeAtomically } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { newerFile, writeStored } from '../util/storedFile.ts';
 
 type Change = (moved: readonly MovedVm[]) => readonly MovedVm[];
 
@@ -17,8 +18,10 @@ const readLate = async (host: Host): Promise<MovedVm[]> =>
   (await readJsonIfExists(pathOf(host), lateSchema)) ?? [];
 
 async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
+  const newer = await newerLateMoves(host);
+  if (newer !== undefined) throw newer;
   if (moved.length === 0) await rm(pathOf(host), { force: true });
-  else await writeAtomically(pathOf(host), JSON.stringify(moved));
+  else await writeStored(pathOf(host), lateSchema, [...moved]);
 }
 
 /**
@@ -56,3 +59,6 @@ export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
 /** Whoever had the disk meanwhile may have noted where the VM went next. */
 const withNewer = (moved: readonly MovedVm[], vm: MovedVm): readonly MovedVm[] =>
   moved.some(({ uuid, at }) => uuid === vm.uuid && at > vm.at) ? moved : withMoved(moved, vm);
+
+export const newerLateMoves = (host: Host): Promise<NewerError | undefined> =>
+  newerFile(pathOf(host), lateSchema);

@@ -2,6 +2,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import type { HostConfig } from '../../contract/host-api/manifest.ts';
+import { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
 import { judgePortability } from '../portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../portability/reader.ts';
@@ -260,6 +261,11 @@ class SyncRun {
       await work();
       return true;
     } catch (error) {
+      if (error instanceof NewerError) {
+        const host = this.#config.nodeName;
+        this.#problem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
+        return false;
+      }
       if (error instanceof MinimeError || (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(writeFailure(this.#config.nodeName, subject, error as NodeJS.ErrnoException));
       return false;

@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import {
   type HostConfig,
@@ -7,6 +7,7 @@ import {
   type Manifest,
   manifestSchema,
 } from '../../../../src/contract/host-api/manifest.ts';
+import { NewerError, readStored } from '../../../../src/contract/stored/stored.ts';
 import { type CorosyncConf, isPackageDefault, parseCorosyncConf } from '../corosync-conf/parse.ts';
 import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';
 import { type Probe, parseJson } from './probe.ts';
@@ -54,6 +55,9 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     probe.exec('grep', '--quiet', '<primitive', '/var/lib/pacemaker/cib/cib.xml'),
   ]);
   const [corosync, pacemaker, pacemakerRemote, proxmox] = units.stdout.split('\n').map(isUp);
+  refuseNewer(probe, hostPaths.manifest, manifestSchema, manifest);
+  refuseNewer(probe, hostPaths.hostConfig, hostConfigSchema, hostConfig);
+  refuseNewer(probe, recordPath, deploymentRecordSchema, record);
   const ownConfig = parseIfValid(hostConfigSchema, hostConfig);
   const ownRecord = parseIfValid(deploymentRecordSchema, record);
   return {
@@ -70,6 +74,12 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     ...(ownConfig === undefined ? {} : { hostConfig: ownConfig }),
     ...(ownRecord === undefined ? {} : { record: ownRecord }),
   };
+}
+
+/** Throws if a newer release wrote this file of a host: an operation would replace it. */
+export function refuseNewer(probe: Probe, path: string, schema: z.ZodType, text: string | null): void {
+  const found = readStored(parseIfValid(z.unknown(), text), schema);
+  if (found.state === 'newer') throw new NewerError(`${path} on ${probe.label}`, found.cause);
 }
 
 /** A damaged file counts as missing. The host itself advises to deploy again then, which replaces the file. */

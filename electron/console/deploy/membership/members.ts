@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
+import { refuseNewer } from '../facts/existingCluster.ts';
 import { parseJson, probeOf } from '../facts/probe.ts';
 import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';
 
@@ -43,6 +44,7 @@ export async function recordOf(
 async function readRecord({ remote }: Node, signal: AbortSignal): Promise<DeploymentRecord | null> {
   const probe = probeOf(remote, signal);
   const text = await probe.text(recordPath);
+  refuseNewer(probe, recordPath, deploymentRecordSchema, text);
   return text === null ? null : parseJson(deploymentRecordSchema, text, probe.label, recordPath);
 }
 

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Place } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
+import { NewerError, readStored } from '../../../contract/stored/stored.ts';
 import { writeAtomically } from '../../../host/util/atomicFile.ts';
 import { readdir } from '../../../host/util/files.ts';
 import { parseJson } from '../../../host/util/json.ts';
@@ -33,11 +34,12 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
       remedy: `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
     });
   }
-  const marker = markerSchema.safeParse(parseJson(text));
-  if (marker.success) return { id: marker.data.id };
+  const marker = readStored(parseJson(text), markerSchema);
+  if (marker.state === 'good') return { id: marker.value.id };
+  if (marker.state === 'newer') throw new NewerError(`The repository in ${folder}`, marker.cause, 'storage');
   throw new MinimeError({
     kind: 'storage',
-    message: `The repository in ${folder} is damaged, or of a newer Minime: ${markerName} cannot be understood.`,
+    message: `The repository in ${folder} is damaged: ${markerName} cannot be understood.`,
   });
 }
 

@@ -2,6 +2,7 @@ import { type BootReport, bootReportSchema } from '../../../contract/backups/bac
 import { parseJson } from '../../../host/util/json.ts';
 import { readNote } from '../repository.ts';
 import { type Point, placeOfPoint } from './points.ts';
+import { writeJsonNote } from './storedNote.ts';
 
 /**
  * Stored beside the signed files of a point, but not signed: information for admins that no program relies
@@ -24,5 +25,5 @@ export async function noteBoot(point: Point, report: BootReport, screen: Buffer 
   const { repository } = point;
   const at = placeOfPoint(point);
   if (screen !== undefined) await repository.note(at, screenName, screen);
-  await repository.note(at, reportName, Buffer.from(`${JSON.stringify(report)}\n`));
+  await writeJsonNote(repository, at, { name: reportName, schema: bootReportSchema, value: report });
 }

@@ -2,6 +2,7 @@ import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
 import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { NewerError, readStored } from '../../../contract/stored/stored.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { parseJson } from '../../../host/util/json.ts';
 import type { SigningKeys } from '../../key.ts';
@@ -116,13 +117,15 @@ export function readManifest(
       'If it comes from another cluster or host, and no one else can write to this repository, use --any-key.',
     );
   }
-  const manifest = manifestSchema.safeParse(parseJson(bytes.toString()));
-  if (!manifest.success) throw refuse('its manifest cannot be understood');
-  const { vm, name } = manifest.data;
+  const manifest = readStored(parseJson(bytes.toString()), manifestSchema);
+  if (manifest.state === 'newer')
+    throw new NewerError(`The restore point ${place.name} of ${place.uuid}`, manifest.cause, 'storage');
+  if (manifest.state !== 'good') throw refuse('its manifest cannot be understood');
+  const { vm, name } = manifest.value;
   // The signature is valid, but belongs to another point: someone has swapped folders.
   if (vm.uuid !== place.uuid || name !== place.name)
     throw refuse(`its manifest belongs to ${name} of ${vm.uuid}`);
-  return manifest.data;
+  return manifest.value;
 }
 
 function isSignature(given: string, right: string): boolean {

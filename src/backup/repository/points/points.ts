@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
+import { NewerError } from '../../../contract/stored/stored.ts';
 import { type PassedDevice, passedDeviceSchema } from '../../../contract/vm/passedDevice.ts';
 import type { VmContent } from '../../../host/ports/hypervisor.ts';
 import { mapAtOnce } from '../../../host/util/atOnce.ts';
@@ -45,6 +46,8 @@ export interface BadPoint {
   number: number;
   /** Names of the points that it builds on, also from its manifest. Absent if that cannot be read. */
   parents?: readonly string[];
+  /** Set if a newer release wrote it. */
+  isNewer?: true;
 }
 
 export interface Points {
@@ -93,7 +96,7 @@ export async function pointsOf(
       if (isLost(error)) throw error;
       const untrusted = await readPoint(repository, { uuid, name }, undefined).then(
         ({ manifest }) => ({ number: manifest.number, parents: parentsOf(manifest) }),
-        () => ({ number: 0 }),
+        () => ({ number: 0, ...(error instanceof NewerError ? { isNewer: true as const } : {}) }),
       );
       points.bad.push({ uuid, name, problem: reasonOf(error), ...untrusted });
     }

@@ -3,6 +3,7 @@ import { parseJson } from '../../../host/util/json.ts';
 import { type Repository, readNote } from '../repository.ts';
 import { isLost } from '../trouble.ts';
 import type { PointPlace } from './manifest.ts';
+import { writeJsonNote } from './storedNote.ts';
 
 /**
  * Stored beside the signed files of a point, but not signed: whoever changes it can at most make the next
@@ -30,4 +31,4 @@ export async function readVerified(repository: Repository, at: PointPlace): Prom
 }
 
 export const noteVerified = (repository: Repository, at: PointPlace, verified: Verified): Promise<void> =>
-  repository.note(at, fileName, Buffer.from(`${JSON.stringify(verified)}\n`));
+  writeJsonNote(repository, at, { name: fileName, schema: verifiedSchema, value: verified });

@@ -18,6 +18,6 @@ const notUnderstood: Finding = {
   id: 'backup-settings-unreadable',
   severity: 'error',
   title: 'The backup settings cannot be read: no scheduled backups are made.',
-  cause: 'A newer Minime wrote them.',
-  remedy: 'Update the host program from the console, or set them again.',
+  cause: 'A newer Minime wrote them, or they are damaged.',
+  remedy: 'Update the host program from the console. If they are damaged, set them again.',
 };

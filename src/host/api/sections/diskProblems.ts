@@ -1,6 +1,7 @@
 import { formatDistanceStrict } from 'date-fns';
 import type { Finding } from '../../../contract/finding.ts';
 import type { StoredDefinition } from '../../../contract/host-api/hostState.ts';
+import { newerRemedy } from '../../../contract/stored/stored.ts';
 import type { MountedDisk } from '../../ports/quorumDisks.ts';
 
 /** Three intervals of the sync timer. */
@@ -57,7 +58,16 @@ export function diskProblems({ disk, size, used, own, definitions, lastSyncAt, n
       remedy: 'See journalctl -u minime-agent, and the other problems of this host.',
     });
   }
-  for (const { uuid, state, name } of definitions) {
+  for (const { uuid, state, name, isNewer } of definitions) {
+    if (isNewer) {
+      problems.push({
+        ...{ id: 'definition-newer', severity: 'error', host: disk.home, subject: name },
+        title: `The definition ${uuid} on the quorum disk of ${disk.home} was written by a newer Minime.`,
+        cause: 'It is left alone. Hosts with this release cannot start its VM in a failover.',
+        remedy: newerRemedy,
+      });
+      continue;
+    }
     if (state !== 'tampered' && state !== 'unreadable') continue;
     problems.push({
       id: `definition-${state}`,

@@ -1,5 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { FailoverSection } from '../../../contract/host-api/hostState.ts';
+import { newerRemedy } from '../../../contract/stored/stored.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { ownOnly, readMoved } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
@@ -50,7 +51,7 @@ async function readMovedAway(
           host: nodeName,
           title: `It is not known which VMs of ${nodeName} were moved to other hosts.`,
           cause: found.cause,
-          remedy: 'Find out who can write to the shared storage.',
+          remedy: found.isNewer ? newerRemedy : 'Find out who can write to the shared storage.',
         },
       ],
     };

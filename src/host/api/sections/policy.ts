@@ -4,7 +4,7 @@ import type { PolicySection } from '../../../contract/host-api/hostState.ts';
 import { policyProblems } from '../../../planner/rules/policyProblems.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { viewNotifications } from '../../notify/settings.ts';
-import { readAcknowledged } from '../../policy/acknowledged.ts';
+import { acknowledgedProblems, readAcknowledged } from '../../policy/acknowledged.ts';
 import { fencedSince, readFenceTested, readMaintenance } from '../../policy/notes.ts';
 import { readPolicyInForce } from '../../policy/policy.ts';
 import { timeoutProblems } from '../../policy/timeouts.ts';
@@ -37,6 +37,7 @@ export async function readPolicySection(
     problems: [
       ...problems,
       ...notifications.problems,
+      ...(await acknowledgedProblems(host)),
       ...(found === null ? [] : policyProblems(found.policy, nameOf)),
       ...testProblems(fencing, fenceTested),
       ...timeoutProblems(fencing.method, timing ?? {}),

@@ -166,7 +166,15 @@ async function filesIn(folder: string): Promise<string> {
  */
 function describeStored(stored: Stored, hashes: ReadonlyMap<string, string> | undefined): StoredDefinition {
   const { uuid } = stored;
-  if (stored.state !== 'good') return { uuid, name: uuid, hash: '', savedAt: 0, state: stored.state };
+  if (stored.state !== 'good')
+    return {
+      uuid,
+      name: uuid,
+      hash: '',
+      savedAt: 0,
+      state: stored.state,
+      ...(stored.isNewer ? { isNewer: true } : {}),
+    };
   const { name, hash, savedAt, memory, vcpus } = stored.definition;
   const present = hashes?.get(uuid);
   const state =

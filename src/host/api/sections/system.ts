@@ -5,6 +5,7 @@ import { PortabilityReader } from '../../portability/reader.ts';
 import { folderProblems } from '../../portability/sharedFolders.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../state/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { newerFileProblems } from './newerFiles.ts';
 
 export async function readSystem(
   host: Host,
@@ -19,6 +20,7 @@ export async function readSystem(
   const trouble = await systemDiskTrouble(host);
   if (trouble !== undefined) problems.push(systemDiskFinding(trouble, nodeName));
   problems.push(...(await folderProblems(host, portability)));
+  problems.push(...(await newerFileProblems(host, nodeName)));
   return {
     hostname: identity.hostname,
     nodeName,

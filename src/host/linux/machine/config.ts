@@ -1,10 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type HostConfig, hostConfigSchema, hostPaths } from '../../../contract/host-api/manifest.ts';
+import { newerText } from '../../util/storedFile.ts';
 
 /**
  * Undefined if this host belongs to no Minime cluster. Rejects with `invalid-input` if the file cannot be
- * parsed.
+ * parsed, and with `NewerError` if it is newer.
  */
 export async function readHostConfig(path: string = hostPaths.hostConfig): Promise<HostConfig | undefined> {
   let text: string;
@@ -14,6 +15,8 @@ export async function readHostConfig(path: string = hostPaths.hostConfig): Promi
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
+  const newer = newerText(text, hostConfigSchema, path);
+  if (newer !== undefined) throw newer;
   try {
     return hostConfigSchema.parse(JSON.parse(text));
   } catch (error) {
@@ -21,7 +24,7 @@ export async function readHostConfig(path: string = hostPaths.hostConfig): Promi
       {
         kind: 'invalid-input',
         message: `${path} cannot be understood.`,
-        cause: 'It was changed by hand or by a newer Minime.',
+        cause: 'It is damaged, or was changed by hand.',
         remedy: 'Deploy again from the console; what is already correct stays as it is.',
         details: String(error),
       },

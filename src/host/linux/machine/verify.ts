@@ -3,6 +3,7 @@ import { lstat, readFile } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { type Manifest, manifestSchema } from '../../../contract/host-api/manifest.ts';
+import { newerText } from '../../util/storedFile.ts';
 
 const remedy = 'Deploy again from the console: it puts back what differs.';
 
@@ -30,6 +31,8 @@ async function readManifest(path: string): Promise<Manifest> {
       { cause: error },
     );
   }
+  const newer = newerText(text, manifestSchema, path);
+  if (newer !== undefined) throw newer;
   try {
     return manifestSchema.parse(JSON.parse(text));
   } catch (error) {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { readStored } from '../../../contract/stored/stored.ts';
 import { parseJson } from '../../util/json.ts';
 
 /** The owner of the disk. Written once, on the first mount, and compared on every later mount. */
@@ -17,9 +18,10 @@ export function foreignOwner(
   if (text === undefined) {
     return hasDefinitions ? 'It holds definitions, but nothing on it says whose they are.' : undefined;
   }
-  const owner = ownerSchema.safeParse(parseJson(text));
-  if (!owner.success) return 'What it says about its owner cannot be understood.';
-  const { clusterId, home } = owner.data;
+  const owner = readStored(parseJson(text), ownerSchema);
+  if (owner.state === 'newer') return `It was set up by a newer Minime, and is left alone. ${owner.cause}`;
+  if (owner.state !== 'good') return 'What it says about its owner cannot be understood.';
+  const { clusterId, home } = owner.value;
   if (clusterId !== expected.clusterId) return `It belongs to another cluster (${clusterId}).`;
   return home === expected.home ? undefined : `It is the quorum disk of ${home}.`;
 }
