@@ -32,6 +32,24 @@ it('keeps starts that a previous owner reported but could not journal', () => {
   expect(recordOf({ ...state, earlier: after } as unknown as RecordView).vms[0]?.attempts).toEqual(attempts);
 });
 
+it.each([
+  [{ phase: 'running', host: 'n2' }, ['unknown', 'unknown', 'unknown']],
+  [{ phase: 'shut-down', host: 'n2' }, ['unknown', 'unknown', 'unknown']],
+  [{ phase: 'down' }, ['unknown', 'unknown', 'unknown']],
+  [{ phase: 'to-plan' }, ['unknown', 'unknown', 'unknown']],
+  [{ phase: 'down', mayComeUpOn: 'n1' }, [undefined, 'unknown', 'unknown']],
+  [{ phase: 'to-check', host: 'n2' }, ['unknown', 'unknown', undefined]],
+  [{ phase: 'starting', host: 'n2' }, ['unknown', 'unknown', undefined]],
+])('leaves only the start open that a VM still waits for: %j', (now, outcomes) => {
+  const attempts = ['n1', 'n2', 'n2'].map((host, index) => ({ host, startedAt: 4000 + index }));
+  const vm = { uuid: 'u', name: 'web', homes: ['n3'], tier: 0, attempts, reasons: [], handed: new Set() };
+  const { vms } = recordOf({
+    ...view({ state: 'fenced' }),
+    vms: [{ ...vm, ...now }],
+  } as unknown as RecordView);
+  expect(vms[0]?.attempts.map(({ outcome }) => outcome)).toEqual(outcomes);
+});
+
 it('keeps VMs whose quorum disk moved to another failover', () => {
   const vm = {
     uuid: 'u',

@@ -121,6 +121,18 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
 }
 
 /**
+ * Only the start that the VM still waits for stays without an outcome. Journals of owners that died can hold others,
+ * and the VM has moved on from those: how they ended will never be known.
+ */
+function ownAttempts(vm: BoardVm): StartAttempt[] {
+  const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
+  const current = vm.attempts.findLast(({ host, outcome }) => host === awaited && outcome === undefined);
+  return vm.attempts.map((attempt) =>
+    attempt === current ? { ...attempt } : { ...attempt, outcome: attempt.outcome ?? 'unknown' },
+  );
+}
+
+/**
  * Adds starts that a previous owner reported but could not journal, because the quorum disk was full or
  * failed.
  */
@@ -131,7 +143,7 @@ function withReportedAttempts(vm: BoardVm, told: readonly StartAttempt[]): Start
     ({ host }, index) => on(host, told.slice(0, index + 1)) > on(host, vm.attempts),
   );
   return [
-    ...vm.attempts.map((attempt) => ({ ...attempt })),
+    ...ownAttempts(vm),
     ...missing.map((attempt) => ({ ...attempt, outcome: attempt.outcome ?? ('unknown' as const) })),
   ].sort((a, b) => a.startedAt - b.startedAt);
 }

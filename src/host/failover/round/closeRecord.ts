@@ -85,7 +85,7 @@ export async function sendFinalRecord(
 }
 
 /** VMs that stayed down are tried again after the end. Their owner may die before it can send the result. */
-const isComplete = ({ times, vms }: FailoverRecord): boolean =>
+export const isComplete = ({ times, vms }: FailoverRecord): boolean =>
   times.ended !== undefined &&
   vms.every(({ attempts }) => attempts.every(({ outcome }) => outcome !== undefined));
 
@@ -138,7 +138,7 @@ async function recordsElsewhere(
 
 /**
  * Completes the records of failovers of `home` whose journal could not be written: without a journal, no host
- * knew that it had to continue them.
+ * knew that it had to continue them. The same goes for a try after the end, if another failover has replaced the journal.
  */
 export async function closeOrphans(
   world: FailoverWorld,
@@ -147,7 +147,7 @@ export async function closeOrphans(
   members: readonly string[],
 ): Promise<void> {
   for (const record of await world.records()) {
-    if (record.times.ended !== undefined || record.id === continuedId || record.failed[0] !== home) continue;
+    if (isComplete(record) || record.id === continuedId || record.failed[0] !== home) continue;
     const finding: Finding = {
       id: 'failover-broken-off',
       severity: 'warning',
@@ -155,10 +155,8 @@ export async function closeOrphans(
       title: `It was interrupted, and the journal of ${home} does not show how far it got.`,
       cause: 'Most likely, the quorum disk could not be written.',
     };
-    await sendFinalRecord(
-      world,
-      closedRecord(record, { vms: new Map() }, world.clock.now(), finding),
-      members,
-    );
+    // If it has ended, only a later try was cut off.
+    const why = record.times.ended === undefined ? finding : undefined;
+    await sendFinalRecord(world, closedRecord(record, { vms: new Map() }, world.clock.now(), why), members);
   }
 }

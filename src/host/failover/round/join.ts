@@ -13,7 +13,7 @@ import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { type HomeContents, type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
-import { closedRecord, sendFinalRecord } from './closeRecord.ts';
+import { closedRecord, isComplete, sendFinalRecord } from './closeRecord.ts';
 
 /** A host syncs every two minutes, and a sync may take a while. */
 const outdatedMs = 5 * 60_000;
@@ -128,7 +128,7 @@ async function closeRecord(state: RoundState, journal: JournalState): Promise<vo
     title: `It continues as failover ${notes.id}.`,
   };
   const record = await world.storedRecord(journal.id);
-  if (record === undefined || record.times.ended !== undefined) return;
+  if (record === undefined || isComplete(record)) return;
   await sendFinalRecord(world, closedRecord(record, journal, world.clock.now(), finding), state.members);
 }
 
