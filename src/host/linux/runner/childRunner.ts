@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Follow, Runner, RunOptions, RunResult } from '../../ports/runner.ts';
 import { timeLimit } from '../../util/timeLimit.ts';
+import { shownCommand } from './shownCommand.ts';
 import { type StartTool, startAsChild, toolEnvironment } from './startTool.ts';
 
 const defaultTimeoutMs = 10_000;
@@ -109,14 +110,12 @@ class Collector {
   }
 }
 
-const shown = (argv: readonly string[]): string => argv.slice(0, 3).join(' ');
-
 export function toolFailed(argv: readonly string[], result: RunResult): MinimeError {
   const said = (result.stderr.trim() || result.stdout.trim()).slice(0, 2000);
   const reason = said.split('\n').at(-1) ?? '';
   return new MinimeError({
     kind: 'tool-failed',
-    message: `${shown(argv)} failed with exit code ${result.code}${reason === '' ? '.' : `: ${reason}`}`,
+    message: `${shownCommand(argv)} failed with exit code ${result.code}${reason === '' ? '.' : `: ${reason}`}`,
     details: said,
   });
 }
@@ -124,15 +123,18 @@ export function toolFailed(argv: readonly string[], result: RunResult): MinimeEr
 const timedOut = (argv: readonly string[], timeoutMs: number): MinimeError =>
   new MinimeError({
     kind: 'timeout',
-    message: `${shown(argv)} gave no answer within ${timeoutMs / 1000} s.`,
+    message: `${shownCommand(argv)} gave no answer within ${timeoutMs / 1000} s.`,
     remedy: 'Look for storage or a service on this host that no longer answers.',
   });
 
 const cancelled = (argv: readonly string[]): MinimeError =>
-  new MinimeError({ kind: 'cancelled', message: `${shown(argv)} was cancelled.` });
+  new MinimeError({ kind: 'cancelled', message: `${shownCommand(argv)} was cancelled.` });
 
 const killed = (argv: readonly string[], signal: string | null): MinimeError =>
-  new MinimeError({ kind: 'tool-failed', message: `${shown(argv)} was ended by ${signal ?? 'a signal'}.` });
+  new MinimeError({
+    kind: 'tool-failed',
+    message: `${shownCommand(argv)} was ended by ${signal ?? 'a signal'}.`,
+  });
 
 function cannotStart(argv: readonly string[], error: NodeJS.ErrnoException): MinimeError {
   const program = argv[0] ?? '';
