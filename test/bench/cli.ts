@@ -8,7 +8,6 @@ import { dragBench } from './drag.ts';
 import { failoverBench } from './failover/failover.ts';
 import { latencyBench } from './latency.ts';
 import { runPlannerBench } from './planner/planner.ts';
-import { startBench } from './start.ts';
 import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
 
@@ -22,7 +21,6 @@ const benches: Record<string, () => Promise<object>> = {
   failover: failoverBench,
   latency: latencyBench,
   planner: runPlannerBench,
-  start: startBench,
   sync: syncBench,
   trial: trialBench,
 };

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { diskKindTests } from './backup/diskKinds.ts';
 import { faultTests } from './backup/faults.ts';
 import { qemuUserTests } from './backup/qemuUser.ts';
@@ -58,7 +58,7 @@ test('every restore point holds what the guest had written, restored by Minime o
 
 faultTests(() => ({ site, guest }));
 diskKindTests(() => site);
-qemuUserTests(() => site);
+describe('with QEMU as its own user', () => qemuUserTests(() => site));
 
 test('a stopped VM is backed up with its UEFI variables, and restored with them as a new VM', async () => {
   await site.lab.addVm(site.host, { name: 'uefi', nvram: true });

@@ -2,13 +2,15 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { openGuestFiles } from '../../src/backup/files/openGuestFiles.ts';
 import type { Content, PointFiles } from '../../src/backup/files/pointFiles.ts';
+import type { Source } from '../../src/backup/repository/images/readChecked.ts';
 import { pointsOf } from '../../src/backup/repository/points/points.ts';
 import { images, runner, SampleRepository, signal, uuid } from '../../src/backup/testing/sampleRepository.ts';
 import { ServingProgram } from '../../src/backup/testing/servingProgram.ts';
 import { provideApplianceKernel } from '../support/applianceKernel.ts';
+import { waitUntil } from '../support/progress.ts';
 import { must } from './command.ts';
 
 /**
@@ -22,13 +24,21 @@ const large = randomBytes(600_000);
 const sectorBytes = 512;
 const firstSector = 2048;
 
-const open = openGuestFiles(runner, { memory: async () => ({ total: 2 ** 40, free: 2 ** 40 }) });
+const openFiles = openGuestFiles(runner, { memory: async () => ({ total: 2 ** 40, free: 2 ** 40 }) });
+/** An emulated appliance prints nothing while it boots. The product has its own limit for that. */
+async function open(from: Source): Promise<PointFiles> {
+  const opening = openFiles(from);
+  await waitUntil('the appliance has started', () => opening.then(() => true), { timerS: 600 });
+  return await opening;
+}
 
 let folder: string;
+let source: Source;
 let files: PointFiles;
 
 beforeAll(async () => {
-  await provideApplianceKernel();
+  // The download and its unpacking print nothing.
+  await waitUntil('there is a kernel', () => provideApplianceKernel().then(() => true), { timerS: 210 });
   folder = await mkdtemp(join(tmpdir(), 'minime-point-files-'));
   const content = join(folder, 'content');
   await mkdir(join(content, 'etc'), { recursive: true });
@@ -53,12 +63,8 @@ beforeAll(async () => {
   await writeFile(join(content, 'etc', 'hosts'), 'new');
   await fill();
   const second = await site.backUp('changes');
-  files = await open({
-    images,
-    points: [first, second],
-    point: second,
-    signal,
-  });
+  source = { images, points: [first, second], point: second, signal };
+  files = await open(source);
 });
 afterAll(async () => {
   await files?.close();
@@ -99,6 +105,18 @@ test('a cancelled download leaves the restore point open', async () => {
   for await (const _chunk of data) break;
   expect((await all(await files.read({ volume, folders: [], names: ['large'] }))).equals(large)).toBe(true);
   await expect(files.list({ volume, folders: ['none'] })).rejects.toMatchObject({ kind: 'tool-failed' });
+});
+
+test('an appliance that does not start is reported with its console', async () => {
+  // Its kernel then finds no first program to run.
+  vi.stubEnv('LIBGUESTFS_APPEND', 'rdinit=/none root=/dev/none');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(open(source)).rejects.toMatchObject({
+    info: {
+      message: expect.stringContaining('did not start'),
+      details: expect.stringContaining('Kernel panic'),
+    },
+  });
 });
 
 test('files can also come from a repository on another machine', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import { domain } from '../testing/domain.ts';
-import { isolatedDomain } from './isolatedDomain.ts';
-import { hasLoginPrompt, verdictOf } from './verdict.ts';
+import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
+import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
 
 describe('a VM in a test boot', () => {
   const own = { uuid: '6d696e69-6d65-4a00-8a00-aabbccddeeff', name: 'minime-trial-1' };
@@ -44,6 +44,18 @@ describe('a VM in a test boot', () => {
     ])
       expect(hasLoginPrompt(text)).toBe(true);
     expect(hasLoginPrompt('systemd-logind[5]: Login Service\r\n')).toBe(false);
+  });
+
+  it('runs without KVM where that does not work, and a failure there does not count against the restore point', () => {
+    const withKvm = `<domain type='kvm'><name>web</name><cpu mode='host-passthrough'/>
+      <features><acpi/><hyperv><relaxed state='on'/></hyperv></features>
+      <clock offset='localtime'><timer name='hypervclock' present='yes'/></clock></domain>`;
+    const emulated = emulatedDomain(withKvm);
+    expect([withKvm, emulated].map(needsKvm)).toEqual([true, false]);
+    expect(emulated).not.toMatch(/hyperv|host-passthrough/);
+    expect(emulated).toMatch(/<acpi>.*offset="localtime".*<cpu mode="maximum">/s);
+    expect(asEmulated({ outcome: 'failed', text: '' }).outcome).toBe('unclear');
+    expect(asEmulated({ outcome: 'booted', text: '' }).outcome).toBe('booted');
   });
 
   it('has booted if its agent answers or it asks for a login, and has failed if it stops or its agent stays silent', () => {

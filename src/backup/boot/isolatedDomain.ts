@@ -5,6 +5,7 @@ import {
   type Element,
   parseElements,
   setText,
+  without,
   writeElements,
 } from '../restore/elements.ts';
 
@@ -70,6 +71,23 @@ export function isolatedDomain(xml: string, { uuid, name, disks, serialPath }: I
   }
   const { type = 'kvm' } = attributesOf(domain);
   return writeElements([{ domain: kept, ':@': { type } }]);
+}
+
+/** True if the VM is defined to run with KVM. */
+export const needsKvm = (xml: string): boolean =>
+  parseElements(xml).some((element) => 'domain' in element && attributesOf(element).type === 'kvm');
+
+/** Returns the definition for a host without KVM: with the best processor that QEMU emulates. Pure. */
+export function emulatedDomain(xml: string): string {
+  const kept = without(childrenOf(parseElements(xml), 'domain') ?? [], ['cpu']);
+  for (const element of kept) {
+    if ('features' in element)
+      element.features = without(element.features, ['kvm', 'hyperv', 'pvspinlock', 'pmu']);
+    if ('clock' in element) element.clock = without(element.clock, ['timer']);
+  }
+  return writeElements([
+    { domain: [...kept, { cpu: [], ':@': { mode: 'maximum' } }], ':@': { type: 'qemu' } },
+  ]);
 }
 
 const nameOf = (element: Element): string => Object.keys(element).find((key) => key !== ':@') ?? '';

@@ -13,14 +13,15 @@ import type { Runner } from '../../host/ports/runner.ts';
 import { withoutLinks } from '../../host/util/unfollowing.ts';
 import { isServed, type ServedImage } from '../image/image.ts';
 import type { Images } from '../image/images.ts';
+import { lacksKvm } from '../qemu/kvm.ts';
 import { mustNotDelayFailover } from '../reader/guard.ts';
 import { withDocuments } from '../reader/virshDocuments.ts';
 import { changeDefinition } from '../restore/definition.ts';
 import { mustBeServed } from '../served/imageBelow.ts';
 import type { BootedVm, BootOptions, Boots } from './boots.ts';
 import { bootCleanup } from './endOfBoot.ts';
-import { isolatedDomain } from './isolatedDomain.ts';
-import { hasLoginPrompt, verdictOf } from './verdict.ts';
+import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
+import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
 
 const mib = 2 ** 20;
 /** Bytes of memory and disk that must stay free for the other VMs and the host itself. */
@@ -48,8 +49,10 @@ export const libvirtBoots = (host: Host, runner: Runner, images: Images): Boots 
       const virsh = new Virsh(runner);
       try {
         const xml = await prepare(vm, { uuid, name, folder, runner, images });
-        await withDocuments(virsh, ['create', '--validate'], [xml]);
-        return await watch({ host, virsh, uuid, folder }, vm, options);
+        const isEmulated = needsKvm(xml) && (await lacksKvm(runner));
+        await withDocuments(virsh, ['create', '--validate'], [isEmulated ? emulatedDomain(xml) : xml]);
+        const result = await watch({ host, virsh, uuid, folder }, vm, options);
+        return isEmulated ? { ...result, report: asEmulated(result.report) } : result;
       } finally {
         await end.run();
       }

@@ -63,3 +63,9 @@ export function verdictOf(
         `It has no guest agent, and asks for no login on its serial port. This is its screen after ${seconds} s.`,
       );
 }
+
+/** A guest that does not boot on an emulated processor may only be too slow there, or lack a feature. */
+export const asEmulated = ({ outcome, text }: Omit<BootReport, 'at'>): Omit<BootReport, 'at'> => ({
+  outcome: outcome === 'failed' ? 'unclear' : outcome,
+  text: `${text} KVM does not work on this host, so its processor was emulated.`,
+});

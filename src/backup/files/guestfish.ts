@@ -4,7 +4,8 @@ import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MinimeError } from '../../contract/errors.ts';
+import { stripVTControlCharacters } from 'node:util';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Runner, RunOptions } from '../../host/ports/runner.ts';
 import { CleanupProcess } from '../reader/afterwards.ts';
 import { bytesOf } from './byteNames.ts';
@@ -17,14 +18,16 @@ const connectMs = 10_000;
 /** Maximum for all arguments of one command together. Linux allows 128 KiB for each. */
 const argumentBytes = 200_000;
 const notFound = 127;
+/** Of the appliance's console, from its end. */
+const consoleBytes = 4096;
 
 /**
  * Ends guestfish ($1) and its appliance when this program asks for it, or exits for any reason, then removes
- * its folder ($2). A guestfish that is still starting reacts late.
+ * its folder ($2). A guestfish that is still starting reacts late, and one that waits for its appliance not at all:
+ * the word "kill" on standard input says so. libguestfs itself ends the appliance of a guestfish that was killed.
  */
 const endScript = `
-cat >/dev/null
-timeout 120 guestfish --remote="$1" -- exit || kill "$1"
+[ "$(cat)" != kill ] && timeout 120 guestfish --remote="$1" -- exit || kill "$1"
 rm -rf -- "$2"
 `;
 
@@ -50,7 +53,8 @@ export class Guestfish {
     const folder = await mkdtemp(join(tmpdir(), 'minime-files-'));
     // Runs in the background: in its own session, with lower priority than the VMs of this host, and with
     // stderr in a file, since it would keep our pipe open forever.
-    const script = 'mkfifo "$1/content" && exec nice setsid guestfish --listen 2>"$1/errors"';
+    const script = `export SHELL=/bin/sh LIBGUESTFS_TMPDIR="$1" CONSOLE_FILE="$1/console"
+      mkfifo "$1/content" && exec nice setsid guestfish --listen 2>"$1/errors"`;
     const { code, stdout } = await runner.run(['sh', '-c', script, 'minime-files', folder]);
     const [, pid] = /GUESTFISH_PID=(\d+)/.exec(stdout) ?? [];
     if (pid === undefined) {
@@ -61,6 +65,8 @@ export class Guestfish {
     const guestfish = new Guestfish(runner, folder, pid);
     try {
       await guestfish.#connect();
+      // libguestfs keeps the console of the appliance to itself, unless it prints everything that it does.
+      await guestfish.run(['event', 'console', 'appliance', 'printf %s "$1" >>"$CONSOLE_FILE"']);
       return guestfish;
     } catch (error) {
       await guestfish.close();
@@ -71,6 +77,20 @@ export class Guestfish {
   /** Lets the failing command report this reason: libguestfs itself sees only an "Input/output error". */
   noteDiskError(error: unknown): void {
     this.#diskError = error;
+  }
+
+  /** True if a disk could not be read during the last command. */
+  get hasDiskError(): boolean {
+    return this.#diskError !== undefined;
+  }
+
+  /** The last text that QEMU and the appliance have printed, without control characters. */
+  async consoleOutput(): Promise<string> {
+    const end = ['tail', `--bytes=${consoleBytes}`, join(this.#folder, 'console')];
+    const { stdout } = await this.#runner.run(end).catch(() => ({ stdout: '' }));
+    return stripVTControlCharacters(stdout)
+      .replace(/[^\n\P{Cc}]/gu, '')
+      .trim();
   }
 
   /** Resolves with the output of the command. Arguments may contain any bytes: see `byteNames.ts`. */
@@ -87,10 +107,14 @@ export class Guestfish {
     const file = join(this.#folder, 'arguments');
     await writeFile(file, Buffer.concat(args));
     const xargs = ['xargs', '--null', `--arg-file=${file}`, '--exit', `--max-chars=${argumentBytes}`];
-    const { code, stdout, stderr } = await this.#runner.run(
-      [...xargs, 'guestfish', `--remote=${this.#pid}`, '--'],
-      { timeoutMs, ...(signal === undefined ? {} : { signal }) },
-    );
+    const { code, stdout, stderr } = await this.#runner
+      .run([...xargs, 'guestfish', `--remote=${this.#pid}`, '--'], {
+        timeoutMs,
+        ...(signal === undefined ? {} : { signal }),
+      })
+      .catch((error: unknown) => {
+        throw toErrorInfo(error).kind === 'timeout' ? noAnswer(name, timeoutMs) : error;
+      });
     if (code !== 0 || stderr !== '') throw failed(stderr, this.#diskError);
     const errors = await this.#newErrors();
     if (errors !== '') throw failed(errors, this.#diskError);
@@ -126,6 +150,12 @@ export class Guestfish {
     await this.#end.run();
   }
 
+  /** Like `close`, for a guestfish that may no longer answer. */
+  async kill(): Promise<void> {
+    this.#end.write('kill');
+    await this.close();
+  }
+
   /** guestfish prints its process ID a moment before its socket exists. */
   async #connect(): Promise<void> {
     const deadline = performance.now() + connectMs;
@@ -154,6 +184,14 @@ export class Guestfish {
 }
 
 const zero = Buffer.from([0]);
+
+const noAnswer = (command: string, timeoutMs: number): MinimeError =>
+  new MinimeError({
+    kind: 'timeout',
+    message: `libguestfs did not finish reading the restore point within ${timeoutMs / 1000} s.`,
+    cause: `Its command "${command}" gave no answer. The repository may be slow, or this host busy.`,
+    remedy: 'Open the restore point again, or restore its disks.',
+  });
 
 const notInstalled = (): MinimeError =>
   new MinimeError({

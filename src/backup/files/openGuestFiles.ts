@@ -5,19 +5,16 @@ import type { Runner } from '../../host/ports/runner.ts';
 import { checkHeaders, nodeGraph } from '../image/nodeGraph.ts';
 import { type Served, serve } from '../image/qemuImage.ts';
 import { serveDisk } from '../nbd/server.ts';
+import { lacksKvm } from '../qemu/kvm.ts';
 import { storedDisk } from '../repository/points/points.ts';
 import type { Repository, StoredDisk } from '../repository/repository.ts';
 import { explainError } from '../repository/trouble.ts';
 import { GuestFiles } from './guestFiles.ts';
 import { Guestfish } from './guestfish.ts';
+import { launch } from './launch.ts';
 import type { OpenPointFiles } from './pointFiles.ts';
 import { type Mountable, readMountables } from './volumeNames.ts';
 
-/**
- * The appliance takes 20 s of processor time or more where QEMU emulates the processor, and on its first start on a
- * host it is built first. It has a low priority, so on a busy host that takes minutes. An admin can cancel it.
- */
-const launchMs = 600_000;
 /** The appliance needs 1.3 GB; the rest stays free for the VMs. */
 const neededMemory = 2 * 2 ** 30;
 /** Our own connection, which keeps the server alive, and those of libguestfs. */
@@ -38,18 +35,20 @@ export const openGuestFiles =
       await Promise.all(served.map(({ close }) => close()));
     };
     let guestfish: Guestfish | undefined;
-    try {
-      const started = await Guestfish.start(runner);
-      guestfish = started;
-      const onError = (error: unknown): void => started.noteDiskError(explainError(error, point.repository));
-      for (const disk of point.manifest.disks) {
-        served.push(await showDisk(runner, point.repository, storedDisk(points, point, disk), onError));
-      }
+    const onError = (error: unknown): void => guestfish?.noteDiskError(explainError(error, point.repository));
+    const prepare = async (): Promise<Guestfish> => {
+      guestfish = await Guestfish.start(runner);
       for (const { socket } of served) {
         const server = ['protocol:nbd', `server:unix:${socket}`];
         await guestfish.run(['add-drive', '', 'readonly:true', 'format:raw', ...server]);
       }
-      await guestfish.run(['run'], { timeoutMs: launchMs, signal }).catch(notLaunched);
+      return guestfish;
+    };
+    try {
+      for (const disk of point.manifest.disks) {
+        served.push(await showDisk(runner, point.repository, storedDisk(points, point, disk), onError));
+      }
+      guestfish = await launch(prepare, { mayUseKvm: !(await lacksKvm(runner)), signal });
       const targets = point.manifest.disks.map(({ target }) => target);
       const mountables = readMountables(await guestfish.run(['list-filesystems']), targets);
       const volumes: Volume[] = [];
@@ -94,19 +93,3 @@ const shortOfMemory = (free: number): MinimeError =>
     cause: 'The small virtual machine that reads its file systems needs 1.3 GB.',
     remedy: 'Try again when the host is less busy, or migrate a VM away.',
   });
-
-function notLaunched(error: unknown): never {
-  const said = error instanceof MinimeError ? (error.info.details ?? '') : '';
-  if (!said.includes('supermin')) throw error;
-  throw new MinimeError(
-    {
-      kind: 'unsupported',
-      message: 'libguestfs could not build the small virtual machine in which it reads file systems.',
-      cause: 'Most often it finds no kernel in /boot, or has no room in /var/tmp.',
-      remedy:
-        'Install a kernel (Debian: linux-image-amd64) on this host. libguestfs-test-tool shows details.',
-      details: said,
-    },
-    { cause: error },
-  );
-}

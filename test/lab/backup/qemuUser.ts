@@ -1,4 +1,5 @@
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { waitUntil } from '../../support/progress.ts';
 import { Recorder } from './recorder.ts';
 import type { BackupSite } from './site.ts';
 
@@ -14,9 +15,12 @@ export function qemuUserTests(lab: () => BackupSite): void {
   let guest: Recorder;
   let at: { folder: string; vm: string; point: string };
   const run = ['run', vm, '-r', repository, '--json', '--limit', '0', '--reserve', '100'] as const;
-  beforeAll(() => {
+  beforeAll(async () => {
     site = lab();
+    // It would only take processor time from these tests.
+    await site.lab.stopVm(site.host, 'recorder');
   });
+  afterAll(() => site.lab.startVm(site.host, 'recorder'));
 
   const pidOf = (name: string): Promise<string> => site.shell(`cat /run/libvirt/qemu/${name}.pid`);
   const definitionOf = (name: string): Promise<string> => site.shell(`virsh dumpxml ${name} --inactive`);
@@ -25,7 +29,10 @@ export function qemuUserTests(lab: () => BackupSite): void {
   /** As the console orders it. Resolves with the last line of the answer. */
   const rollBack = async (to: object = {}): Promise<string> => {
     const order = { name: 'restore', params: { ...at, to: { kind: 'in-place', start: 'at-once', ...to } } };
-    return (await site.work(order)).trim().split('\n').at(-1) ?? '';
+    const working = site.work(order);
+    // The guest ignores the request to shut down, and gets a minute for it.
+    await waitUntil('the roll-back has ended', () => working.then(() => true), { timerS: 60 });
+    return (await working).trim().split('\n').at(-1) ?? '';
   };
 
   test('a backup with its scratch files where QEMU cannot go is refused in words', async () => {
@@ -67,7 +74,7 @@ export function qemuUserTests(lab: () => BackupSite): void {
     await site.lab.kill(site.host);
     await site.lab.boot(site.host);
     await site.mount();
-    for (const name of [vm, 'recorder']) await site.lab.startVm(site.host, name);
+    await site.lab.startVm(site.host, vm);
     await guest.expectStillWriting();
     expect(await definitionOf(vm)).toContain(repository);
     await site.mustVmcl('finish', vm, '-r', repository);
@@ -76,12 +83,27 @@ export function qemuUserTests(lab: () => BackupSite): void {
     await remove(vm);
   });
 
+  test('a VM that is defined for KVM is test-booted on a host where QEMU has none', async () => {
+    await site.lab.addVm(site.host, { name: 'fast' });
+    // Not through libvirt's own checks: this host would refuse the definition.
+    await site.shell(`sed -i "s/<domain type='qemu'/<domain type='kvm'/; s/<cpu .*\\/>/<cpu mode='host-passthrough'\\/>/" /etc/libvirt/qemu/fast.xml
+      systemctl restart libvirtd.service`);
+    expect(await definitionOf('fast')).toContain("<domain type='kvm'>");
+    await site.backUp('fast');
+    const report = JSON.parse(
+      await site.mustVmcl('test-boot', 'fast', '-r', site.repository, '--wait', '20', '--json'),
+    );
+    expect(report.text).toContain('its processor was emulated');
+    expect(report.text).not.toContain('It stopped');
+    await site.shell('virsh undefine fast');
+  });
+
   test('a point of another cluster runs at once if the admin trusts it, whatever the umask', async () => {
     const key = '/var/lib/minime/backup.key';
     await site.shell(`mv ${key} ${key}.away`);
     try {
       await site.shell(`umask 077; cd /srv/vms
-        node vmcl.cjs backup restore ${vm} -r 'my backups' --any-key --into /srv/vms --as foreign --at-once`);
+        node vmcl.cjs backup restore ${vm} -r '${repository}' --any-key --into /srv/vms --as foreign --at-once`);
       await site.lab.startVm(site.host, 'foreign');
       await site.mustVmcl('finish', 'foreign', '-r', repository);
     } finally {
