@@ -17,15 +17,9 @@ files:
   - out/embedded
   - resources/host
   - "!**/*.map"
-  # The web shell's only.
-  - "!node_modules/ws"
-  # ssh2's optional native addon is not compiled, so neither is what it is compiled with of use.
-  - "!node_modules/cpu-features"
-  - "!node_modules/nan"
-  - "!node_modules/buildcheck"
 
 asar: true
-# No dependency needs to be compiled: ssh2 works without its native addon, the keyring comes prebuilt.
+# No dependency needs to be compiled: the keyring's addon comes prebuilt.
 npmRebuild: false
 
 electronFuses:
@@ -48,6 +42,9 @@ linux:
   executableName: minime
   maintainer: The Minime developers
   synopsis: Console for clusters of hypervisor hosts
+# `npm run deb` makes minime_VERSION_ARCH.deb, without Electron.
+deb:
+  artifactName: minime-electron_${version}_${arch}.${ext}
 mac:
   target: dmg
   category: public.app-category.utilities

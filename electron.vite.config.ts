@@ -11,7 +11,8 @@ export default defineConfig(({ command }) => ({
     build: {
       target,
       sourcemap: true,
-      rolldownOptions: { input: { main: 'electron/main.ts' } },
+      // All packages but the `dependencies` are bundled. ssh2 works without its native addons.
+      rolldownOptions: { input: { main: 'electron/main.ts' }, external: [/\.node$/, 'cpu-features'] },
     },
   },
   preload: {
@@ -32,6 +33,7 @@ export default defineConfig(({ command }) => ({
     plugins: [react()],
     build: {
       minify: true,
+      license: { fileName: 'licenses.md' },
       // Loaded from disk, once: one large file is no harm.
       chunkSizeWarningLimit: 4000,
       // The content security policy allows no inline script, so there can be no inline polyfill either.

@@ -30,7 +30,7 @@ const APPLICATIONS: Partial<Record<NodeJS.Platform, string[]>> = {
 };
 
 /** The browser to open the window with, or the reason why no window can be opened here. */
-export type BrowserChoice = { browser: string } | { reason: string };
+export type BrowserChoice = { browser: string } | { reason: string; remedy?: string };
 
 /** Picks MINIME_BROWSER, or else the first installed browser of the Chromium family. */
 export function chooseBrowser(
@@ -47,7 +47,11 @@ export function chooseBrowser(
     ...(APPLICATIONS[platform] ?? []),
   ];
   const browser = candidates.find(isExecutable);
-  return browser === undefined ? { reason: 'no browser of the Chromium family was found' } : { browser };
+  if (browser !== undefined) return { browser };
+  return {
+    reason: 'no browser of the Chromium family was found',
+    remedy: 'For a window, install Chromium, Chrome, Edge or Brave, or name one in MINIME_BROWSER.',
+  };
 }
 
 export interface BrowserWindow {

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { Command, InvalidArgumentError } from 'commander';
 import pino, { type Logger } from 'pino';
 import { z } from 'zod';
 import { toErrorInfo } from '../../src/contract/errors.ts';
@@ -16,28 +15,11 @@ import type { SecretStorage } from '../console/secrets/secretStorage.ts';
 import { keepAddress } from './addressFile.ts';
 import { askPassphrase } from './askPassphrase.ts';
 import { chooseBrowser, openAppWindow } from './browser.ts';
+import { type Arguments, webCommand } from './options.ts';
 import { startWebShell, type WebShell } from './webShell.ts';
 
 /** The project folder. This file is built to out/web/server.js. */
 const projectFolder = fileURLToPath(new URL('../..', import.meta.url));
-
-interface Arguments {
-  port: number;
-  open: boolean;
-  urlFile?: string;
-  passphrase?: true;
-}
-
-function readArguments(): Arguments {
-  return new Command('minime-web')
-    .description('Minime in a browser: serves the console on 127.0.0.1 only.')
-    .option('--port <number>', 'port to listen on; 0 takes any free one', parsePort, 0)
-    .option('--no-open', 'open no window, print the address instead')
-    .option('--url-file <path>', 'write the address to this file (0600) instead of printing it')
-    .option('--passphrase', 'remember secrets in a file, encrypted by a passphrase asked for in the terminal')
-    .parse()
-    .opts<Arguments>();
-}
 
 async function openSecrets({ passphrase }: Arguments): Promise<SecretStorage> {
   if (passphrase === undefined) return (await openKeyringSecrets()) ?? memorySecrets();
@@ -47,15 +29,8 @@ async function openSecrets({ passphrase }: Arguments): Promise<SecretStorage> {
   return storage;
 }
 
-function parsePort(text: string): number {
-  const port = Number(text);
-  if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new InvalidArgumentError('Enter 0 to 65535.');
-  return port;
-}
-
 async function main(): Promise<void> {
-  const chosen = readArguments();
+  const chosen = webCommand().parse().opts<Arguments>();
   const logger = pino(
     { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
     pino.destination(2),
@@ -119,15 +94,21 @@ async function open(
     });
     say(`The address to open in a browser is in ${chosen.urlFile}.`);
   } else if (browser !== null && 'browser' in browser) {
-    await showWindow(shell, browser.browser, finished);
+    await showWindow(shell, browser.browser, chosen, finished);
   } else {
     if (browser !== null) say(`No window can be opened here: ${browser.reason}.`);
-    offerAddress(shell, finished.signal);
+    if (browser?.remedy !== undefined) say(browser.remedy);
+    withoutWindow(shell, chosen, finished);
   }
 }
 
 /** Runs until the window is closed. If the browser does not start, the admin gets the address instead. */
-async function showWindow(shell: WebShell, browser: string, finished: AbortController): Promise<void> {
+async function showWindow(
+  shell: WebShell,
+  browser: string,
+  chosen: Arguments,
+  finished: AbortController,
+): Promise<void> {
   const window = await openAppWindow(browser, shell.newAddress());
   finished.signal.addEventListener('abort', () => window.close(), { once: true });
   say(`Minime is running in a window of ${browser}. Close the window to end it.`);
@@ -137,8 +118,18 @@ async function showWindow(shell: WebShell, browser: string, finished: AbortContr
       return;
     }
     say(`${browser} could not show Minime (${failure}).`);
-    offerAddress(shell, finished.signal);
+    withoutWindow(shell, chosen, finished);
   });
+}
+
+/** Started from a menu, Minime has no terminal: no one would see the address, or be able to end it. */
+function withoutWindow(shell: WebShell, chosen: Arguments, finished: AbortController): void {
+  if (chosen.requireWindow === undefined) {
+    offerAddress(shell, finished.signal);
+    return;
+  }
+  process.exitCode = 1;
+  finished.abort();
 }
 
 function offerAddress(shell: WebShell, signal: AbortSignal): void {

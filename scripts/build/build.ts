@@ -1,20 +1,27 @@
-import { rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { build as esbuild } from 'esbuild';
 import { buildHostProgram } from './hostProgram.ts';
+import { licensesOf } from './licenses.ts';
 import { withBuildLock } from './lock.ts';
 import { inputsHash, isCurrent, markCurrent } from './stamp.ts';
 import { root, type Target, targets } from './targets.ts';
+
+/** ssh2 and ws work without these. */
+const optionalAddons = ['cpu-features', 'bufferutil', 'utf-8-validate'];
 
 /** Builds what is out of date. If one target fails, the others are still built. True if all are current. */
 export async function buildOutdated(quiet: boolean): Promise<boolean> {
   const say = (line: string) => quiet || process.stdout.write(`${line}\n`);
   let allCurrent = true;
+  let announced = false;
   await withBuildLock(join(root, 'out/.build.lock'), say, async () => {
     for (const target of targets) {
       try {
         const hash = await inputsHash(root, target);
         if (await isCurrent(root, target, hash)) continue;
+        if (!announced) say('Building Minime. This can take a minute.');
+        announced = true;
         const started = performance.now();
         await buildTarget(target);
         await markCurrent(root, target, hash);
@@ -38,8 +45,11 @@ async function buildTarget(target: Target): Promise<void> {
   }
   const output = join(root, 'out', target.name);
   const directory = join(root, `out/.building-${target.name}`);
-  if (target.builder === 'webShell') await buildWebShell(directory);
-  else if (target.builder === 'embeddedProgram') await buildEmbeddedProgram(directory);
+  const made = join(directory, target.made);
+  if (target.builder === 'webShell') await bundle('electron/web/server.ts', made, 'esm');
+  else if (target.builder === 'command') await bundle('scripts/start/minime.ts', made, 'esm');
+  // CommonJS, so it can run as a worker from any folder, even from inside an archive.
+  else if (target.builder === 'embeddedProgram') await bundle('src/embedded/main.ts', made, 'cjs');
   else await buildForElectron(target, directory);
   await rm(output, { recursive: true, force: true });
   await rename(directory, output);
@@ -59,35 +69,30 @@ async function buildForElectron({ name }: Target, directory: string): Promise<vo
   await viteBuild({ ...section, build: { ...section.build, outDir: directory, emptyOutDir: true } });
 }
 
-async function buildWebShell(directory: string): Promise<void> {
-  await esbuild({
-    absWorkingDir: root,
-    entryPoints: ['electron/web/server.ts'],
-    outfile: join(directory, 'server.js'),
-    bundle: true,
-    packages: 'external',
-    platform: 'node',
-    format: 'esm',
-    target: 'node20.19',
-    sourcemap: true,
-    logLevel: 'warning',
-  });
-}
+/** Bundled packages expect these names of CommonJS. */
+const commonJsNames = `import { createRequire as createRequireOfBundle } from 'node:module';
+const require = createRequireOfBundle(import.meta.url);
+const __dirname = import.meta.dirname;`;
 
-/** Bundled into one file, so it can run as a worker from any folder, even from inside an archive. */
-async function buildEmbeddedProgram(directory: string): Promise<void> {
-  await esbuild({
+/** Bundles a program with all packages that it uses, so an installed Minime needs none but the keyring's addon. */
+async function bundle(entry: string, outfile: string, format: 'esm' | 'cjs'): Promise<void> {
+  const { metafile } = await esbuild({
     absWorkingDir: root,
-    entryPoints: ['src/embedded/main.ts'],
-    outfile: join(directory, 'embedded.cjs'),
+    entryPoints: [entry],
+    outfile,
     bundle: true,
-    // ssh2 works without both.
-    external: ['*.node', 'cpu-features'],
+    external: ['@napi-rs/keyring', '*.node', ...optionalAddons],
     platform: 'node',
-    format: 'cjs',
+    format,
+    banner: { js: format === 'esm' ? commonJsNames : '' },
     target: 'node20.19',
     sourcemap: true,
     legalComments: 'none',
+    metafile: true,
     logLevel: 'warning',
   });
+  await writeFile(
+    join(dirname(outfile), 'licenses.md'),
+    await licensesOf(root, Object.keys(metafile.inputs)),
+  );
 }

@@ -4,8 +4,8 @@ export const root = join(import.meta.dirname, '../..');
 
 /** A build target. Its output is `out/<name>`. */
 export interface Target {
-  name: 'main' | 'preload' | 'renderer' | 'web' | 'host' | 'embedded';
-  builder: 'electronVite' | 'webShell' | 'hostProgram' | 'embeddedProgram';
+  name: 'main' | 'preload' | 'renderer' | 'web' | 'cli' | 'host' | 'embedded';
+  builder: 'electronVite' | 'webShell' | 'command' | 'hostProgram' | 'embeddedProgram';
   /** Files and folders, relative to the project. Their content decides whether the output is current. */
   inputs: readonly string[];
   /** A file that exists in the output only after a finished build. */
@@ -48,6 +48,12 @@ export const targets: readonly Target[] = [
     builder: 'webShell',
     inputs: ['electron/web', 'electron/console', ...common],
     made: 'server.js',
+  },
+  {
+    name: 'cli',
+    builder: 'command',
+    inputs: ['scripts/start', 'electron/web/options.ts', ...common],
+    made: 'minime.js',
   },
   {
     name: 'host',

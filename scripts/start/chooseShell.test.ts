@@ -5,6 +5,7 @@ function surroundings(different: Partial<Surroundings> = {}) {
   return {
     forced: null,
     runtime: null,
+    hasInstaller: true,
     hasDisplay: true,
     downloadIsRedirected: false,
     probeDownloadHost: vi.fn<Surroundings['probeDownloadHost']>(() => Promise.resolve(null)),
@@ -17,6 +18,12 @@ const unreachable = () => Promise.resolve('github.com does not answer');
 const broken = () => Promise.resolve({ failure: 'checksum mismatch' });
 
 describe('the shell', () => {
+  test('is the web shell if Electron is not installed, without checking the network', async () => {
+    const here = surroundings({ hasInstaller: false });
+    expect(await chooseShell(here)).toEqual({ shell: 'web', because: 'Electron is not installed' });
+    expect(here.probeDownloadHost).not.toHaveBeenCalled();
+  });
+
   test('is Electron if it is on disk, without checking the network', async () => {
     const here = surroundings({ runtime: '/electron' });
     expect(await chooseShell(here)).toEqual({ shell: 'electron', runtime: '/electron' });

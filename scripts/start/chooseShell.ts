@@ -4,6 +4,8 @@ export interface Surroundings {
   forced: 'electron' | 'web' | null;
   /** Path of Electron's executable, or null if it is not on disk. */
   runtime: string | null;
+  /** True if the package `electron` is installed, which can download the runtime. */
+  hasInstaller: boolean;
   hasDisplay: boolean;
   /**
    * True if a mirror, proxy or cache is set. Then it does not matter whether the download host is reachable.
@@ -30,6 +32,7 @@ export async function chooseShell(surroundings: Surroundings): Promise<Choice> {
 
   if (!hasDisplay) return orElse('there is no graphical display');
   if (runtime !== null) return { shell: 'electron', runtime };
+  if (!surroundings.hasInstaller) return orElse('Electron is not installed');
   if (!surroundings.downloadIsRedirected) {
     const unreachable = await surroundings.probeDownloadHost();
     if (unreachable !== null)

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { downloadIsRedirected, fetchRuntime, findRuntime } from './electronRuntime.ts';
+import { downloadIsRedirected, fetchRuntime, findPackage, findRuntime } from './electronRuntime.ts';
 
 async function electronPackage() {
   const folder = await mkdtemp(join(tmpdir(), 'minime-electron-'));
@@ -67,4 +67,16 @@ describe("Electron's runtime", () => {
       expect(downloadIsRedirected({ [name]: 'x' })).toBe(true);
     }
   });
+});
+
+test.each([
+  ['of a checkout', 'checkout', 'checkout/node_modules/electron', '45.0.0', true],
+  ['beside an installed Minime', 'node_modules/minime', 'node_modules/electron', '100.1.0', true],
+  ['that is too old', 'node_modules/minime', 'node_modules/electron', '9.4.0', false],
+  ['in a folder beside a checkout', 'checkout', 'electron', '45.0.0', false],
+])('the package %s', async (_, root, place, version, used) => {
+  const folder = await electronPackage();
+  await mkdir(join(folder, place), { recursive: true });
+  await writeFile(join(folder, place, 'package.json'), JSON.stringify({ version }));
+  expect(findPackage(join(folder, root), 45)).toBe(used ? join(folder, place) : null);
 });

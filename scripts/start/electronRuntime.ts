@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 const DOWNLOAD_HOST = 'https://github.com/electron/electron/releases/';
 const PROBE_MS = 4_000;
@@ -21,6 +21,21 @@ const REDIRECTING = [
 
 export function downloadIsRedirected(environment: NodeJS.ProcessEnv): boolean {
   return REDIRECTING.some((name) => Boolean(environment[name]));
+}
+
+/**
+ * The folder of the package `electron`: a checkout's own, or one that is installed beside Minime and has at least
+ * this major version. Null if there is none.
+ */
+export function findPackage(root: string, oldestMajor: number): string | null {
+  const beside = basename(dirname(root)) === 'node_modules' ? [join(root, '../electron')] : [];
+  const isRecent = (folder: string): boolean => {
+    const manifest = existing(join(folder, 'package.json'));
+    if (manifest === null) return false;
+    const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { version: string };
+    return Number.parseInt(version, 10) >= oldestMajor;
+  };
+  return [join(root, 'node_modules/electron'), ...beside].find(isRecent) ?? null;
 }
 
 /**

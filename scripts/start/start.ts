@@ -1,23 +1,37 @@
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import manifest from '../../package.json' with { type: 'json' };
 import { chooseShell } from './chooseShell.ts';
-import { downloadIsRedirected, fetchRuntime, findRuntime, probeDownloadHost } from './electronRuntime.ts';
+import { readCommandLine } from './commandLine.ts';
+import {
+  downloadIsRedirected,
+  fetchRuntime,
+  findPackage,
+  findRuntime,
+  probeDownloadHost,
+} from './electronRuntime.ts';
 
+/** The checkout or the installed package: this file is built to out/cli. */
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const electronPackage = join(root, 'node_modules/electron');
 
-/** Builds, chooses the shell and runs it until it ends. Returns the exit code. */
-export async function start(options: readonly string[]): Promise<number> {
-  if (!existsSync(electronPackage)) return fail('The dependencies are missing. Run: npm ci');
-  const built = await run(process.execPath, [join(root, 'scripts/build.mjs'), '--quiet']);
-  if (built !== 0) return fail('Minime could not be built; see above.');
+/** Chooses the shell and runs it until it ends. A checkout is built first. Returns the exit code. */
+export async function start(words: readonly string[], from: 'checkout' | 'installed'): Promise<number> {
+  const request = readCommandLine(words, manifest.version);
+  if ('text' in request) {
+    (request.exitCode === 0 ? process.stdout : process.stderr).write(request.text);
+    return request.exitCode;
+  }
+  if (from === 'checkout' && (await run(process.execPath, [join(root, 'scripts/build.mjs')])) !== 0) {
+    return fail('Minime could not be built; see above.');
+  }
 
-  const rest = options.filter((option) => option !== '--web' && option !== '--electron');
+  const found = findPackage(root, Number(/\d+/.exec(manifest.devDependencies.electron)?.[0]));
+  const electronPackage = found ?? join(root, 'node_modules/electron');
   const choice = await chooseShell({
-    forced: forcedShell(options),
+    forced: request.forced,
     runtime: findRuntime(electronPackage, process.env),
+    hasInstaller: found !== null,
     hasDisplay: hasDisplay(),
     downloadIsRedirected: downloadIsRedirected(process.env),
     probeDownloadHost,
@@ -28,25 +42,24 @@ export async function start(options: readonly string[]): Promise<number> {
       return fail(`Electron cannot be started: ${choice.because}.`);
     case 'web':
       say(choice.because === null ? 'Starting the web shell.' : `Starting the web shell: ${choice.because}.`);
-      return await run(process.execPath, [join(root, 'out/web/server.js'), ...rest]);
+      return await run(process.execPath, [join(root, 'out/web/server.js'), ...request.options]);
     case 'electron':
       say('Starting Minime in Electron.');
-      return await runElectron(choice.runtime, rest);
+      return await runElectron(
+        choice.runtime,
+        request.options,
+        from === 'checkout' ? 'npm run web' : 'minime --web',
+      );
   }
 }
 
-async function runElectron(runtime: string, options: readonly string[]): Promise<number> {
+async function runElectron(runtime: string, options: readonly string[], instead: string): Promise<number> {
   // Chromium's sandbox does not work for root.
   const sandbox = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
   const code = await run(runtime, [...sandbox, root, ...options]);
   // Do not hide a crash by starting another shell: an admin who has Electron should know that it does not
   // work.
-  return code === 0 ? 0 : fail(`Electron ended with exit code ${code}. To start without it: npm run web`);
-}
-
-function forcedShell(options: readonly string[]): 'electron' | 'web' | null {
-  if (options.includes('--web')) return 'web';
-  return options.includes('--electron') ? 'electron' : null;
+  return code === 0 ? 0 : fail(`Electron ended with exit code ${code}. To start without it: ${instead}`);
 }
 
 function hasDisplay(): boolean {

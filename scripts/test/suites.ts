@@ -112,6 +112,21 @@ export const longSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
+    name: 'install',
+    needs: ['chromium'],
+    runs: [e2e('install')],
+    minutes: 4,
+    guards: [
+      'bin',
+      'packaging',
+      'package.json',
+      'scripts/build',
+      'scripts/package',
+      'scripts/prepare.mjs',
+      'scripts/start',
+    ],
+  },
+  {
     name: 'lab',
     needs: ['lab'],
     runs: [lab('lab')],

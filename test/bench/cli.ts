@@ -8,6 +8,7 @@ import { dragBench } from './drag.ts';
 import { failoverBench } from './failover/failover.ts';
 import { latencyBench } from './latency.ts';
 import { runPlannerBench } from './planner/planner.ts';
+import { startBench } from './start.ts';
 import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
 
@@ -21,6 +22,7 @@ const benches: Record<string, () => Promise<object>> = {
   failover: failoverBench,
   latency: latencyBench,
   planner: runPlannerBench,
+  start: startBench,
   sync: syncBench,
   trial: trialBench,
 };

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { extractAll, extractFile, listPackage } from '@electron/asar';
@@ -7,15 +7,7 @@ import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as checks from './electron/checks.ts';
 import { fuses, makeStandInRuntime, type Packaging, packageOn } from './electron/packaging.ts';
-import {
-  launchShell,
-  makeFolder,
-  onlyOnDouble,
-  projectFolder,
-  removeFolder,
-  runShell,
-  testedOn,
-} from './electron/shell.ts';
+import { launchShell, makeFolder, projectFolder, removeFolder, testedOn } from './electron/shell.ts';
 
 const folder = makeFolder();
 const runtime = join(folder, 'runtime');
@@ -67,10 +59,9 @@ describe('packaging on a stand-in runtime', () => {
   test('the archive contains every imported package, and none that is only for building or testing', () => {
     const manifest = readManifest(readFileSync(join(projectFolder, 'package.json'), 'utf8'));
     const packages = new Set(packed.map(packageOf).filter((name) => name !== null));
-    expect([...importedPackages()]).toContain('ssh2');
+    expect([...importedPackages()]).toEqual(Object.keys(manifest.dependencies ?? {}));
     for (const name of importedPackages()) expect(packages).toContain(name);
     for (const name of Object.keys(manifest.devDependencies ?? {})) expect(packages).not.toContain(name);
-    for (const name of ['ws', 'cpu-features', 'nan']) expect(packages).not.toContain(name);
     expect(readManifest(extractFile(archive, 'package.json').toString())).toMatchObject({
       main: 'out/main/main.js',
     });
@@ -105,13 +96,6 @@ describe('packaging on a stand-in runtime', () => {
         await shell.close();
       }
     });
-
-    test.each(onlyOnDouble)('does not start if one of its packages is missing', async () => {
-      rmSync(join(appFolder, 'node_modules/ssh2'), { recursive: true });
-      const { code, output } = await runShell(appFolder, join(folder, 'data'));
-      expect(code).toBe(1);
-      expect(output).toMatch(/Cannot find package .*ssh2/);
-    });
   });
 });
 
@@ -130,7 +114,7 @@ function packageOf(path: string): string | null {
 
 function importedPackages(): Set<string> {
   const source = readFileSync(join(projectFolder, 'out/main/main.js'), 'utf8');
-  const specifiers = [...source.matchAll(/^import .* from "([^"]+)";$/gm)].map(
+  const specifiers = [...source.matchAll(/(?:^import .* from |await import\()"([^"]+)"/gm)].map(
     ([, specifier = '']) => specifier,
   );
   const names = specifiers.map((specifier) => /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? '');
@@ -141,6 +125,10 @@ function importedPackages(): Set<string> {
   );
 }
 
-function readManifest(text: string): { main?: string; devDependencies?: Record<string, string> } {
-  return JSON.parse(text) as { main?: string; devDependencies?: Record<string, string> };
+interface Manifest {
+  main?: string;
+  dependencies?: Record<string, string>;
+  devDependencies?: Record<string, string>;
 }
+
+const readManifest = (text: string): Manifest => JSON.parse(text) as Manifest;

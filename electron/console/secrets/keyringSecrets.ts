@@ -1,4 +1,4 @@
-import { AsyncEntry, type EntryOptions } from '@napi-rs/keyring';
+import type { AsyncEntry, EntryOptions } from '@napi-rs/keyring';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { SecretStorage } from './secretStorage.ts';
 
@@ -11,7 +11,11 @@ const PROBE_MS = 15_000;
 
 /** The system's keyring (Secret Service, Keychain, Credential Manager). Null if none is usable. */
 export async function openKeyringSecrets(): Promise<SecretStorage | null> {
+  let entry: (name: string) => AsyncEntry;
   try {
+    // The native addon does not exist for every system, and npm may have been told to omit it.
+    const keyring = await import('@napi-rs/keyring');
+    entry = (name) => new keyring.AsyncEntry(SERVICE, name, OPTIONS);
     await entry(PROBE).getPassword(AbortSignal.timeout(PROBE_MS));
   } catch {
     return null; // The UI shows which kind of storage is used instead.
@@ -25,8 +29,6 @@ export async function openKeyringSecrets(): Promise<SecretStorage | null> {
     },
   };
 }
-
-const entry = (name: string) => new AsyncEntry(SERVICE, name, OPTIONS);
 
 async function guarded<T>(what: string, work: () => Promise<T>): Promise<T> {
   try {

@@ -19,15 +19,17 @@ export interface WebConsole {
   close: () => Promise<void>;
 }
 
-export async function startWebConsole(): Promise<WebConsole> {
+/** `command` is an installed `minime`. It runs in the new home folder. */
+export async function startWebConsole(command?: string): Promise<WebConsole> {
   const home = await mkdtemp(join(tmpdir(), 'minime-e2e-'));
   const urlFile = join(home, 'address');
   const dataFolder = join(home, 'data');
   // Without the ssh agent and keys of the user who runs the tests, so that only the test decides what the
   // console asks for.
   const { SSH_AUTH_SOCK: _, ...environment } = process.env;
-  const child = spawn(process.execPath, ['out/web/server.js', '--url-file', urlFile], {
-    cwd: projectFolder,
+  const script = command === undefined ? ['out/web/server.js'] : [];
+  const child = spawn(command ?? process.execPath, [...script, '--url-file', urlFile], {
+    cwd: command === undefined ? projectFolder : home,
     env: { ...environment, HOME: home, MINIME_DATA: dataFolder },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,0 +1,23 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** The licenses of the packages that these files of a bundle belong to. Most require that copies include them. */
+export async function licensesOf(root: string, files: readonly string[]): Promise<string> {
+  const folders = new Set(
+    files.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []),
+  );
+  const sections = await Promise.all([...folders].sort().map((folder) => section(join(root, folder))));
+  return ['# Licenses of the bundled packages\n', ...sections].join('\n');
+}
+
+async function section(folder: string): Promise<string> {
+  const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
+  const { name, version, license } = JSON.parse(await read('package.json')) as {
+    name: string;
+    version: string;
+    license?: string;
+  };
+  const files = (await readdir(folder)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
+  const texts = files.length > 0 ? await Promise.all(files.map(read)) : [license ?? 'It names no license.'];
+  return `## ${name} ${version}\n\n${texts.join('\n').trim()}\n`;
+}
