@@ -1,12 +1,10 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
-import { type Limit, limits } from '../../../contract/limits.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import { diskSteps, temporaryFor, writeAtomically } from '../../../host/util/atomicFile.ts';
 import { readdir, rm } from '../../../host/util/files.ts';
 import { namesIn } from '../../../host/util/filesIfThere.ts';
-import { readWithin } from '../../../host/util/readBounded.ts';
 import { openRegular } from '../../../host/util/unfollowing.ts';
 import type { Images } from '../../image/images.ts';
 import { changesBetween } from '../images/changes.ts';
@@ -18,6 +16,7 @@ import { FolderDraft } from './folderDraft.ts';
 import { removeFolder } from './leftovers.ts';
 import { readMarker } from './place.ts';
 import { patience, readOrLost } from './readOrLost.ts';
+import { readSmall } from './readSmall.ts';
 import { endTurn, takeTurn } from './turns.ts';
 import { endUse, noteUse, usesIn } from './uses.ts';
 
@@ -61,7 +60,7 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
     pointNames: async (uuid) =>
       (await namesIn(join(folder, uuid))).filter((name) => pointNameSchema.safeParse(name).success).sort(),
     // Without pauses: all points are read often, and a bad one must not delay the others.
-    read: (at, file) => readOrLost(() => readWithin(pathOf(at, file), limitOf(file)), mustAnswer, []),
+    read: (at, file) => readOrLost(() => readSmall(pathOf(at, file), file), mustAnswer, []),
     note: async (at, note, bytes) => {
       const path = pathOf(at, note);
       if (bytes === null) await rm(path, { force: true });
@@ -95,12 +94,6 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
       }
     },
   };
-}
-
-/** Anyone who can write to the repository could otherwise use up the memory of all hosts. */
-function limitOf(file: string): Limit {
-  if (file === 'keep' || file === 'manifest.hmac') return limits.repositoryMark;
-  return /^(nvram|tpm)/.test(file) ? limits.pointStateFile : limits.pointFile;
 }
 
 async function openStored(images: Images, { image: file, hashes }: StoredDisk): Promise<DiskReader> {

@@ -58,6 +58,16 @@ describe.each([
   });
 });
 
+it('refuses a sparse manifest by its beginning, and reads a long one whole', async () => {
+  await place(`${uuid}/${name}/manifest.json`, 'huge file');
+  const path = join(folder, uuid, name, 'manifest.json');
+  const read = async () => (await opened()).read({ uuid, name }, 'manifest.json');
+  await truncate(path, limits.pointFile.value);
+  await expect(read()).rejects.toThrow('is no text');
+  await writeFile(path, ' '.repeat(2 ** 20));
+  expect((await read()).length).toBe(2 ** 20);
+});
+
 it('computes no hash of a device', async () => {
   await expect(hashOfFile('/dev/null')).rejects.toThrow('not a regular file');
 });
