@@ -80,10 +80,8 @@ describe('a stream', () => {
 
   it('is paused while nobody reads it', async () => {
     const remote = await start('echo "$1"; exec head -c 50000000 /dev/zero');
-    // Meanwhile more than that passes through the same connection for a stream that is read.
-    const other = await start('echo "$1"; exec head -c 30000000 /dev/zero');
-    expect((await read(other)).length).toBe(30_000_000);
-    await other.closed;
+    // Meanwhile more than that passes through the same connection: each command brings 8 MB of noise.
+    for (let count = 0; count < 3; count++) await host.run(['true']);
     expect(remote.stream.readableLength).toBeLessThan(10_000_000);
     expect((await read(remote)).length).toBe(50_000_000);
     await remote.closed;
