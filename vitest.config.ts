@@ -10,6 +10,13 @@ import { folderForTests } from './test/support/temporaryFiles.ts';
  */
 const expect = { poll: { timeout: 30_000 } };
 
+/** The host program runs only on Linux, and these tests of the console check the modes of files. */
+const needPosix = [
+  'src/{host,backup}/**',
+  'test/released/**',
+  'electron/**/{jsonFile,passphraseSecrets,resolve,knownHosts,secretStorage,addressFile}.test.ts',
+];
+
 export default defineConfig({
   test: {
     sequence: { sequencer: TestOrder },
@@ -29,6 +36,7 @@ export default defineConfig({
           exclude: [
             '**/*.{sshd,system,slow}.test.ts',
             ...(process.platform === 'linux' ? [] : ['**/*.linux.test.ts']),
+            ...(process.platform === 'win32' ? needPosix : []),
           ],
           setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
           env: { TMPDIR: folderForTests() },

@@ -141,6 +141,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['test/lab/machine', 'test/lab/real-guest', 'test/lab/guests.ts'],
   },
   {
+    name: 'demo',
+    needs: ['lab'],
+    runs: [{ argv: ['npm', 'run', 'demo'] }],
+    minutes: 6,
+    guards: ['src/backup/boot', 'src/backup/restore', 'src/backup/served', 'test/demo'],
+  },
+  {
     name: 'deployment',
     needs: ['lab'],
     runs: [lab('deployment')],
