@@ -90,6 +90,9 @@ const failovers: string[] = [];
 /** Cuts the power of a host, and boots it again. Its VMs must restart once on others, and all others not notice. */
 async function lose(host: string, owner: string): Promise<void> {
   const before = await guests();
+  // The lab writes this file anew at each boot, without the key of the backups.
+  const keysPath = '/root/.ssh/authorized_keys';
+  const keys = await lab.exec(host, ['cat', keysPath]);
   const since = Date.now();
   await lab.kill(host);
   const record = await endedFailover(console_, cluster.clusterId, {
@@ -100,6 +103,7 @@ async function lose(host: string, owner: string): Promise<void> {
   expect(record.owners.map((each) => each.host)).toEqual([owner]);
   failovers.push(record.id);
   await lab.boot(host);
+  await lab.exec(host, ['tee', keysPath], { stdin: keys });
   await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length), returnMs);
   const expected = Object.entries(before).map(([vm, guest]) => [
     vm,
