@@ -1,16 +1,22 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { existingCluster } from '../../electron/console/deploy/facts/existingCluster.ts';
 import { probeOf } from '../../electron/console/deploy/facts/probe.ts';
+import { refuseDowngrade } from '../../electron/console/deploy/plan/plan.ts';
 import { ScriptedHost } from '../../electron/console/deploy/testing/scriptedHost.ts';
 import { openDataFiles } from '../../electron/console/files/dataFiles.ts';
 import { openPassphraseSecrets } from '../../electron/console/secrets/passphraseSecrets.ts';
 import { readMarker } from '../../src/backup/repository/folder/place.ts';
 import { readManifest } from '../../src/backup/repository/points/manifest.ts';
+import { pointsOf } from '../../src/backup/repository/points/points.ts';
+import { disposable } from '../../src/backup/repository/prune.ts';
+import type { Repository } from '../../src/backup/repository/repository.ts';
 import { noBackups } from '../../src/contract/backups/backup.ts';
 import { failoverRecordSchema } from '../../src/contract/cluster/failover.ts';
 import { initialPolicy } from '../../src/contract/cluster/policy.ts';
+import { manifestSchema } from '../../src/contract/host-api/manifest.ts';
 import { newerFileProblems } from '../../src/host/api/sections/newerFiles.ts';
 import { BackupMemory } from '../../src/host/backups/memory.ts';
 import { setBackupSettings } from '../../src/host/backups/settings.ts';
@@ -118,6 +124,15 @@ describe('the console', () => {
       await expect(existingCluster(probeOf(remote))).rejects.toThrow(isNewer);
     },
   );
+});
+
+test('the console replaces the same or an older host program, but no newer one', () => {
+  const manifest = {
+    ...manifestSchema.parse(files.json('host/etc/minime/manifest.json')),
+    vmclVersion: '0.10.0',
+  };
+  for (const version of ['0.10.0', '1.0.0']) refuseDowngrade('n1', { manifest }, version);
+  expect(() => refuseDowngrade('n1', { manifest }, '0.9.0')).toThrow('newer than this console');
 });
 
 describe('a host', () => {
@@ -285,4 +300,22 @@ test('a repository and a restore point are called newer, as errors of the storag
   expect(() => readManifest(Buffer.from('{"format":2}'), '', undefined, { uuid: 'u', name: 'n' })).toThrow(
     error,
   );
+});
+
+test('the retention keeps all points on which a newer one may build', async () => {
+  const [uuid = ''] = files.names('backup/repository');
+  const names = files.names(`backup/repository/${uuid}`);
+  const manifestOf = (name = '') => `backup/repository/${uuid}/${name}/manifest.json`;
+  // Whole images that no admin keeps, so that nothing else protects them.
+  for (const name of names) add(manifestOf(name), { disks: [] });
+  const read: Repository['read'] = ({ name }, file) =>
+    readFile(files.path(file === 'manifest.json' ? manifestOf(name) : 'missing'));
+  const repository = { folder: '/', read, pointNames: async () => names, uses: async () => [] };
+  const points = () => pointsOf(repository as unknown as Repository, uuid, undefined);
+  const expired = async () =>
+    await disposable(await points(), { last: 1, days: 0, weeks: 0, months: 0, years: 0 }, 0);
+  expect(await expired()).toHaveLength(2);
+  add(manifestOf(names.at(-1)), { format: 2 });
+  expect((await points()).bad).toMatchObject([{ problem: expect.stringMatching(isNewer) }]);
+  expect(await expired()).toEqual([]);
 });

@@ -44,7 +44,11 @@ export async function prepare(
   return designed;
 }
 
-function refuseDowngrade(host: string, { manifest }: ExistingCluster, version: string): void {
+export function refuseDowngrade(
+  host: string,
+  { manifest }: Pick<ExistingCluster, 'manifest'>,
+  version: string,
+): void {
   if (manifest === undefined || compareVersions(manifest.vmclVersion, version) <= 0) return;
   throw new MinimeError({
     kind: 'conflict',
