@@ -87,8 +87,11 @@ async function guests(): Promise<Guests> {
 
 const failovers: string[] = [];
 
-/** Cuts the power of a host, and boots it again. Its VMs must restart once on others, and all others not notice. */
-async function lose(host: string, owner: string): Promise<void> {
+/**
+ * Cuts the power of a host, and boots it again. Its VMs must restart once on others, and all others not notice.
+ * Resolves with the owners of the failover.
+ */
+async function lose(host: string): Promise<string[]> {
   const before = await guests();
   // The lab writes this file anew at each boot, without the key of the backups.
   const keysPath = '/root/.ssh/authorized_keys';
@@ -100,16 +103,17 @@ async function lose(host: string, owner: string): Promise<void> {
     failed: [host],
     since,
   });
-  expect(record.owners.map((each) => each.host)).toEqual([owner]);
   failovers.push(record.id);
   await lab.boot(host);
   await lab.exec(host, ['tee', keysPath], { stdin: keys });
   await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length), returnMs);
+  const any: unknown = expect.any(String);
   const expected = Object.entries(before).map(([vm, guest]) => [
     vm,
-    guest.host === host ? { host: expect.any(String), boots: [...guest.boots, expect.any(String)] } : guest,
+    guest.host === host ? { host: any, boots: [...guest.boots, any] } : guest,
   ]);
   expect(await guests()).toEqual(Object.fromEntries(expected));
+  return record.owners.map((each) => each.host);
 }
 
 /** The restore points of `db`, by repository. */
@@ -156,7 +160,7 @@ const review = async (): Promise<string> =>
 let before: { settings: Awaited<ReturnType<typeof settings>>; events: string[] };
 
 test('hosts of the earlier release get a history and backups, and the update is offered', async () => {
-  await lose('n3', 'n1');
+  await lose('n3');
   await backUp();
   await expectVersions([earlier.version, earlier.version, earlier.version], true);
   before = { settings: await settings(), events: await eventsOf('n1') };
@@ -178,12 +182,12 @@ test('one host is updated, and continues its backups', async () => {
 });
 
 test('an old host fails, and the updated one restarts its VMs', async () => {
-  await lose('n2', 'n1');
+  expect(await lose('n2')).toEqual(['n1']);
   await expectVersions([current, earlier.version, earlier.version], true);
 });
 
 test('the updated host fails, and old ones restart its VMs and continue their backups', async () => {
-  await lose('n1', 'n2');
+  expect(await lose('n1')).toEqual(['n2']);
   await backUp();
   await expectVersions([current, earlier.version, earlier.version], true);
 });

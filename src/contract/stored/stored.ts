@@ -18,11 +18,11 @@ export function readStored<T>(json: unknown, schema: z.ZodType<T>): Stored<T> {
   const issues = parsed.error?.issues ?? [];
   const format = [['format'], ...issues.map(({ path }) => path).filter((path) => path.at(-1) === 'format')]
     .map((path) => valueAt(json, path))
-    .find((value) => typeof value === 'number' && value > knownFormat);
+    .find((value): value is number => typeof value === 'number' && value > knownFormat);
   if (format !== undefined)
     return {
       state: 'newer',
-      cause: `It has format ${String(format)}; this release knows format ${knownFormat}.`,
+      cause: `It has format ${format}; this release knows format ${knownFormat}.`,
     };
   if (parsed.success) return { state: 'good', value: parsed.data };
   const isUnknownKind = ({ code, path }: z.core.$ZodIssue): boolean =>
