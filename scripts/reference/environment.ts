@@ -28,5 +28,5 @@ export const environmentPage = (): string =>
       ['variable', 'read by', 'meaning'],
       Object.entries(variables).map(([name, cells]) => [code(name), ...cells]),
     ),
-    'Like `ssh`, the console finds your SSH agent through `SSH_AUTH_SOCK`. On Linux it opens a window only if `DISPLAY` or `WAYLAND_DISPLAY` is set.',
+    'Like `ssh`, the console finds your SSH agent through `SSH_AUTH_SOCK`. On Linux it opens a window only if `DISPLAY` or `WAYLAND_DISPLAY` is set. `ELECTRON_EXEC_PATH` names an Electron to use.',
   );
