@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { version as current } from '../../package.json' with { type: 'json' };
 import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
 import type { Manifest } from '../../src/backup/repository/points/manifest.ts';
+import { type ClusterEvent, isSameEvent } from '../../src/contract/cluster/events.ts';
 import { hostPaths } from '../../src/contract/host-api/manifest.ts';
 import { needsUpdate } from '../../src/ui/features/deploy/cluster/updates.ts';
 import { applySnapshot } from '../../src/ui/store/reduce.ts';
@@ -142,8 +143,8 @@ const settings = async () =>
     notifications: policy?.notifications,
     backups: backups?.settings,
   }));
-const eventsOf = async (host: string): Promise<string[]> =>
-  (await console_.view(host)).sections.history?.events.map(({ id }) => id) ?? [];
+const eventsOf = async (host: string): Promise<ClusterEvent[]> =>
+  (await console_.view(host)).sections.history?.events ?? [];
 
 const update = async () =>
   await console_.finished(
@@ -157,7 +158,7 @@ const update = async () =>
 const review = async (): Promise<string> =>
   (await console_.call('deploy.reviewUpdate', { clusterId: cluster.clusterId })).id;
 
-let before: { settings: Awaited<ReturnType<typeof settings>>; events: string[] };
+let before: { settings: Awaited<ReturnType<typeof settings>>; events: ClusterEvent[] };
 
 test('hosts of the earlier release get a history and backups, and the update is offered', async () => {
   await lose('n3');
@@ -205,7 +206,9 @@ test('the rest is updated, and what the release no longer has is removed', async
 
 test('nothing stored is lost, and the backup machine works with its old program', async () => {
   await expect.poll(settings).toMatchObject(before.settings);
-  expect(await eventsOf('n1')).toEqual(expect.arrayContaining(before.events));
+  // Of an event that several hosts have noted, a host may keep another's entry by now.
+  const events = await eventsOf('n1');
+  expect(before.events.filter((old) => !events.some((event) => isSameEvent(event, old)))).toEqual([]);
   expect(failovers).toHaveLength(3);
   for (const id of failovers) {
     const { record } = await console_.call('history.get', { clusterId: cluster.clusterId, id });
