@@ -19,7 +19,7 @@ const connectMs = 10_000;
 const argumentBytes = 200_000;
 const notFound = 127;
 /** Of the appliance's console, from its end. */
-const consoleBytes = 4096;
+const consoleBytes = 8192;
 
 /**
  * Ends guestfish ($1) and its appliance when this program asks for it, or exits for any reason, then removes
@@ -53,7 +53,7 @@ export class Guestfish {
     const folder = await mkdtemp(join(tmpdir(), 'minime-files-'));
     // Runs in the background: in its own session, with lower priority than the VMs of this host, and with
     // stderr in a file, since it would keep our pipe open forever.
-    const script = `export SHELL=/bin/sh LIBGUESTFS_TMPDIR="$1" CONSOLE_FILE="$1/console"
+    const script = `export LIBGUESTFS_TMPDIR="$1"
       mkfifo "$1/content" && exec nice setsid guestfish --listen 2>"$1/errors"`;
     const { code, stdout } = await runner.run(['sh', '-c', script, 'minime-files', folder]);
     const [, pid] = /GUESTFISH_PID=(\d+)/.exec(stdout) ?? [];
@@ -65,8 +65,6 @@ export class Guestfish {
     const guestfish = new Guestfish(runner, folder, pid);
     try {
       await guestfish.#connect();
-      // libguestfs keeps the console of the appliance to itself, unless it prints everything that it does.
-      await guestfish.run(['event', 'console', 'appliance', 'printf %s "$1" >>"$CONSOLE_FILE"']);
       return guestfish;
     } catch (error) {
       await guestfish.close();
@@ -84,11 +82,12 @@ export class Guestfish {
     return this.#diskError !== undefined;
   }
 
-  /** The last text that QEMU and the appliance have printed, without control characters. */
+  /** The last text that QEMU and the appliance have printed in verbose mode, without control characters. */
   async consoleOutput(): Promise<string> {
-    const end = ['tail', `--bytes=${consoleBytes}`, join(this.#folder, 'console')];
+    const end = ['tail', `--bytes=${consoleBytes}`, join(this.#folder, 'errors')];
     const { stdout } = await this.#runner.run(end).catch(() => ({ stdout: '' }));
     return stripVTControlCharacters(stdout)
+      .replace(/^libguestfs: .*\n/gm, '')
       .replace(/[^\n\P{Cc}]/gu, '')
       .trim();
   }

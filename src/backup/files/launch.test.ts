@@ -13,7 +13,7 @@ function launching(mayUseKvm: boolean, ...errors: Error[]) {
     consoleOutput: async () => 'Booting\nKernel panic',
     kill: async () => void steps.push('kill'),
     run: async (command) => {
-      steps.push(command.slice(0, 2).join(' '));
+      if (command[0] !== 'set-verbose') steps.push(command.slice(0, 2).join(' '));
       const error = command[0] === 'run' ? errors.shift() : undefined;
       return error === undefined ? '' : Promise.reject(error);
     },

@@ -27,7 +27,10 @@ export async function launch<T extends Appliance>(
   const timeoutMs = mayUseKvm ? limitMs.withKvm : limitMs.emulated;
   try {
     if (!mayUseKvm) await guestfish.run(['set-backend-setting', 'force_tcg', '1']);
+    // Only then does libguestfs print the console of the appliance.
+    await guestfish.run(['set-verbose', 'true']);
     await guestfish.run(['run'], { timeoutMs, signal });
+    await guestfish.run(['set-verbose', 'false']);
     return guestfish;
   } catch (error) {
     const output = await guestfish.consoleOutput();
