@@ -16,7 +16,8 @@ export async function userOf(runner: Runner, xml: string): Promise<Owner> {
       'seclabel' in each && attributesOf(each).model === 'dac' && attributesOf(each).type === 'static',
   );
   const [label] = childrenOf((seclabel?.seclabel ?? []) as Element[], 'label') ?? [];
-  const [user, group] = String(label?.['#text'] ?? '').split(':');
+  const text = label?.['#text'];
+  const [user, group] = typeof text === 'string' ? text.split(':') : [];
   const usual = await qemuOwner();
   if (user === undefined || group === undefined) return usual;
   return {

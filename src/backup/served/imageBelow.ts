@@ -58,7 +58,11 @@ export async function mustBeServed(
   for (const disk of disks) {
     try {
       const client = await NbdClient.open({ ...disk, what: 'the restore point' });
-      await client.read(0, Math.min(sectorBytes, client.size)).finally(() => client.close());
+      try {
+        await client.read(0, Math.min(sectorBytes, client.size));
+      } finally {
+        await client.close();
+      }
     } catch (error) {
       throw notReadable(error);
     }

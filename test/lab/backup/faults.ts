@@ -102,10 +102,12 @@ export function faultTests(lab: () => { site: BackupSite; guest: Recorder }): vo
       { cause: () => site.shell('kill -INT $(cat /run/backup.pid)'), says: 'was cancelled', exitCode: 1 },
       { cause: () => site.shell('kill -9 $(cat /run/backup.pid)'), exitCode: 137 },
     ];
+    // A process that is killed says nothing.
+    const said = (text?: string) => (text === undefined ? {} : { stderr: containing(text) });
+    const containing = (text: string): unknown => expect.stringContaining(text);
     for (const { cause, options = [], says, exitCode } of cases) {
       const ended = await interrupted(cause, ...options);
-      if (says !== undefined) expect(ended.stderr).toContain(says);
-      expect(ended.exitCode).toBe(exitCode);
+      expect(ended).toMatchObject({ exitCode, ...said(says) });
       await site.shell(`rm -f ${note}`);
       await expect.poll(hasJob).toBe(false);
       await guest.expectStillWriting();
