@@ -1,6 +1,5 @@
 import type { Readable } from 'node:stream';
 import type { Command } from 'commander';
-import type { HostStatus } from '../../../contract/host-api/hostState.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { orderAgent } from '../../linux/machine/agentSocket.ts';
@@ -21,6 +20,7 @@ import { readStatus } from '../status.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { emptyProgram } from './runProgram.ts';
+import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
 
 /** The streams of a command. */
@@ -53,7 +53,7 @@ export function vmclProgram(
     .option('--json', 'all of it, for programs')
     .action(async ({ json }: { json?: boolean }) => {
       const status = await readStatus(host, sectionReaders(host));
-      print(json === true ? JSON.stringify(status) : describe(status));
+      print(json === true ? JSON.stringify(status) : statusText(status));
       finish(status.errors.length === 0 ? exitCodes.done : exitCodes.partly);
     });
 
@@ -232,28 +232,4 @@ export function vmclProgram(
       finish(exitCodes.done);
     });
   return program;
-}
-
-/** A short summary for people. Programs use --json. */
-function describe({ sections, errors }: HostStatus): string {
-  const { system, cluster, vms, quorumDisks } = sections;
-  const problems = [
-    ...errors,
-    ...(system?.problems ?? []),
-    ...(cluster?.problems ?? []),
-    ...(quorumDisks?.disks ?? []).flatMap((disk) => disk.problems),
-  ];
-  const engine =
-    cluster === undefined || cluster.engine === 'none'
-      ? 'no cluster'
-      : `cluster ${cluster.name ?? '?'}: engine ${cluster.engine}, ${cluster.quorate ? 'quorate' : 'not quorate'}, ` +
-        `${cluster.members.filter(({ online }) => online).length} of ${cluster.members.length} hosts`;
-  const running = vms?.vms.filter(({ state }) => state === 'running').length ?? 0;
-  const unprotected = vms?.vms.filter(({ protection }) => !protection.protected).length ?? 0;
-  return [
-    `${system?.nodeName ?? '?'} (vmcl ${system?.vmclVersion ?? '?'})`,
-    engine,
-    `${vms?.vms.length ?? 0} VMs, ${running} running, ${unprotected} unprotected`,
-    ...problems.map(({ severity, title }) => `${severity}: ${title}`),
-  ].join('\n');
 }
