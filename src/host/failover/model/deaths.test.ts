@@ -8,6 +8,7 @@ const start = (host: string, startedAt: number, outcome?: 'running' | 'failed') 
 });
 const lost = (...losses: [string, number][]): Map<string, HostLoss> =>
   new Map(losses.map(([host, detectedAt]) => [host, { state: 'fenced', detectedAt }]));
+const gone = (state: HostLoss['state']) => new Map<string, HostLoss>([['n2', { state, detectedAt: 5000 }]]);
 
 describe('hosts that died just after they began to start a VM', () => {
   it.each([
@@ -15,6 +16,8 @@ describe('hosts that died just after they began to start a VM', () => {
     ['just after it ran', [start('n2', 1000, 'running')], lost(['n2', 50_000]), 1],
     ['long after', [start('n2', 1000, 'running')], lost(['n2', 90_000]), 0],
     ['where it had failed to start before', [start('n2', 1000, 'failed')], lost(['n2', 5000]), 0],
+    ['by a clean reboot', [start('n2', 1000, 'running')], gone('left'), 0],
+    ['when it is only silent', [start('n2', 1000, 'running')], gone('unfenced'), 0],
     ['before it was asked', [start('n2', 5000)], lost(['n2', 1000]), 0],
     ['together with another one: the power failed', [start('n2', 1000)], lost(['n2', 5000], ['n3', 5500]), 0],
   ])('%s', (_case, attempts, losses, deaths) => {

@@ -49,7 +49,9 @@ export function deathsOf(
   const add = (death: HostDeath): void => void deaths.set(`${death.host} ${death.at}`, death);
   for (const death of [...(past?.deaths ?? []), ...(vm.deaths ?? [])]) add(death);
   for (const { host, startedAt, outcome } of [...(past?.attempts ?? []), ...vm.attempts]) {
-    const at = lostAt(losses.get(host));
+    // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not die.
+    const loss = losses.get(host);
+    const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
     if (at === undefined || outcome === 'failed' || at < startedAt || at - startedAt > suspectMs) continue;
     const alone = [...losses].every(
       ([other, loss]) => other === host || Math.abs((lostAt(loss) ?? 0) - at) > togetherMs,
