@@ -43,7 +43,8 @@ export interface BoardVm {
   /** Content of the definition file. Undefined for VMs that are not started. */
   definition?: Buffer;
   tier: number;
-  phase: Phase;
+  /** Changed only by `setPhase`. */
+  readonly phase: Phase;
   host?: string;
   position?: number;
   /** Host and position in the first plan. */

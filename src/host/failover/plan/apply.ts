@@ -1,5 +1,7 @@
+import type { Log } from '../../host.ts';
 import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
 import { check } from './check.ts';
 import type { Surveyed } from './survey.ts';
@@ -43,7 +45,7 @@ export async function apply(
         explain(vm, `${found} and was left alone.`);
       }
       closeOpen(vm, now, host);
-      vm.phase = ours ? 'running' : 'elsewhere';
+      setPhase(world.log, vm, ours ? 'running' : 'elsewhere', `found running on ${host}`);
       vm.host = host;
       vm.runningAt ??= now;
       // The next tier has waited for it already, if an earlier owner started it. The clock may have been set back.
@@ -55,7 +57,7 @@ export async function apply(
       return;
     }
     case 'shut-down':
-      vm.phase = 'shut-down';
+      setPhase(world.log, vm, 'shut-down', `its owner shut it down on ${verdict.host}`);
       explain(vm, `Its owner shut it down on ${verdict.host}.`);
       delete vm.check;
       delete vm.again;
@@ -63,7 +65,7 @@ export async function apply(
       return;
     case 'coming-up':
       // Requesting the start there again waits for the one in progress and returns its result.
-      vm.phase = 'planned';
+      setPhase(world.log, vm, 'planned', `its start on ${verdict.host} is still in progress`);
       vm.host = verdict.host;
       vm.position ??= 0;
       return;
@@ -74,24 +76,24 @@ export async function apply(
         if (mayComeUpOn === undefined) return;
         if (!empty.has(mayComeUpOn)) {
           if (vm.phase !== 'down') tryLater(vm, elapsed);
-          vm.phase = 'down';
+          setPhase(world.log, vm, 'down', `it may still come up on ${mayComeUpOn}`);
           return;
         }
         delete vm.mayComeUpOn;
-        vm.phase = 'to-plan';
+        setPhase(world.log, vm, 'to-plan', `${mayComeUpOn} is confirmed to run nothing`);
         return;
       }
       const host = vm.host ?? '';
       closeOpen(vm, now, undefined, verdict.reason);
       await notes.write(homes, { what: 'lost', uuid, host, reason: verdict.reason });
-      free(vm);
+      free(world.log, vm, verdict.reason);
       if (open !== undefined) explain(vm, `${verdict.reason} It is planned again.`);
       return;
     }
     case 'announced': {
       if (vm.phase === 'down') return;
       if (vm.phase !== 'to-check') {
-        vm.phase = 'to-check';
+        setPhase(world.log, vm, 'to-check', verdict.reason);
         vm.host = verdict.host;
         delete vm.hasRun;
         vm.check = { since: elapsed, patientMs: 0 };
@@ -125,7 +127,7 @@ async function wait(
   const isMute = members.includes(host) && mute.has(host);
   const until = isMute ? ` until ${host} answers or is fenced (vmcl fence ${host})` : '';
   explain(vm, reason, `So it is not started anywhere else${until}.`);
-  vm.phase = 'down';
+  setPhase(world.log, vm, 'down', reason);
   vm.mayComeUpOn = host;
   tryLater(vm, elapsed);
   await notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason });
@@ -147,13 +149,13 @@ export function closeOpen(vm: BoardVm, now: number, but: string | undefined, rea
  * Withdraws the plan for a VM that was not started by it. If an earlier owner had requested its start on that
  * host, it must be found out first what became of that.
  */
-export function unplan(vm: BoardVm, check: NonNullable<BoardVm['check']>): void {
+export function unplan(log: Log, vm: BoardVm, check: NonNullable<BoardVm['check']>): void {
   const isRequested = vm.attempts.some(({ host, outcome }) => host === vm.host && outcome === undefined);
   if (!isRequested) {
-    free(vm);
+    free(log, vm, 'its plan is withdrawn');
     return;
   }
-  vm.phase = 'to-check';
+  setPhase(log, vm, 'to-check', `an earlier owner requested its start on ${vm.host}`);
   vm.check = { ...check };
 }
 
@@ -161,16 +163,16 @@ export function unplan(vm: BoardVm, check: NonNullable<BoardVm['check']>): void 
  * Marks a VM as running nowhere, so that it gets a host. A VM without a trusted definition is refused
  * instead.
  */
-export function free(vm: BoardVm): void {
+export function free(log: Log, vm: BoardVm, why: string): void {
   if (vm.host !== undefined) vm.lostFrom = vm.host;
   delete vm.host;
   delete vm.hasRun;
   delete vm.check;
   delete vm.mayComeUpOn;
   if (vm.definition === undefined) {
-    vm.phase = 'refused';
+    setPhase(log, vm, 'refused', 'it has no definition that can be trusted');
     explain(vm, 'There is no definition of it that can be trusted.');
     return;
   }
-  vm.phase = 'to-plan';
+  setPhase(log, vm, 'to-plan', why);
 }

@@ -3,6 +3,7 @@ import type { HostLoss } from '../../../contract/host-api/survey.ts';
 import type { BoardVm } from '../model/board.ts';
 import { bringsHostsDown, deathsOf, diedOf } from '../model/deaths.ts';
 import { hasCrashed, nextRestartAt, recentCrashes } from '../model/ends.ts';
+import { setPhase } from '../model/phase.ts';
 import { vmBringsHostsDown, vmCrashesRepeatedly } from '../model/problems.ts';
 import { explain, type RoundState, report } from '../model/roundState.ts';
 
@@ -19,7 +20,7 @@ export async function holdBack(state: RoundState, mine: readonly BoardVm[]): Pro
     if (finding === undefined) continue;
     report(state, finding);
     explain(vm, finding.title);
-    vm.phase = 'down';
+    setPhase(state.world.log, vm, 'down', finding.title);
     vm.heldBack = true;
     delete vm.again;
     await state.notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason: finding.title });
@@ -72,7 +73,7 @@ function crashesRepeatedly({ world, past, policy }: RoundState, vm: BoardVm): Fi
     vm,
     `That happened ${vm.ends.length} times within an hour, so there is a pause before the next start.`,
   );
-  vm.phase = 'down';
+  setPhase(world.log, vm, 'down', 'it crashed, and its next start is not due yet');
   const elapsed = world.clock.elapsed();
   vm.again = { since: vm.again?.since ?? elapsed, at: elapsed + at - now };
   return undefined;

@@ -1,6 +1,8 @@
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
+import type { Log } from '../../host.ts';
 import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import { peerSilent, waitingForRejoin } from '../model/problems.ts';
 import { changed, clear, explain, type RoundState, report } from '../model/roundState.ts';
 import { runsNothing } from '../read/fates.ts';
@@ -212,7 +214,7 @@ async function placeAll(state: RoundState, mine: readonly BoardVm[], surveyed: S
     const vm = byUuid.get(one.uuid);
     return vm === undefined ? [] : [{ vm, one }];
   });
-  for (const { vm, one } of changes) enter(vm, one, world.clock.elapsed());
+  for (const { vm, one } of changes) enter(world.log, vm, one, world.clock.elapsed());
   await Promise.all([...state.losses.keys()].map((home) => noteHome(home)));
 
   async function noteHome(home: string): Promise<void> {
@@ -229,9 +231,9 @@ async function placeAll(state: RoundState, mine: readonly BoardVm[], surveyed: S
   }
 }
 
-function enter(vm: BoardVm, placed: Placed, now: number): void {
+function enter(log: Log, vm: BoardVm, placed: Placed, now: number): void {
   if (placed.outcome === 'down') {
-    vm.phase = 'down';
+    setPhase(log, vm, 'down', 'no host can take it');
     vm.noHost = true;
     if (placed.final === true) delete vm.again;
     else tryLater(vm, now);
@@ -239,7 +241,7 @@ function enter(vm: BoardVm, placed: Placed, now: number): void {
     return;
   }
   const { host, position } = placed;
-  vm.phase = 'planned';
+  setPhase(log, vm, 'planned', `it gets position ${position} on ${host}`);
   vm.host = host;
   vm.position = position;
   delete vm.noHost;

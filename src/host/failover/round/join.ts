@@ -2,10 +2,12 @@ import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import type { Log } from '../../host.ts';
 import type { JournalEvent } from '../../quorum-disk/journalEvents.ts';
 import type { JournalState } from '../../quorum-disk/replay.ts';
 import { type BoardVm, homeOf, runsSomewhere } from '../model/board.ts';
 import { diedOf } from '../model/deaths.ts';
+import { setPhase } from '../model/phase.ts';
 import { definitionsOutdated, diskUnreadable, notHandedOver } from '../model/problems.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, type RoundState, report } from '../model/roundState.ts';
@@ -96,7 +98,7 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
   const restarted = read.some(({ contents }) => contents.view.journal?.owners.at(-1)?.host === world.self);
   const check = { since: world.clock.elapsed(), patientMs: restarted ? restartPatientMs : 0 };
   const up = [...state.losses].flatMap(([home, { state: is }]) => (is === 'member' ? [home] : []));
-  state.vms = merge(state.vms, vms, { check, up });
+  state.vms = merge(state.world.log, state.vms, vms, { check, up });
   await finishHandovers(state, read);
   changed(state);
 }
@@ -137,6 +139,7 @@ async function closeRecord(state: RoundState, journal: JournalState): Promise<vo
  * them.
  */
 function merge(
+  log: Log,
   before: readonly BoardVm[],
   arrived: readonly BoardVm[],
   { check, up }: { check: NonNullable<BoardVm['check']>; up: readonly string[] },
@@ -158,16 +161,18 @@ function merge(
     for (const home of vm.handed) old.handed.add(home);
     const cameToRun = runsSomewhere(old) || old.phase === 'handed';
     if (cameToRun && vm.homes.includes(old.host ?? '')) {
+      setPhase(log, old, vm.phase, `it no longer runs on ${old.host}`);
       hasStopped(old, vm, up.includes(old.host ?? ''));
       continue;
     }
     const idle = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
     if (idle && (vm.phase === 'to-plan' || vm.phase === 'to-check')) {
+      setPhase(log, old, vm.phase, `the quorum disk of ${vm.homes[0]} wants it too`);
       Object.assign(old, { ...vm, homes: [...new Set([...vm.homes, ...old.homes])], reasons: old.reasons });
     }
   }
   if (fresh.length > 0) {
-    for (const vm of kept) if (vm.phase === 'planned') unplan(vm, check);
+    for (const vm of kept) if (vm.phase === 'planned') unplan(log, vm, check);
   }
   return [...kept, ...fresh].sort((a, b) => a.tier - b.tier);
 }

@@ -1,5 +1,6 @@
 import type { Handover } from '../hand-over/handover.ts';
 import { type BoardVm, homesToHandOver, isSettled } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { clear, explain, type RoundState } from '../model/roundState.ts';
 import { announce } from '../plan/announce.ts';
@@ -44,7 +45,7 @@ function release(state: RoundState, vm: BoardVm): void {
   delete vm.heldBack;
   delete vm.mayComeUpOn;
   if (isSettled(vm)) return;
-  vm.phase = 'down';
+  setPhase(state.world.log, vm, 'down', `the quorum disk of ${vm.homes[0]} moved to another host`);
   explain(vm, `The quorum disk of ${vm.homes[0]} was moved to another host, which continues.`);
 }
 
@@ -62,13 +63,13 @@ export async function replanLost(state: RoundState, handover: Handover): Promise
   for (const vm of vms) {
     const { host, phase } = vm;
     if (host === undefined || !doubtful.includes(host)) continue;
-    if (phase === 'planned') unplan(vm, { since: world.clock.elapsed(), patientMs: 0 });
+    if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
     if (!empty.has(host) || homesToHandOver(vm).length === 0) continue;
     found = true;
     handover.forget(vm);
     explain(vm, `${host} died before it was handed over to it.`);
     await notes.write(vm.homes, { what: 'lost', uuid: vm.uuid, host, reason: `${host} is down.` });
-    free(vm);
+    free(world.log, vm, `${host} died before the handover`);
   }
   return found;
 }

@@ -155,7 +155,7 @@ export class Round {
     this.#end.reopen();
     // Since the last run ended, nothing was announced, and others may have planned.
     const check = { since: world.clock.elapsed(), patientMs: 0 };
-    for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(vm, check);
+    for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(this.#state.world.log, vm, check);
     this.yieldsToNewFailure = false;
     this.#cutShort = true;
     this.#state.runs = true;

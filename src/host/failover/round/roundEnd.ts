@@ -1,5 +1,6 @@
 import { endDrill } from '../../history/drillMark.ts';
 import { homesToHandOver, isSettled } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import { changed, type RoundState, recordNow } from '../model/roundState.ts';
 import type { RoundOptions } from './beginRound.ts';
 import { EndNotifier } from './endNews.ts';
@@ -90,7 +91,7 @@ export class RoundEnd {
     if (now - this.#retriedAt < retryMs) return true;
     this.#retriedAt = now;
     for (const vm of waiting) {
-      vm.phase = 'to-plan';
+      setPhase(state.world.log, vm, 'to-plan', 'silent hosts may have room by now');
       vm.reasons = [];
     }
     return true;

@@ -3,6 +3,7 @@ import type { JournalEvent } from '../../quorum-disk/journalEvents.ts';
 import { isWaiting, tryLater } from '../model/again.ts';
 import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
 import { diedOf } from '../model/deaths.ts';
+import { setPhase } from '../model/phase.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
 import { closeOpen } from '../plan/apply.ts';
@@ -65,14 +66,17 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   if (able.length < due.length) changed(state);
   if (able.length === 0 && missing.length === 0) return isOver;
   await reopenJournals(state);
-  for (const vm of missing)
-    Object.assign(vm, { phase: 'to-check', hasRun: true, check: { since: now, patientMs: 0 } });
+  for (const vm of missing) {
+    setPhase(world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
+    vm.hasRun = true;
+    vm.check = { since: now, patientMs: 0 };
+  }
   for (const vm of able) {
     vm.reasons = [];
     vm.excluded = [];
     vm.attempts = vm.attempts.slice(-keptAttempts);
     const { mayComeUpOn: host } = vm;
-    vm.phase = host === undefined ? 'to-plan' : 'to-check';
+    setPhase(world.log, vm, host === undefined ? 'to-plan' : 'to-check', 'it is tried again');
     if (host === undefined) continue;
     vm.host = host;
     vm.check = { since: now, patientMs: 0 };
@@ -144,7 +148,7 @@ async function withdraw(state: RoundState): Promise<boolean> {
   );
   const over = down.filter(({ uuid }) => !wanted.has(uuid));
   for (const vm of over) {
-    vm.phase = 'not-wanted';
+    setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
     vm.reasons = ['It was shut down or removed since.'];
     delete vm.again;
     changed(state);

@@ -1,5 +1,6 @@
 import { recheckOnly } from '../../state/retries.ts';
 import type { BoardVm } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import type { RoundState } from '../model/roundState.ts';
 
 /** True if it is down and could be started. Whatever keeps it down, an admin may want it to run. */
@@ -26,7 +27,7 @@ export async function takeAdminRequests({ world, vms }: RoundState): Promise<boo
     if (on === '') delete vm.chosen;
     else vm.chosen = on;
     if (vm.phase === 'to-plan') continue;
-    vm.phase = 'down';
+    setPhase(world.log, vm, 'down', 'an admin asked to try it again');
     const elapsed = world.clock.elapsed();
     vm.again = { since: vm.again?.since ?? elapsed, at: elapsed };
   }

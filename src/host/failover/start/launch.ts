@@ -1,6 +1,7 @@
 import type { StartAttempt } from '../../../contract/cluster/failover.ts';
 import { tryLater } from '../model/again.ts';
 import { type BoardVm, homeOf } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
 import { exclusionText } from '../read/wanted.ts';
 import { dropGoneDisks } from '../round/losses.ts';
@@ -26,11 +27,11 @@ export async function launch(state: RoundState, vm: BoardVm, mayStart: () => boo
   // A start that a previous owner requested: asking again does not make it another start.
   const open = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
   const attempt: StartAttempt = open ?? { host, startedAt: Math.floor(world.clock.now()) };
-  vm.phase = 'starting';
+  setPhase(world.log, vm, 'starting', `on ${host}`);
   const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
   if (!isOurs || !mayStart()) {
     // Journaled but never requested: the next owner will find that it runs nowhere.
-    vm.phase = 'planned';
+    setPhase(world.log, vm, 'planned', 'this host may no longer start it');
     // If the disk has moved, the next owner does not know of this start, and may be making its own.
     if (!isOurs) await dropGoneDisks(state);
     return;
@@ -66,7 +67,7 @@ async function settle(
   switch (result.outcome) {
     case 'running':
       end('running');
-      vm.phase = 'running';
+      setPhase(world.log, vm, 'running', `started on ${host}`);
       vm.runningAt = now;
       vm.upSince = elapsed;
       delete vm.again;
@@ -76,21 +77,21 @@ async function settle(
       end('failed', result.reason);
       exclude(vm, host, 'failed', result.reason);
       await notes.write(homes, { what: 'failed', uuid, host, reason: result.reason });
-      vm.phase = 'to-plan';
+      setPhase(world.log, vm, 'to-plan', `its start failed on ${host}`);
       return;
     case 'hung':
       end('hung', result.reason);
       await notes.write(homes, { what: 'hung', uuid, host, reason: result.reason, stopped: result.stopped });
       if (result.stopped) {
         exclude(vm, host, 'hung', result.reason);
-        vm.phase = 'to-plan';
+        setPhase(world.log, vm, 'to-plan', `its start hung on ${host} and was stopped`);
         return;
       }
       explain(
         vm,
         `Its start on ${host} hangs and may still succeed, so it is not tried elsewhere: ${result.reason}`,
       );
-      vm.phase = 'down';
+      setPhase(world.log, vm, 'down', `its start hangs on ${host}`);
       vm.mayComeUpOn = host;
       tryLater(vm, elapsed);
       return;
@@ -107,18 +108,18 @@ async function settle(
         remedy: `Check that the cluster key is the same on ${host}, and who can write to the shared storage.`,
       });
       await notes.write(homes, { what: 'refused', uuid, reason: result.reason });
-      vm.phase = 'refused';
+      setPhase(world.log, vm, 'refused', `${host} refused its definition`);
       return;
     case 'late': {
       const reason = `It was asked too late to start it.`;
       end('failed', reason);
       await notes.write(homes, { what: 'lost', uuid, host, reason });
-      vm.phase = 'to-plan';
+      setPhase(world.log, vm, 'to-plan', `the request reached ${host} too late`);
       return;
     }
     case 'unknown':
       explain(vm, `${host} did not report the result of its start: ${result.reason}`);
-      vm.phase = 'to-check';
+      setPhase(world.log, vm, 'to-check', `${host} did not report the result`);
       vm.check = { since: elapsed, patientMs };
   }
 }
