@@ -19,7 +19,7 @@ const next: Readonly<Record<Phase, readonly Phase[]>> = {
   handed: readAgain,
   'shut-down': freed,
   down: [...found, 'to-plan', 'to-check', 'not-wanted'],
-  refused: ['to-plan', 'to-check'],
+  refused: ['to-plan', 'to-check', 'not-wanted'],
   'not-wanted': ['to-plan', 'to-check', 'down'],
 };
 
