@@ -24,13 +24,15 @@ export function libvirtDisks(host: Host, runner: Runner): VmDisks {
       if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name });
       const scratchFolder = options.scratchFolder ?? (await scratchDisk(host));
       await mustHaveRoom(scratchFolder ?? libvirtPaths.state, options.reserve);
-      if (scratchFolder !== undefined) {
-        const { mustReach, userOf } = await import('../qemu/qemuUser.ts');
-        const user = await userOf(runner, await virsh.run(['dumpxml', uuid, '--inactive']));
-        await mustReach(runner, user, scratchFolder);
-      }
       const chosen = scratchFolder === undefined ? {} : { scratchFolder };
-      const begin = () => beginJob({ host, virsh }, uuid, { ...options, ...chosen });
+      const begin = async (): ReturnType<typeof beginJob> => {
+        if (scratchFolder !== undefined) {
+          const { mustReach, userOf } = await import('../qemu/qemuUser.ts');
+          const user = await userOf(runner, await virsh.run(['dumpxml', uuid, '--inactive']));
+          await mustReach(runner, user, scratchFolder);
+        }
+        return await beginJob({ host, virsh }, uuid, { ...options, ...chosen });
+      };
       const waiting = { waitS: moveWaitS, occupied: leaving(name) };
       return await exclusivelyOr(host, `snapshots-${uuid}`, waiting, begin);
     },
