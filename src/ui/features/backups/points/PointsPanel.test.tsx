@@ -90,5 +90,6 @@ it('has one place for each of 300 restore points, and also lists them', async ()
   expect(slider.max).toBe('300');
   fireEvent.click(screen.getByRole('button', { name: 'List' }));
   const table = screen.getByRole('grid', { name: 'Restore points of erp-db' });
-  expect(within(table).getAllByRole('row')).toHaveLength(302);
+  // A query by role would compute the style of every cell.
+  expect(table.querySelectorAll('tr')).toHaveLength(302);
 });
