@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { sshdPackages } from '../../electron/console/ssh/testing/prerequisites.ts';
 import { chromiumPackages, chromiumPath, headlessPath } from '../../test/e2e/prerequisites.ts';
+import { machinePackages } from '../../test/lab/machines/prerequisites.ts';
 import { missingPackages, unsuitable } from '../../test/lab/prerequisites.ts';
 import { install, isDebian, notInstalled } from './debian.ts';
 import type { Need } from './suites.ts';
@@ -17,7 +18,7 @@ const findMissing: Record<Need, () => Promise<string[]>> = {
   chromium: () => notInstalled(chromiumPackages),
   // Reads the file systems in restore points.
   guestfish: () => notInstalled(['guestfish', 'qemu-utils', 'fdisk', 'kmod']),
-  machines: missingPackages,
+  machines: () => notInstalled(machinePackages),
 };
 
 /** What this machine would have to be to meet the need. Undefined if it is. */

@@ -231,6 +231,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
+    name: 'machines',
+    needs: ['machines'],
+    runs: [lab('machines')],
+    minutes: 6,
+    guards: ['src/backup/boot', 'src/backup/served', 'src/backup/reader', 'test/lab/machines'],
+  },
+  {
     name: 'debian-12',
     needs: ['lab', 'sshd'],
     runs: [lab('olderRelease')],
