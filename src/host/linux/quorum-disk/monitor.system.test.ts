@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -70,7 +70,9 @@ describe('the monitor of a quorum disk', { timeout: 60_000 }, () => {
     // A stop at this moment does not finish until the storage answers, but the mount disappears at once.
     const stop = spawn('umount', [disks.folderOf('n1')]);
     const ended = once(stop, 'exit');
-    await expect.poll(() => monitor().status).toBe(7);
+    // Not by the monitor: its namespace has a copy of the mount, and would be the last to release it.
+    await expect.poll(() => readFile('/proc/self/mounts', 'utf8')).not.toContain(disks.folderOf('n1'));
+    expect(monitor().status).toBe(7);
     await expect(disks.unmount('n1')).rejects.toMatchObject({ kind: 'busy' });
     storage.end();
     expect(await ended).toEqual([0, null]);
