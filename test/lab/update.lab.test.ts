@@ -217,7 +217,7 @@ test('nothing stored is lost, and the backup machine works with its old program'
   await backUp();
   for (const { folder } of cluster.repositories)
     await lab.exec('n1', [hostPaths.command, 'backup', 'verify', '--repository', folder]);
-  const there = await lab.exec(backupMachine, ['cat', '/root/.minime/vmcl.cjs']);
+  const there = await lab.exec(backupMachine, ['sh', '-c', 'cat /root/.minime/vmcl*.cjs']);
   expect(there === (await readFile(earlierProgram, 'utf8')), 'it has the old program').toBe(true);
 });
 
