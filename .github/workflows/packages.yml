@@ -2,7 +2,7 @@ name: Packages
 
 on:
   push:
-    tags: ['v*']
+    tags: ["v*"]
 
 permissions:
   contents: read
@@ -35,7 +35,7 @@ jobs:
       - run: npm run package -- ${{ matrix.target }} --publish never
         env:
           # There is no certificate: the packages are not signed.
-          CSC_IDENTITY_AUTO_DISCOVERY: 'false'
+          CSC_IDENTITY_AUTO_DISCOVERY: "false"
       - if: runner.os == 'Linux'
         run: npm run deb && npm pack --pack-destination dist
       - uses: actions/upload-artifact@v4

@@ -58,7 +58,9 @@ test('every restore point holds what the guest had written, restored by Minime o
 
 faultTests(() => ({ site, guest }));
 diskKindTests(() => site);
-describe('with QEMU as its own user', () => qemuUserTests(() => site));
+describe('with QEMU as its own user', () => {
+  qemuUserTests(() => site);
+});
 
 test('a stopped VM is backed up with its UEFI variables, and restored with them as a new VM', async () => {
   await site.lab.addVm(site.host, { name: 'uefi', nvram: true });

@@ -1,5 +1,4 @@
 import { type Program, runNode } from './program.ts';
-import { productSources } from './sources.ts';
 
 /** What a help text offers. */
 interface Offered {
@@ -30,11 +29,9 @@ export function offeredBy(help: string): Offered {
   };
 }
 
-/** The present help text of a command of `vmcl`, or of the web shell. */
+/** The present help text of a command of `vmcl`, or of the console: `minime`, which 0.1.0 started with `npm start`. */
 export async function helpOf(program: Program, command: string): Promise<string> {
   const [name, ...words] = command.split(' ');
   if (name === 'vmcl') return (await program.run(...words, '--help')).stdout;
-  const shell = productSources().find(({ text }) => text.includes(`new Command('${name}')`));
-  if (shell === undefined) throw new Error(`No source file defines the command ${name}.`);
-  return (await runNode(['--import', 'tsx', shell.path, '--help'])).stdout;
+  return (await runNode(['--import', 'tsx', 'scripts/start/minime.ts', '--help'])).stdout;
 }

@@ -65,8 +65,10 @@ describe.each(Release.all())('what $version offered', (release) => {
 
   test.each(release.names('help'))('flags, choices and arguments of %s', async (name) => {
     const { required, possible, ...then } = offeredBy(release.text(`help/${name}`));
-    const now = offeredBy(await helpNow(then.command));
-    expect(lost(now, then)).toEqual([]);
+    // Only the help of 0.1.0 had this name. There was no such command.
+    const command = then.command === 'minime-web' ? 'minime' : then.command;
+    const now = offeredBy(await helpNow(command));
+    expect(lost(now, { ...then, command })).toEqual([]);
     expect(now.required).toBeLessThanOrEqual(required);
     expect(now.possible).toBeGreaterThanOrEqual(possible);
   });
