@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { version as current } from '../../package.json' with { type: 'json' };
 import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
@@ -87,12 +88,16 @@ async function guests(): Promise<Guests> {
 }
 
 const failovers: string[] = [];
+/** A VM is left down if two hosts fail within this time after they started it: it may be the cause. */
+const suspectMs = 60_000;
+let lastStartAt = 0;
 
 /**
  * Cuts the power of a host, and boots it again. Its VMs must restart once on others, and all others not notice.
  * Resolves with the owners of the failover.
  */
 async function lose(host: string): Promise<string[]> {
+  await sleep(Math.max(0, lastStartAt + suspectMs - Date.now()));
   const before = await guests();
   // The lab writes this file anew at each boot, without the key of the backups.
   const keysPath = '/root/.ssh/authorized_keys';
@@ -105,6 +110,7 @@ async function lose(host: string): Promise<string[]> {
     since,
   });
   failovers.push(record.id);
+  lastStartAt = Math.max(...record.vms.flatMap(({ attempts }) => attempts.map(({ startedAt }) => startedAt)));
   await lab.boot(host);
   await lab.exec(host, ['tee', keysPath], { stdin: keys });
   await console_.until('all hosts are healthy', (now) => isHealthy(now, hostNames.length), returnMs);

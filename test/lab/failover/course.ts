@@ -74,8 +74,9 @@ function courseOfRecord({ kind, failed, times, fencing, vms, findings }: Failove
     .flatMap(({ name, attempts }) => attempts.map((attempt) => ({ ...attempt, name })))
     .toSorted((a, b) => a.startedAt - b.startedAt);
   return [
-    `${kind} of ${failed.join(' ')}: ${steps.map(([step]) => step).join(', ')}`,
-    `fenced: ${Object.keys(fencing).join(' ')}`,
+    // Of hosts that are lost together, any may be the first.
+    `${kind} of ${failed.toSorted().join(' ')}: ${steps.map(([step]) => step).join(', ')}`,
+    `fenced: ${Object.keys(fencing).toSorted().join(' ')}`,
     `started: ${starts.map(({ name, host, outcome = '' }) => `${name} on ${host} ${givenUp.has(outcome) ? 'given up' : outcome}`).join(', ')}`,
     ...vms.map(courseOfVm).toSorted(),
     ...findings
