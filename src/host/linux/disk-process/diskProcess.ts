@@ -24,6 +24,8 @@ interface Waiting {
  * the quorum disks more often than this.
  */
 const idleMs = 20_000;
+/** On a busy host the process may take long to start, which says nothing about the disk. */
+const startMs = 60_000;
 
 /**
  * Accesses the files of one disk through a separate process. A call to dead storage never returns, and not
@@ -39,6 +41,8 @@ export class DiskProcess {
   readonly #waiting = new Map<number, Waiting>();
   #last = 0;
   #idle: NodeJS.Timeout | undefined;
+  /** True once the process has sent its first message. */
+  #isReady = false;
 
   constructor(options: DiskProcessOptions) {
     this.#options = options;
@@ -62,7 +66,7 @@ export class DiskProcess {
     const id = ++this.#last;
     clearTimeout(this.#idle);
     return new Promise((resolve, reject) => {
-      const limit = timeLimit(this.#options.limitMs, () => this.#leave(child));
+      const limit = this.#limit(child);
       this.#waiting.set(id, { resolve: (value) => resolve(value as never), reject, limit });
       child.send({ id, call, given } satisfies Request, (error) => {
         if (error !== null) this.#ended(child);
@@ -81,6 +85,15 @@ export class DiskProcess {
   #begin(): ChildProcess {
     const child = this.#options.start();
     this.#child = child;
+    this.#isReady = false;
+    child.once('message', () => {
+      if (this.#child !== child) return;
+      this.#isReady = true;
+      for (const waiting of this.#waiting.values()) {
+        waiting.limit.cancel();
+        waiting.limit = this.#limit(child);
+      }
+    });
     child.on('message', (answer) => this.#answered(answer as Answer));
     child.on('exit', () => this.#ended(child));
     child.on('error', () => this.#ended(child));
@@ -88,6 +101,10 @@ export class DiskProcess {
     child.unref();
     child.channel?.unref();
     return child;
+  }
+
+  #limit(child: ChildProcess): Waiting['limit'] {
+    return timeLimit(this.#isReady ? this.#options.limitMs : startMs, () => this.#leave(child));
   }
 
   #answered(answer: Answer): void {

@@ -95,4 +95,6 @@ export function serveFiles(): void {
   };
   process.on('message', (request) => void answer(request as Request));
   process.on('disconnect', () => process.exit());
+  // No call has this number. From now on, a call that takes long is the fault of the disk.
+  process.send?.({ id: 0, value: undefined } satisfies Answer);
 }
