@@ -185,6 +185,12 @@ function properties(spec: DeploymentSpec, timing: SbdTiming): XmlElement[] {
     'stonith-enabled': 'true',
     'stonith-timeout': `${stonithTimeoutS(spec, timing)}s`,
     'no-quorum-policy': 'stop',
+    // After ten failed fencings, Pacemaker tries again only at this interval, by default 15 minutes.
+    'cluster-recheck-interval': '60s',
+    // A host that learns of its own fencing is reset. By default it would only stop Pacemaker, and its VMs would run on.
+    'fence-reaction': 'panic',
+    // Hosts that fail together are fenced together. Before Pacemaker 3.0 that is not the default.
+    'concurrent-fencing': 'true',
     // Without a poison-pill disk, a host resets itself by its watchdog. The others treat it as off after this
     // time.
     ...(spec.fencing.method === 'sbd-watchdog'
@@ -206,6 +212,8 @@ function fenceResources(spec: DeploymentSpec): XmlElement[] {
           sbd_path: hostPaths.sbdReadBack,
           // Pacemaker itself tries again. An admin who confirms that the host is off would wait for both.
           retry_on: '0',
+          // Poison pills for several hosts are written at the same time.
+          pcmk_action_limit: '-1',
           ...fenceDelay(spec),
         }),
       ];
@@ -244,6 +252,8 @@ function fenceConstraints(spec: DeploymentSpec): XmlElement[] {
 function stonith(id: string, type: string, parameters: Record<string, string>): XmlElement {
   return element('primitive', { id, class: 'stonith', type }, [
     attributes('instance_attributes', id, parameters),
+    // Otherwise a device that has failed to start stays stopped after its repair.
+    attributes('meta_attributes', id, { 'failure-timeout': '120s' }),
     element('operations', {}, [operation(id, 'monitor', { interval: '60s', timeout: '60s' })]),
   ]);
 }

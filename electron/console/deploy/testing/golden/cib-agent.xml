@@ -4,6 +4,9 @@
       <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true"/>
       <nvpair id="cib-bootstrap-options-stonith-timeout" name="stonith-timeout" value="60s"/>
       <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop"/>
+      <nvpair id="cib-bootstrap-options-cluster-recheck-interval" name="cluster-recheck-interval" value="60s"/>
+      <nvpair id="cib-bootstrap-options-fence-reaction" name="fence-reaction" value="panic"/>
+      <nvpair id="cib-bootstrap-options-concurrent-fencing" name="concurrent-fencing" value="true"/>
     </cluster_property_set>
   </crm_config>
   <nodes/>
@@ -16,6 +19,9 @@
         <nvpair id="fence-n1-instance_attributes-password" name="password" value="(secret)"/>
         <nvpair id="fence-n1-instance_attributes-pcmk_host_list" name="pcmk_host_list" value="n1"/>
       </instance_attributes>
+      <meta_attributes id="fence-n1-meta_attributes">
+        <nvpair id="fence-n1-meta_attributes-failure-timeout" name="failure-timeout" value="120s"/>
+      </meta_attributes>
       <operations>
         <op id="fence-n1-monitor" name="monitor" interval="60s" timeout="60s"/>
       </operations>
@@ -28,6 +34,9 @@
         <nvpair id="fence-n2-instance_attributes-password" name="password" value="(secret)"/>
         <nvpair id="fence-n2-instance_attributes-pcmk_host_list" name="pcmk_host_list" value="n2"/>
       </instance_attributes>
+      <meta_attributes id="fence-n2-meta_attributes">
+        <nvpair id="fence-n2-meta_attributes-failure-timeout" name="failure-timeout" value="120s"/>
+      </meta_attributes>
       <operations>
         <op id="fence-n2-monitor" name="monitor" interval="60s" timeout="60s"/>
       </operations>
@@ -39,6 +48,9 @@
         <nvpair id="fence-n3-instance_attributes-ip" name="ip" value="10.9.0.3"/>
         <nvpair id="fence-n3-instance_attributes-pcmk_host_list" name="pcmk_host_list" value="n3"/>
       </instance_attributes>
+      <meta_attributes id="fence-n3-meta_attributes">
+        <nvpair id="fence-n3-meta_attributes-failure-timeout" name="failure-timeout" value="120s"/>
+      </meta_attributes>
       <operations>
         <op id="fence-n3-monitor" name="monitor" interval="60s" timeout="60s"/>
       </operations>

@@ -4,6 +4,9 @@
       <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true"/>
       <nvpair id="cib-bootstrap-options-stonith-timeout" name="stonith-timeout" value="60s"/>
       <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop"/>
+      <nvpair id="cib-bootstrap-options-cluster-recheck-interval" name="cluster-recheck-interval" value="60s"/>
+      <nvpair id="cib-bootstrap-options-fence-reaction" name="fence-reaction" value="panic"/>
+      <nvpair id="cib-bootstrap-options-concurrent-fencing" name="concurrent-fencing" value="true"/>
     </cluster_property_set>
   </crm_config>
   <nodes/>
@@ -13,8 +16,12 @@
         <nvpair id="fence-sbd-instance_attributes-devices" name="devices" value="/dev/disk/by-id/sbd"/>
         <nvpair id="fence-sbd-instance_attributes-sbd_path" name="sbd_path" value="/usr/lib/minime/sbd-read-back"/>
         <nvpair id="fence-sbd-instance_attributes-retry_on" name="retry_on" value="0"/>
+        <nvpair id="fence-sbd-instance_attributes-pcmk_action_limit" name="pcmk_action_limit" value="-1"/>
         <nvpair id="fence-sbd-instance_attributes-pcmk_delay_base" name="pcmk_delay_base" value="n1:5s;n2:0s"/>
       </instance_attributes>
+      <meta_attributes id="fence-sbd-meta_attributes">
+        <nvpair id="fence-sbd-meta_attributes-failure-timeout" name="failure-timeout" value="120s"/>
+      </meta_attributes>
       <operations>
         <op id="fence-sbd-monitor" name="monitor" interval="60s" timeout="60s"/>
       </operations>

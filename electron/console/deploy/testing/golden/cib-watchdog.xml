@@ -4,6 +4,9 @@
       <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true"/>
       <nvpair id="cib-bootstrap-options-stonith-timeout" name="stonith-timeout" value="60s"/>
       <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="stop"/>
+      <nvpair id="cib-bootstrap-options-cluster-recheck-interval" name="cluster-recheck-interval" value="60s"/>
+      <nvpair id="cib-bootstrap-options-fence-reaction" name="fence-reaction" value="panic"/>
+      <nvpair id="cib-bootstrap-options-concurrent-fencing" name="concurrent-fencing" value="true"/>
       <nvpair id="cib-bootstrap-options-stonith-watchdog-timeout" name="stonith-watchdog-timeout" value="10s"/>
     </cluster_property_set>
   </crm_config>
