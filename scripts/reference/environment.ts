@@ -19,6 +19,10 @@ export const variables: Readonly<Record<string, readonly [readBy: string, meanin
     'the console, on hosts',
     'Not for you to set: the console marks the commands that it runs with it, so that it cancels no other process.',
   ],
+  MINIME_HEARTBEAT_ROOT: [
+    'the heartbeat of a host',
+    'Not for you to set: in tests, a folder that stands for `/`.',
+  ],
 };
 
 export const environmentPage = (): string =>

@@ -7,7 +7,7 @@ import { install, isDebian, notInstalled } from './debian.ts';
 import type { Need } from './suites.ts';
 
 const systemPackages = [
-  ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils'],
+  ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
   ...['openssh-client', 'procps', 'systemd', 'mount', 'python3'],
 ];
 

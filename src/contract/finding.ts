@@ -21,6 +21,8 @@ export const findingSchema = z.object({
   remedy: z.string().optional(),
   /** A command for the remedy, ready to be run as root on a host. */
   command: z.string().optional(),
+  /** Timeouts of a deployment that the check has found to be safe, and that are shorter than the chosen ones. */
+  offers: z.object({ tokenMs: z.number().optional(), watchdogS: z.number().optional() }).optional(),
   /**
    * VMs that should run and are down, if the finding is about them. The admin can start them now or leave
    * them off. `isLost`: its disk or its definition is gone, so it can only be restored from a backup.

@@ -70,6 +70,13 @@ export function endStall(cluster: EmbeddedCluster, home: string): void {
   disk.stall = undefined;
 }
 
+/** Hosts whose engine starts meanwhile get no Pacemaker, and no host can be fenced. */
+export function setPoisonPillDisk(cluster: EmbeddedCluster, isThere: boolean): void {
+  if (cluster.engine.sbd.hasDisk === isThere) return;
+  cluster.engine.sbd.setDisk(isThere);
+  cluster.engine.settle();
+}
+
 export function cutPath(cluster: EmbeddedCluster, host: string, home: string): void {
   diskOf(cluster, home).noPathFrom.add(host);
 }

@@ -20,6 +20,7 @@ import { describedHost, describedVm } from './world/described.ts';
 import type { Domain } from './world/domains.ts';
 import type { EmbeddedHost } from './world/embeddedHost.ts';
 import { Guests } from './world/guests.ts';
+import { Heartbeats } from './world/heartbeats.ts';
 import { MovingLoad } from './world/load.ts';
 import { linkCount, Network } from './world/network.ts';
 import { Power } from './world/power.ts';
@@ -36,6 +37,7 @@ export class EmbeddedCluster {
   readonly network = new Network();
   readonly guests = new Guests();
   readonly engine: EmbeddedEngine;
+  readonly heartbeats: Heartbeats;
   readonly agents: HostAgents;
   readonly hostFiles: HostFiles;
   readonly folders: WorldFolders;
@@ -86,10 +88,12 @@ export class EmbeddedCluster {
       links: linkCount,
       configured: () => this.bare?.configured ?? true,
       fencingWorks: (host) => this.host(host).fencing === 'works',
-      reset: (host) => this.reset(host),
+      poison: (host) => this.#poison(host),
       tell: (text) => this.tell('', text),
       resources: resourceAgents(this),
     });
+    const runsSbd = (boot: Boot): boolean => this.engine.hasPacemaker(boot);
+    this.heartbeats = new Heartbeats({ clock, hosts: this.hosts, runsSbd });
   }
 
   /** Creates its folders. Must be awaited once, before anything else. */
@@ -126,6 +130,7 @@ export class EmbeddedCluster {
     host.boot = boot;
     clock.after(timing.bootMs, () => {
       if (boot.life.over) return;
+      this.guests.locks.release(name);
       void files.mkdir(join(folder, 'hosts', name, 'run', boot.id), { recursive: true });
       this.bare?.system(name).onBoot(boot);
       if (this.bare?.system(name).enabled.has(agentUnit) ?? true) this.agents.start(boot);
@@ -217,6 +222,17 @@ export class EmbeddedCluster {
     if (this.host(name).plugged) this.powerOn(name);
   }
 
+  /** A host whose kernel hangs is reset by its watchdog. One without SBD runs on. */
+  #poison(name: string): void {
+    const { boot } = this.host(name);
+    if (boot?.booted === true && !this.heartbeats.isArmed(boot)) {
+      this.tell(name, 'runs on: no SBD takes its poison pill');
+      return;
+    }
+    this.reset(name);
+    if (boot?.booted === true) this.heartbeats.stoppedLongAgo(name);
+  }
+
   /** The kernel of the host hangs. The host does not respond again until fencing reboots it. */
   crash(name: string): void {
     this.#die(name, 'crashes');
@@ -287,7 +303,11 @@ export class EmbeddedCluster {
     if (boot === undefined) return;
     this.tell(name, how);
     const power = this.powerOf(boot);
-    for (const instance of [...boot.instances.values()]) power.drop(instance);
+    this.heartbeats.stops(name);
+    for (const instance of [...boot.instances.values()]) {
+      this.guests.locks.leave(instance.guest, name, this.options.clock.now());
+      power.drop(instance);
+    }
     this.#powers.delete(boot);
     host.boot = undefined;
     boot.life.end();

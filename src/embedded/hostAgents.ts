@@ -5,6 +5,8 @@ import type { Boot } from './world/boot.ts';
 
 /** `RestartSec` of its unit. */
 const restartMs = 1000;
+/** The interval of that monitor, and its patience. */
+const missedMs = 35_000;
 
 export interface HostAgentsOptions {
   clock: WorldClock;
@@ -16,7 +18,8 @@ export interface HostAgentsOptions {
 export class HostAgents {
   readonly #options: HostAgentsOptions;
   readonly #running = new Map<Boot, { agent: Agent; program: Program }>();
-  readonly #masked = new WeakSet<Boot>();
+  /** Since when, by `clock.elapsed`. */
+  readonly #masked = new WeakMap<Boot, number>();
 
   constructor(options: HostAgentsOptions) {
     this.#options = options;
@@ -62,8 +65,19 @@ export class HostAgents {
 
   /** Kills the agent. Until the next boot nothing starts it again, like a masked unit. */
   mask(boot: Boot): void {
-    this.#masked.add(boot);
+    if (!this.#masked.has(boot)) this.#masked.set(boot, this.#options.clock.elapsed());
     this.kill(boot);
+  }
+
+  /** True if the monitor of the resource agent has found out by now that there is no agent. */
+  isMissed(boot: Boot | undefined): boolean {
+    const since = boot === undefined ? undefined : this.#masked.get(boot);
+    return since !== undefined && this.#options.clock.elapsed() - since >= missedMs;
+  }
+
+  unmask(boot: Boot): void {
+    this.#masked.delete(boot);
+    this.start(boot);
   }
 
   /** Kills the agent, like the kernel when memory runs out. */

@@ -85,6 +85,7 @@ export function hostProgram(
         network: cluster.network,
         engine: cluster.engine,
         isUp: (other) => cluster.host(other).boot?.engineUp === true,
+        lacksAgent: (other) => cluster.agents.isMissed(other),
         inMaintenance: () => cluster.bare?.inMaintenance ?? false,
       }),
     ),
@@ -112,6 +113,7 @@ export function hostProgram(
         answerMyself: (call, params) => callOf(host, boot.host, call, params),
       }),
     ),
+    heartbeats: portIn(life, { heard: async () => cluster.heartbeats.heardBy(boot.host) }),
     messenger: portIn(
       life,
       embeddedMessenger((text) => cluster.tell(boot.host, text)),

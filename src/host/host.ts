@@ -4,6 +4,7 @@ import type { HostConfig } from '../contract/host-api/manifest.ts';
 import type { BackupWork } from './ports/backupWork.ts';
 import type { Clock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
+import type { Heartbeats } from './ports/heartbeats.ts';
 import type { Hypervisor } from './ports/hypervisor.ts';
 import type { Machine } from './ports/machine.ts';
 import type { Messenger } from './ports/messenger.ts';
@@ -61,6 +62,7 @@ export interface Host {
   engine: ClusterEngine;
   quorumDisks: QuorumDisks;
   peers: Peers;
+  heartbeats: Heartbeats;
   messenger: Messenger;
   backupWork: BackupWork;
   config(): Promise<HostConfig | undefined>;

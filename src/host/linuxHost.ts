@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { hostPaths } from '../contract/host-api/manifest.ts';
 import type { Host, Log } from './host.ts';
+import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
 import { orderAgent } from './linux/machine/agentSocket.ts';
 import { readClusterKey, readHostConfig } from './linux/machine/config.ts';
@@ -49,6 +50,7 @@ export function linuxHost(
     config: () => readHostConfig(),
     clusterKey: () => readClusterKey(),
     peers: peersOf(() => host),
+    heartbeats: linuxHeartbeats(runFolder),
     messenger: linuxMessenger(runner),
     backupWork,
     exclusively: (what, work, waitS = lockWaitSeconds) =>

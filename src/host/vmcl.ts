@@ -123,6 +123,8 @@ async function run(): Promise<void> {
   const { runVmcl } = await import('./api/cli/run.ts');
   await runVmcl(mine, argv, terminal, finish, {
     another: () => host(mine.engine),
+    besideAgent: async (signal) =>
+      (await import('./linux/heartbeats/cables.ts')).carryCables(mine, runner, signal),
     serveBackups: async (disk) => (await loadBackups(context)).serveDisk(disk),
     addMore: (program) => addLinuxCommands(program, context, wanted),
   });

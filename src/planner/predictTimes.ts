@@ -9,6 +9,8 @@ export interface TimeFigures {
   fencingS: number;
   /** From then until the first start: mounting, survey, plan. */
   preparationS: number;
+  /** From the failure until the storage releases the locks of the failed host. 0 or absent if it does so at once. */
+  leaseS?: number;
   /** From the start of a VM (UUID) until the hypervisor reports it as running. */
   startS: (uuid: string) => number;
   /** From then until its guest agent answers. */
@@ -18,6 +20,8 @@ export interface TimeFigures {
 export interface PredictedTimes {
   /** Seconds from the failure until the first start. */
   startsAfterS: number;
+  /** Set if it is the storage's lease that the first start waits for. */
+  leaseS?: number;
   /** By VM UUID: seconds from the failure until it runs. */
   startedAtS: Record<string, number>;
 }
@@ -27,7 +31,9 @@ export interface PredictedTimes {
  * free start slot.
  */
 export function predictTimes(plan: Plan, policy: Policy, figures: TimeFigures): PredictedTimes {
-  const startsAfterS = figures.detectionS + figures.fencingS + figures.preparationS;
+  const { leaseS = 0 } = figures;
+  const fencedS = figures.detectionS + figures.fencingS;
+  const startsAfterS = Math.max(fencedS + figures.preparationS, leaseS);
   const startedAtS: Record<string, number> = {};
   const starts = plan.vms.filter((vm) => vm.outcome === 'start').sort((a, b) => a.position - b.position);
   let tierBeginsS = startsAfterS;
@@ -37,7 +43,7 @@ export function predictTimes(plan: Plan, policy: Policy, figures: TimeFigures): 
     const lastRunsS = startTier(mine, tierBeginsS, policy.failover.startsPerHost, figures.startS, startedAtS);
     tierBeginsS = lastRunsS + pauseAfter(readiness, figures);
   }
-  return { startsAfterS, startedAtS };
+  return { startsAfterS, startedAtS, ...(leaseS > fencedS ? { leaseS } : {}) };
 }
 
 /** Stores the time at which each VM of a tier runs in `startedAtS`, and returns that of the last one. */

@@ -21,7 +21,7 @@ export const createWizardCalls = ({
   requireDeployable,
 }: WizardCallsOptions): Pick<
   CallHandlers,
-  'deploy.facts' | 'deploy.fenceAgent' | 'deploy.installFenceAgent'
+  'deploy.facts' | 'deploy.findCables' | 'deploy.fenceAgent' | 'deploy.installFenceAgent'
 > => ({
   async 'deploy.facts'({ hostIds }) {
     const errors: ErrorInfo[] = [];
@@ -47,6 +47,17 @@ export const createWizardCalls = ({
       sharedFolders: await deployment.commonFolders(answered.map(({ storage }) => storage)),
       errors,
     };
+  },
+  async 'deploy.findCables'({ ports }) {
+    const hostIds = [...new Set(ports.map(({ hostId }) => hostId))];
+    requireDeployable(hostIds);
+    const ends = hostIds.flatMap((hostId) => {
+      const remote = sessions.get(hostId).remote();
+      const node = { name: remote.label, hostId, remote };
+      return ports.filter((one) => one.hostId === hostId).map(({ port }) => ({ node, port }));
+    });
+    const found = await deployment.findCables(ends, new AbortController().signal);
+    return { cables: found.map((cable) => cable.map(({ node, port }) => ({ hostId: node.hostId, port }))) };
   },
   'deploy.fenceAgent': ({ hostId, agent }) => deployment.fenceAgentForm(sessions.get(hostId).remote(), agent),
   async 'deploy.installFenceAgent'({ hostIds, agent }) {

@@ -20,6 +20,7 @@ export const AGENT_UNIT = 'minime-agent.service';
 export const DISPATCH_UNIT = 'minime-dispatch.service';
 /** systemd units that deployment enables and starts last. */
 export const HOST_UNITS = [
+  'minime-heartbeat.service',
   DISPATCH_UNIT,
   AGENT_UNIT,
   'minime-shutdown.service',
@@ -53,6 +54,9 @@ const installed: readonly { source: string; path: string; mode: string }[] = [
   { source: 'bin/launcher', path: hostPaths.launcher, mode: '0755' },
   { source: 'bin/dispatch-ssh', path: hostPaths.dispatchSsh, mode: '0755' },
   { source: 'bin/sbd-read-back', path: hostPaths.sbdReadBack, mode: '0755' },
+  { source: 'bin/heartbeat', path: hostPaths.heartbeat, mode: '0755' },
+  // `minime.conf` there is the drop-in for the watchdog's driver.
+  { source: 'systemd/sbd.conf', path: `${UNIT_FOLDER}/sbd.service.d/minime-heartbeat.conf`, mode: '0644' },
   { source: 'ocf/quorum-disk', path: `${hostPaths.agentFolder}/quorum-disk`, mode: '0755' },
   { source: 'ocf/vmcl', path: `${hostPaths.agentFolder}/vmcl`, mode: '0755' },
   { source: 'alert/minime-alert', path: ALERT, mode: '0755' },

@@ -15,6 +15,7 @@ export { removeHost } from './membership/removeHost.ts';
 export { reviewUpdate, updateHostProgram } from './membership/updateHostProgram.ts';
 export { noteDeployment } from './note.ts';
 export { plan } from './plan/plan.ts';
+export { findCables } from './preflight/cables.ts';
 export { preflight } from './preflight/preflight.ts';
 export { removeCluster } from './removal/removeCluster.ts';
 export { fenceTest } from './verify/fenceTest.ts';

@@ -1,6 +1,7 @@
 import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import { expectedFencingS } from '../../../src/contract/cluster/fencingTime.ts';
+import { leaseOf } from '../../../src/contract/cluster/storageLocks.ts';
 import type { TimeFigures } from '../../../src/planner/predictTimes.ts';
 
 /**
@@ -30,7 +31,7 @@ export const experience = {
  * otherwise default values.
  */
 export function timeFigures(
-  cluster: Pick<ClusterSection, 'fencing' | 'timing'> | null,
+  cluster: Pick<ClusterSection, 'fencing' | 'timing' | 'folderLocks'> | null,
   hostCount: number,
   records: readonly FailoverRecord[],
 ): TimeFigures {
@@ -41,6 +42,7 @@ export function timeFigures(
     detectionS: detectionS(cluster?.timing, hostCount),
     fencingS: median(failovers.flatMap(fencingSeconds)) ?? expectedFencingS(cluster),
     preparationS: median(failovers.flatMap(preparationSeconds)) ?? experience.preparationS,
+    leaseS: leaseOf(cluster?.folderLocks ?? []),
     startS: (uuid) => median(starts.get(uuid) ?? []) ?? anyStartS,
     agentS: experience.agentS,
   };

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { backupDiskSchema } from '../backups/backupDisk.ts';
 import { findingSchema } from '../finding.ts';
+import { heartbeatSchema } from './heartbeats.ts';
+import { folderLocksSchema } from './storageLocks.ts';
 import { virtualIpSchema } from './virtualIp.ts';
 
 /** The cluster as one of its hosts sees it. Hosts push it as a section. Units are part of the field names. */
@@ -151,6 +153,10 @@ export const clusterSectionSchema = z.object({
   members: z.array(memberSchema),
   /** The heartbeat links of this host. */
   links: z.array(heartbeatLinkSchema),
+  /** The heartbeats on shared storage and serial cables that this host listens to. Absent from hosts with an older version. */
+  heartbeats: z.array(heartbeatSchema).optional(),
+  /** Which hosts see the locks that this host takes in shared folders. */
+  folderLocks: z.array(folderLocksSchema).optional(),
   /** How hosts are fenced, and when they were. */
   fencing: fencingSchema,
   /** Where each quorum disk is mounted. */

@@ -42,6 +42,8 @@ export const eventKinds = [
   'problem-acknowledged',
   /** An admin started VMs, shut them down, or used another power action. */
   'vm-power',
+  /** VMs waited for minutes or ran twice, and the admins were notified. */
+  'alarm',
   /** An event kind of a newer version. */
   'other',
 ] as const;

@@ -28,6 +28,21 @@ export const startAttemptSchema = z.object({
 /** A host that died just after it began to start a VM. `at`: when the other hosts noticed. */
 export const hostDeathSchema = z.object({ host: z.string(), at: time });
 
+/** The one thing that keeps a VM from running. */
+const whySchema = z.object({
+  /** One or two sentences. */
+  cause: z.string(),
+  /** What the admin can do. Absent if nothing needs doing. */
+  remedy: z.string().optional(),
+  /** When the cause should end by itself. */
+  until: time.optional(),
+});
+export type Why = z.infer<typeof whySchema>;
+
+/** The cause and the remedy. Records of older versions have only the reasons. */
+export const causeText = ({ why, reasons }: { why?: Why | undefined; reasons: readonly string[] }): string =>
+  why === undefined ? reasons.join(' ') : `${why.cause} ${why.remedy ?? ''}`.trim();
+
 export const failoverVmSchema = z.object({
   /** UUID of the VM. */
   uuid: z.string(),
@@ -71,6 +86,8 @@ export const failoverVmSchema = z.object({
   trying: z.literal(true).optional(),
   /** Why it stays down or was refused, or why it runs where it does, in words for the admin. */
   reasons: z.array(z.string()),
+  /** Set while it stays down, or waits for the storage. */
+  why: whySchema.optional(),
   /**
    * True once its definition is on the quorum disk of its new host and no longer on that of the failed host.
    */
@@ -82,6 +99,9 @@ export const failoverVmSchema = z.object({
  * also after a power cut of the whole site.
  */
 export const failoverKinds = ['failover', 'rejoin'] as const;
+
+/** In `fencing`, for a host that did not fail. */
+export const shutDownCleanly = 'shut down cleanly';
 
 export const failoverRecordSchema = z.object({
   format: z.literal(1),
@@ -115,6 +135,8 @@ export const failoverRecordSchema = z.object({
   }),
   /** By host, how it was fenced: "fence-sbd at 03:12:08", "confirmed by hand", "shut down cleanly". */
   fencing: z.record(z.string(), z.string()),
+  /** By host, what its heartbeats on storage and cables showed. */
+  seen: z.record(z.string(), z.string()).optional(),
   vms: z.array(failoverVmSchema),
   /** Set if the failover was caused on purpose, with what was expected of it. */
   drill: drillSchema.optional(),
@@ -155,7 +177,16 @@ export const failoverSummarySchema = z.object({
 
 /** The result for one VM, reduced to what a list of VMs shows. */
 const failedOverVmSchema = failoverVmSchema
-  .pick({ uuid: true, name: true, home: true, outcome: true, host: true, runningAt: true, nextTry: true })
+  .pick({
+    uuid: true,
+    name: true,
+    home: true,
+    outcome: true,
+    host: true,
+    runningAt: true,
+    nextTry: true,
+    why: true,
+  })
   .extend({
     /** Why it does not run, one sentence each. Empty if it runs. */
     reasons: z.array(z.string()),
@@ -222,7 +253,7 @@ export function detailsOf({ times, fencing, vms, plan }: FailoverRecord): Failov
     fencing,
     vms: vms
       .filter(({ outcome }) => outcome !== 'not-wanted')
-      .map(({ uuid, name, home, outcome, host, runningAt, nextTry, attempts, reasons }) => {
+      .map(({ uuid, name, home, outcome, host, runningAt, nextTry, attempts, reasons, why }) => {
         const runs = outcome === 'running' || outcome === 'running-elsewhere';
         const last = attempts.at(-1);
         const startingOn = runs || last?.outcome !== undefined ? undefined : last?.host;
@@ -231,6 +262,7 @@ export function detailsOf({ times, fencing, vms, plan }: FailoverRecord): Failov
           ...(host === undefined ? {} : { host }),
           ...(runningAt === undefined ? {} : { runningAt }),
           ...(nextTry === undefined ? {} : { nextTry }),
+          ...(why === undefined ? {} : { why }),
           ...(startingOn === undefined ? {} : { startingOn }),
           ...(outcome === 'stays-down' && ruled.has(uuid) ? { byRule: true as const } : {}),
           ...(outcome === 'refused' || (outcome === 'stays-down' && hasLostDisk(attempts))

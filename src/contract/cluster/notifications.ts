@@ -58,7 +58,7 @@ export const notificationKinds = [
   'failover-begun',
   /** Another host took over as owner of the failover. */
   'failover-continued',
-  /** VMs wait until the failed host is confirmed to be off. */
+  /** VMs wait: for the proof that a failed host is off, for quorum, or for something that a booted host needs. */
   'failover-waits',
   /** A failover has started all VMs that it can start now. */
   'failover-ended',
@@ -68,6 +68,8 @@ export const notificationKinds = [
   'vms-down',
   /** All VMs that were reported as down are running. */
   'vms-run-again',
+  /** A VM runs on two hosts at the same time. */
+  'vm-runs-twice',
   /** VMs of a host were paused by a fault, e.g. full storage. */
   'vms-paused',
   /** The system disk of a host is full, nearly full, or read-only. */

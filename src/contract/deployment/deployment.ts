@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { serialCableSchema } from '../cluster/heartbeats.ts';
 import { findingSchema } from '../finding.ts';
 
 /** A node name that Corosync and Pacemaker accept: a single host name label. */
@@ -87,10 +88,21 @@ export const deploymentSpecSchema = z.object({
   fencing: fencingChoiceSchema,
   /** Folders that contain the disks of VMs, verified to be the same on all hosts. */
   sharedFolders: z.array(absolutePath).min(1),
+  /** Null-modem cables between pairs of hosts, for one more heartbeat. */
+  serialCables: z.array(serialCableSchema).max(64).optional(),
 });
 
 export type DeploymentSpec = z.infer<typeof deploymentSpecSchema>;
 export type FencingChoice = z.infer<typeof fencingChoiceSchema>;
+
+const serialPortSchema = z.object({
+  path: z.string(),
+  /** Why it cannot carry a heartbeat: "a login console". Absent if it can. */
+  usedBy: z.string().optional(),
+  /** Set if it carries Minime's heartbeat already. */
+  hasHeartbeat: z.literal(true).optional(),
+});
+export type SerialPort = z.infer<typeof serialPortSchema>;
 
 /** What the wizard needs to know of a host to suggest good defaults. */
 export const hostFactsSchema = z.object({
@@ -123,6 +135,7 @@ export const hostFactsSchema = z.object({
   watchdogDriver: z.string().optional(),
   existingCluster: z.object({ name: z.string().optional(), managedByMinime: z.boolean() }).optional(),
   fenceAgents: z.array(z.string()),
+  serialPorts: z.array(serialPortSchema).optional(),
 });
 export type HostFacts = z.infer<typeof hostFactsSchema>;
 

@@ -173,6 +173,14 @@ export const dispatchCalls = {
     result: z.object({ marked: z.boolean().optional() }),
   },
   /**
+   * Whether a lock would keep a VM on this host from writing to the file. Absent if this host cannot tell. `leaseS`: the
+   * seconds for which the storage keeps the locks of a host that has died, if it says so.
+   */
+  'disk.locked': {
+    params: z.object({ path: z.string().startsWith('/').max(4096) }),
+    result: z.object({ locked: z.boolean().optional(), leaseS: z.number().optional() }),
+  },
+  /**
    * The block devices of this host, so that an admin can choose one that all hosts see. `reread`: one that the
    * caller has just written to.
    */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { serialCableSchema } from '../cluster/heartbeats.ts';
 
 /** Paths that deployment uses on a host. Everything below them belongs to root. */
 export const hostPaths = {
@@ -19,6 +20,8 @@ export const hostPaths = {
   dispatchSsh: '/usr/lib/minime/dispatch-ssh',
   /** The program with which fence agents send poison pills. */
   sbdReadBack: '/usr/lib/minime/sbd-read-back',
+  /** Writes and reads the heartbeats on shared storage. */
+  heartbeat: '/usr/lib/minime/heartbeat',
   /** Mount points of quorum disks: one folder per home host. */
   quorumDisks: '/var/lib/minime/quorum',
   /** Mount points of backup disks: one folder per disk. */
@@ -90,6 +93,8 @@ export const hostConfigSchema = z.object({
     .optional(),
   /** Folders that deployment verified to be the same on all hosts. VM disks below them count as shared. */
   sharedFolders: z.array(z.string()).optional(),
+  /** Serial cables between the hosts of the cluster, which carry a heartbeat. */
+  serialCables: z.array(serialCableSchema).optional(),
 });
 
 export type Manifest = z.infer<typeof manifestSchema>;

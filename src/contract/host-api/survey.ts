@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { heardSchema } from '../cluster/heartbeats.ts';
 import { surveyedTrialSchema } from '../vm/trial.ts';
 
 /**
@@ -97,6 +98,8 @@ export const hostLossSchema = z.object({
    * itself must then be asked.
    */
   doubtful: z.boolean().optional(),
+  /** What its heartbeats on storage and cables showed, in sentences. Set by the failover, not by the engine. */
+  seen: z.string().optional(),
 });
 
 /** What a member knows of another host. */
@@ -110,6 +113,8 @@ export const hostFateSchema = z.object({
       shutdown: z.object({ begunAt: z.number(), stoppedAt: z.number().optional() }).optional(),
     })
     .optional(),
+  /** Its heartbeats on storage and cables, as this member hears them. */
+  heard: z.array(heardSchema).optional(),
 });
 
 /** A VM that should run, according to the quorum disk of its home host. */

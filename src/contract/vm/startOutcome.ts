@@ -17,3 +17,6 @@ export const startOutcomeSchema = z.discriminatedUnion('outcome', [
 ]);
 
 export type StartOutcome = z.infer<typeof startOutcomeSchema>;
+
+/** How the reason begins if a snapshot was taken on a host that died before it could save the definition. */
+export const outdatedDefinition = 'Its saved definition is older than its disks';

@@ -9,6 +9,7 @@ import { Fencer } from './fencer.ts';
 import { Groups, type Resources } from './groups.ts';
 import { EngineEventLog } from './happenings.ts';
 import { Members } from './members.ts';
+import { SbdStarts } from './sbd.ts';
 import { HostStates } from './standings.ts';
 import { VirtualIps } from './virtualIps.ts';
 
@@ -23,8 +24,8 @@ export interface EmbeddedEngineOptions {
   /** True if the engine has its configuration. Until then it runs no resource and fences no host. */
   configured: () => boolean;
   fencingWorks: (host: string) => boolean;
-  /** Resets the host, whatever state it is in. */
-  reset: (host: string) => void;
+  /** Gives the host a poison pill, which it may not take. */
+  poison: (host: string) => void;
   resources: Resources;
   tell: (text: string) => void;
 }
@@ -60,22 +61,24 @@ export class EmbeddedEngine {
   readonly documents = new SharedDocuments();
   readonly published = new SharedDocuments();
   readonly groups: Groups;
+  readonly sbd: SbdStarts;
   readonly #virtualIps = new VirtualIps();
 
   constructor(options: EmbeddedEngineOptions) {
     this.#options = options;
-    const { clock, timing, hosts, connected, fencingWorks, reset, tell } = options;
+    const { clock, timing, hosts, connected, poison, tell } = options;
+    this.sbd = new SbdStarts(clock);
     const { happenings } = this;
     this.#members = new Members({ clock, timing, hosts, connected, tell, happenings });
     this.#fencer = new Fencer({
       clock,
       timing,
-      fencingWorks,
-      reset,
+      fencingWorks: (host) => this.fencingWorks(host),
+      poison,
       tell,
       standings: this.#standings,
       happenings,
-      active: () => this.#active,
+      active: () => this.#active.filter((boot) => this.hasPacemaker(boot)),
       onFenced: (host, how) => this.#isFenced(host, how),
       onChange: () => this.notifyWatchers(),
     });
@@ -97,12 +100,18 @@ export class EmbeddedEngine {
     boot.engineUp = true;
     boot.engineSince = this.#options.clock.now();
     this.#left.delete(boot.host);
+    this.sbd.begin(boot);
     this.#members.join(boot);
     boot.life.onEnd(() => this.#after(this.#options.timing.detectionMs));
     this.#after(this.#options.timing.joinMs);
   }
 
-  /** Call this after the configuration has changed. */
+  /** SBD runs exactly when Pacemaker does. */
+  hasPacemaker(boot: Boot): boolean {
+    return boot.engineUp && !this.withoutPacemaker.has(boot.host) && this.sbd.hasStarted(boot);
+  }
+
+  /** Call this after the configuration has changed, or SBD has started. */
   settle(): void {
     this.#look();
   }
@@ -119,7 +128,8 @@ export class EmbeddedEngine {
     while (this.groups.holds(boot) && this.#options.clock.now() < end) {
       await sleepOn(this.#options.clock, leaveLookMs);
     }
-    this.#left.add(boot.host);
+    // Otherwise the side with quorum has not heard of it, and fences this host.
+    if (this.hasQuorum(boot)) this.#left.add(boot.host);
     this.#leaving.delete(boot);
     boot.engineUp = false;
     this.#look();
@@ -193,7 +203,7 @@ export class EmbeddedEngine {
 
   /** True if the fence device reaches this host. */
   fencingWorks(host: string): boolean {
-    return this.#options.fencingWorks(host);
+    return this.sbd.hasDisk && this.#options.fencingWorks(host);
   }
 
   /** The virtual IPs as the side with quorum has placed them. */
@@ -290,7 +300,7 @@ export class EmbeddedEngine {
 
   #candidates(): readonly Boot[] {
     if (!this.#options.configured() || this.#options.clock.elapsed() < this.#graceUntil) return [];
-    return this.#active.filter((boot) => !this.#leaving.has(boot) && !this.withoutPacemaker.has(boot.host));
+    return this.#active.filter((boot) => !this.#leaving.has(boot) && this.hasPacemaker(boot));
   }
 
   #isFenced(target: string, how: string): void {

@@ -13,15 +13,16 @@ export interface FencerOptions {
   /** The side with quorum, in order of preference. Its first host does the fencing. */
   active: () => readonly Boot[];
   fencingWorks: (host: string) => boolean;
-  /** Resets the host, whatever state it is in. */
-  reset: (host: string) => void;
+  /** Gives the host a poison pill. The fencing counts whether or not it takes it. */
+  poison: (host: string) => void;
   onFenced: (host: string, how: string) => void;
   onChange: () => void;
   tell: (text: string) => void;
 }
 
-/** After so many failures Pacemaker gives up fencing a host until something changes. */
+/** After so many failures Pacemaker tries only at each `cluster-recheck-interval`. */
 const maximumAttempts = 10;
+const recheckMs = 60_000;
 
 /** Fences lost hosts, and retries if that fails. */
 export class Fencer {
@@ -72,7 +73,7 @@ export class Fencer {
 
   /** Tries to fence a host, without delay. `client`: name for the history. True if it worked. */
   attempt(target: string, client: string): boolean {
-    const { clock, fencingWorks, reset, tell, happenings, onChange, onFenced } = this.#options;
+    const { clock, fencingWorks, poison, tell, happenings, onChange, onFenced } = this.#options;
     const works = fencingWorks(target);
     const at = clock.now();
     this.history.unshift({ target, action: 'reboot', outcome: works ? 'success' : 'failed', at, client });
@@ -82,7 +83,7 @@ export class Fencer {
       onChange();
       return false;
     }
-    reset(target);
+    poison(target);
     onFenced(target, 'fence_sbd');
     return true;
   }
@@ -92,7 +93,12 @@ export class Fencer {
     this.#underWay.delete(target);
     if (this.#options.standings.of(target)?.state === 'fenced') return;
     if (this.attempt(target, 'pacemaker-controld')) return;
-    this.#failures.set(target, (this.#failures.get(target) ?? 0) + 1);
-    this.#options.clock.after(this.#options.timing.fencingRetryMs, () => this.fenceLost());
+    const { clock, timing } = this.#options;
+    const failures = (this.#failures.get(target) ?? 0) + 1;
+    this.#failures.set(target, failures);
+    clock.after(failures < maximumAttempts ? timing.fencingRetryMs : recheckMs, () => {
+      if (this.#failures.get(target) === maximumAttempts) this.#failures.set(target, maximumAttempts - 1);
+      this.fenceLost();
+    });
   }
 }

@@ -32,6 +32,7 @@ export interface EmbeddedClusterEngineOptions {
   engine: EmbeddedEngine;
   /** True if that host is on and its engine runs. */
   isUp: (host: string) => boolean;
+  lacksAgent: (boot: Boot | undefined) => boolean;
   inMaintenance: () => boolean;
 }
 
@@ -51,6 +52,9 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     const seen = engine.membersSeenBy(boot);
     const quorate = engine.hasQuorum(boot);
     const waitsFor = engine.waitsFor(boot);
+    const hasPacemaker = engine.hasPacemaker(boot);
+    const decides = quorate && hasPacemaker;
+    const slots = hosts.map((host) => ({ host, message: 'clear' }));
     return {
       engine: boot.engineUp ? 'running' : 'stopped',
       transport: 'knet',
@@ -65,17 +69,15 @@ export class EmbeddedClusterEngine implements ClusterEngine {
       fencing: {
         method: 'sbd-disk',
         agents: ['fence_sbd'],
-        enabled: true,
-        devices: [
-          { path: poisonPillDisk, readable: true, slots: hosts.map((host) => ({ host, message: 'clear' })) },
-        ],
+        enabled: hasPacemaker,
+        devices: [{ path: poisonPillDisk, readable: engine.sbd.hasDisk, slots }],
         watchdog: { device: '/dev/watchdog', timeoutS: watchdogTimeoutS },
         history: engine.history.slice(0, 20),
       },
-      quorumDisks: quorate ? hosts.map((home) => this.#placement(home)) : [],
-      virtualIps: quorate ? engine.virtualIps(boot) : [],
+      quorumDisks: decides ? hosts.map((home) => this.#placement(home)) : [],
+      virtualIps: decides ? engine.virtualIps(boot) : [],
       backupDisks: [],
-      failures: quorate ? [...engine.groups.failures] : [],
+      failures: decides ? [...engine.groups.failures, ...this.#missingAgents()] : [],
       trouble: [],
     };
   }
@@ -102,8 +104,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   }
 
   async lossOf(target: string): Promise<HostLoss> {
-    this.#mustRun();
     const { boot, clock, engine } = this.#options;
+    if (!boot.engineUp) this.#mustRun();
     const happenings = engine.happenings.since(boot.host, boot.engineSince - 1);
     return lossFrom(await this.state(), target, { events: alertsOf(happenings, clock.now()) });
   }
@@ -121,6 +123,14 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   async retryStart(resource: string): Promise<void> {
     this.#mustRun();
     this.#options.engine.groups.retryStart(resource);
+  }
+
+  async retryStartup(): Promise<string[]> {
+    const { boot, engine } = this.#options;
+    if (!boot.engineUp || !engine.sbd.hasFailed(boot)) return [];
+    engine.sbd.begin(boot);
+    engine.settle();
+    return ['sbd.service'];
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {
@@ -229,6 +239,16 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     this.#options.engine.notifyWatchers();
   }
 
+  #missingAgents(): EngineState['failures'] {
+    const { hosts, engine, clock, lacksAgent } = this.#options;
+    return hosts.flatMap((home) => {
+      const on = engine.groups.placement(home)?.on;
+      if (on === undefined || !lacksAgent(on)) return [];
+      const reason = `minime-agent.service does not look after the VMs of ${home}`;
+      return { resource: `vmcl-agent-${home}`, operation: 'monitor', node: on.host, reason, at: clock.now() };
+    });
+  }
+
   #member(name: string, nodeId: number, seen: readonly string[]): Member {
     const { engine, boot } = this.#options;
     const online = seen.includes(name);
@@ -238,7 +258,7 @@ export class EmbeddedClusterEngine implements ClusterEngine {
       name,
       nodeId,
       online,
-      ...(boot.engineUp ? { pacemaker: { state, dc: engine.coordinator === name } } : {}),
+      ...(engine.hasPacemaker(boot) ? { pacemaker: { state, dc: engine.coordinator === name } } : {}),
     };
   }
 
@@ -268,8 +288,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   }
 
   #mustRun(): void {
-    const { boot } = this.#options;
-    if (boot.engineUp) return;
+    const { boot, engine } = this.#options;
+    if (engine.hasPacemaker(boot)) return;
     throw new MinimeError({
       kind: 'unreachable',
       message: `The cluster engine does not run on ${boot.host}.`,

@@ -1,3 +1,4 @@
+import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount } from '../../host/ports/machine.ts';
 import { mountOf } from '../../host/util/proc.ts';
 import type { WorldClock } from '../time/worldClock.ts';
@@ -9,6 +10,7 @@ import { cpuTime } from '../world/power.ts';
 import { sharedFolder } from '../world/sharedStorage.ts';
 
 const storageBytes = 2 * 1024 ** 4;
+const lockedFile = '.minime-lock';
 const ticksPerMs = 0.1;
 /** A guest uses its memory gradually. Until then the host counts it as free. */
 const memoryShownAfterMs = 15_000;
@@ -78,6 +80,22 @@ export class EmbeddedMachine implements Machine {
   async withMark(): Promise<undefined> {}
 
   async hasMark(): Promise<undefined> {}
+
+  async nfsAt(): Promise<NfsMount> {
+    const { behaviour } = this.#guests.locks;
+    const mount = { source: 'storage:/vms', folder: sharedFolder, options: 'rw,hard' };
+    if (typeof behaviour !== 'number') return { ...mount, version: '3' };
+    return { ...mount, version: '4.2', ...(behaviour > 0 ? { leaseS: behaviour } : {}) };
+  }
+
+  withLockedFile<T>(folder: string, work: (path: string) => Promise<T>): Promise<T> {
+    return work(`${folder}/${lockedFile}`);
+  }
+
+  async isLocked(path: string): Promise<boolean> {
+    if (path.endsWith(lockedFile)) return this.#guests.locks.behaviour !== 'none';
+    return this.#guests.isLocked(path, this.#clock.now());
+  }
 
   async space(folder: string): Promise<{ size: number; free: number }> {
     const isFull = folder === sharedFolder && this.#guests.storageFull;

@@ -1,4 +1,5 @@
 import type { Boot } from './boot.ts';
+import { ImageLocks } from './imageLocks.ts';
 import type { MovingLoad } from './load.ts';
 
 /** One period in which a guest ran on a host. Times in Unix milliseconds. */
@@ -25,6 +26,8 @@ export interface Guest {
   changes?: { since: string; blocks: Set<number> };
   /** The process that has the disk open for writing. */
   holder: Instance | undefined;
+  /** A second process that writes to the disk, since no lock kept it out. */
+  rival?: Instance | undefined;
 }
 
 /** A VM process of the hypervisor. */
@@ -58,9 +61,10 @@ export class Guests {
   readonly deleted = new Set<string>();
   /** True if the storage of the VM disks is full. */
   storageFull = false;
+  readonly locks = new ImageLocks();
   /**
-   * Attempts to start a second process on a disk that another had open. The image lock prevented them, but it
-   * should never have been needed.
+   * Attempts to start a second process on a disk that another had open. The image lock may have prevented
+   * them, but it should never have been needed.
    */
   readonly doubleStarts: { name: string; on: string; runsOn: string; at: number }[] = [];
 
@@ -79,6 +83,13 @@ export class Guests {
 
   on(disk: string): Guest | undefined {
     return this.deleted.has(disk) ? undefined : this.#byDisk.get(disk);
+  }
+
+  /** True if a start from this disk would meet a lock. */
+  isLocked(disk: string, now: number): boolean {
+    const guest = this.on(disk);
+    if (guest === undefined || this.locks.behaviour === 'none') return false;
+    return guest.holder !== undefined || this.locks.isLeftOn(guest, now);
   }
 
   /**

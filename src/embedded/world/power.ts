@@ -127,7 +127,7 @@ export class Power {
     this.#options.onChange();
   }
 
-  /** The process ends unexpectedly: a defect, or a host out of memory. */
+  /** The process ends unexpectedly: a defect, a signal, or a host out of memory. */
   crash(uuid: string): void {
     const instance = this.#options.boot.instances.get(uuid);
     if (instance === undefined) return;
@@ -165,7 +165,9 @@ export class Power {
     const { boot, clock } = this.#options;
     boot.spent += cpuTime(instance, clock.now());
     boot.instances.delete(instance.uuid);
-    if (instance.guest.holder === instance) instance.guest.holder = undefined;
+    const { guest } = instance;
+    if (guest.holder === instance) guest.holder = guest.rival;
+    if (guest.rival === instance || guest.rival === guest.holder) guest.rival = undefined;
     if (instance.run !== undefined) instance.run.to = clock.now();
   }
 
@@ -176,7 +178,10 @@ export class Power {
     if (guest === undefined) throw this.#failed(name, `Could not open '${disk}': No such file or directory`);
     if (guest.holder !== undefined) {
       guests.doubleStarts.push({ name, on: host.name, runsOn: guest.holder.boot.host, at: clock.now() });
-      tell(`start ${name} refused: its disk is in use on ${guest.holder.boot.host}`);
+      tell(`start ${name}: its disk is in use on ${guest.holder.boot.host}`);
+    }
+    if (guests.isLocked(disk, clock.now())) {
+      tell(`start ${name} refused: its disk is locked`);
       throw this.#failed(name, `Failed to get "write" lock: is another process using the image [${disk}]?`);
     }
     if (guest.disk !== disk) {
@@ -202,7 +207,8 @@ export class Power {
       runningSince: undefined,
       run: undefined,
     };
-    guest.holder = instance;
+    if (guest.holder === undefined) guest.holder = instance;
+    else guest.rival = instance;
     boot.instances.set(uuid, instance);
     return instance;
   }

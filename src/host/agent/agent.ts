@@ -22,7 +22,7 @@ import { HomeCare } from './homeCare.ts';
 import { KeptJob } from './keptJob.ts';
 import { RepeatedJob } from './repeatedJob.ts';
 import { StrayKeeper } from './strays.ts';
-import { UnattendedNotifier } from './unattended.ts';
+import { beginWatches } from './watches.ts';
 
 export interface AgentOptions {
   host: Host;
@@ -56,6 +56,7 @@ export class Agent {
   #trials: { keeper: TrialKeeper; job: RepeatedJob } | undefined;
   readonly #homes = new Map<string, HomeCare>();
   #watches: Watch[] = [];
+  #lookouts: RepeatedJob[] = [];
   #questions: Watch | undefined;
   #hypervisorLost = false;
   #ending = false;
@@ -66,14 +67,12 @@ export class Agent {
   constructor(options: AgentOptions) {
     const { host, shown = host, die } = options;
     this.#options = options;
-    const unattended = new UnattendedNotifier(host, options.self);
     const strays = new StrayKeeper(host);
     this.#sync = new RepeatedJob({
       clock: host.clock,
       run: async () => {
         // The folder watch normally triggers this. Here it makes up for a lost event.
         await this.#look();
-        if (await unattended.look()) this.startOwnVms();
         // To find that nothing has changed must not start several tools. While libvirt sends no events, its
         // last known state is worth nothing.
         const { hypervisor } = this.#hypervisorLost ? host : shown;
@@ -102,7 +101,9 @@ export class Agent {
 
   /** Continues what the previous agent left unfinished. */
   async begin(): Promise<void> {
-    const { host, watch, die } = this.#options;
+    const { host, shown = host, self, watch, die } = this.#options;
+    const [startOwnVms, requestSync] = [() => this.startOwnVms(), () => this.#sync.request()];
+    this.#lookouts = beginWatches(host, { shown, self, startOwnVms, requestSync, die });
     const folder = heldHomesFolder(host);
     await mkdir(folder, { recursive: true, mode: 0o755 });
     this.#watches = [
@@ -171,6 +172,7 @@ export class Agent {
    */
   async leave(): Promise<void> {
     this.#leaving = true;
+    for (const job of this.#lookouts) job.stop();
     this.#sync.stop();
     this.#backups?.job.stop();
     this.#trials?.job.stop();
@@ -183,7 +185,7 @@ export class Agent {
    */
   async end(): Promise<void> {
     this.#ending = true;
-    for (const watch of this.#watches) watch.stop();
+    for (const watch of [...this.#watches, ...this.#lookouts]) watch.stop();
     this.#load?.stop();
     this.#sync.stop();
     this.#backups?.job.stop();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ChildRunner } from '../linux/runner/childRunner.ts';
 import { withFileLock } from '../linux/runner/fileLock.ts';
+import { systemClock } from '../ports/clock.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { Agent } from './agent.ts';
 
@@ -53,6 +54,7 @@ it('makes the agent look after a home host, and waits on stop until the agent ha
   const agent = new Agent({
     host: {
       ...host,
+      clock: systemClock,
       exclusively: (what, work, waitS = 60) =>
         withFileLock(runner, join(folder, 'run', `${what}.lock`), waitS, work),
     },

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
@@ -13,14 +13,14 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-it('notifies the admins once if there is no quorum for minutes, and has the end reported', async () => {
+it('notifies the admins once if there is no quorum for two minutes, and has the end reported', async () => {
   const fake = new FakeHost(folder);
   let minutes = 0;
   fake.host.clock = { ...fake.host.clock, elapsed: () => minutes * 60_000 };
   const settings = { email: { to: ['ops@example.net'] }, webhook: null };
   await setNotifications(fake.host, settings, { revision: 0, by: 'anna@desk' });
   const members = [
-    { name: 'n1', nodeId: 1, online: true },
+    { name: 'n1', nodeId: 1, online: true, pacemaker: { state: 'online' as const, dc: true } },
     { name: 'n2', nodeId: 2, online: false },
   ];
   fake.engine = { ...fake.engine, engine: 'running', quorate: false, waitsFor: 'n2', members };
@@ -31,8 +31,24 @@ it('notifies the admins once if there is no quorum for minutes, and has the end 
     await allSent();
     return fake.mails.length;
   };
-  expect([await mailsAt(2), await mailsAt(4), await mailsAt(6), await mailsAt(8)]).toEqual([0, 0, 1, 1]);
+  expect([await mailsAt(2), await mailsAt(3), await mailsAt(4), await mailsAt(8)]).toEqual([0, 0, 1, 1]);
   fake.engine = { ...fake.engine, quorate: true };
   expect(await notifier.look()).toBe(true);
   expect([...fake.documents.keys()]).toContain('alarm-n1');
+});
+
+it('starts the engine again after a boot if only Corosync runs, and says so after two minutes', async () => {
+  const fake = new FakeHost(folder);
+  let minutes = 0;
+  fake.host.clock = { ...fake.host.clock, elapsed: () => minutes * 60_000 };
+  const settings = { email: { to: ['ops@example.net'] }, webhook: null };
+  await setNotifications(fake.host, settings, { revision: 0, by: 'anna@desk' });
+  const members = [{ name: 'n1', nodeId: 1, online: true }];
+  fake.engine = { ...fake.engine, engine: 'running', quorate: true, members };
+  const retry = vi.spyOn(fake.host.engine, 'retryStartup');
+  const notifier = new UnattendedNotifier(fake.host, 'n1');
+  for (minutes of [0, 2]) await notifier.look();
+  await allSent();
+  expect(retry).toHaveBeenCalledTimes(2);
+  expect(JSON.stringify(fake.mails)).toContain('The cluster engine of n1 does not run');
 });

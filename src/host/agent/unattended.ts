@@ -1,87 +1,97 @@
+import { hostDocuments } from '../../contract/cluster/documents.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { raiseAlarm } from '../failover/alarm.ts';
 import { WaitNotifier } from '../failover/read/waits.ts';
 import type { Host } from '../host.ts';
 import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
-import type { EngineState } from '../ports/clusterEngine.ts';
+import { copyChannels } from '../notify/settings.ts';
+import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
+import { hasFlag } from '../state/flags.ts';
+import { unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
-/** Hosts that boot together, and the next attempt to mount a disk, need this long. */
-const longerMs = 3 * 60_000;
+/** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
+const longerMs = 90_000;
+/** After this further time, any host speaks up if the one that should have has not. */
+const standInMs = 30_000;
 
 /**
- * Why VMs may be down that no host looks after: only a host that has mounted a quorum disk reports its VMs.
- * Empty on all members but the first, so that admins are notified once. Pure.
+ * Looks after what no failover or rejoin can, since these need a quorum disk: starts a cluster engine again that has failed
+ * to start, and notifies the admins if VMs may be down that no host looks after.
  */
-export function unattended(state: EngineState, self: string): Finding[] {
-  const { engine, quorate, votes, waitsFor, members, quorumDisks } = state;
-  if (engine !== 'running' || members.find(({ online }) => online)?.name !== self) return [];
-  if (!quorate) {
-    return [
-      {
-        id: 'no-quorum',
-        severity: 'error',
-        title: `${self} has no quorum: VMs that are down stay down.`,
-        cause:
-          waitsFor === undefined
-            ? `Only ${votes?.total ?? 0} of ${votes?.expected ?? members.length} votes are present.`
-            : `It has not seen ${waitsFor} since it started.`,
-        remedy:
-          waitsFor === undefined
-            ? 'Bring back the missing hosts, or the links to them.'
-            : `Switch ${waitsFor} on. If it cannot come back, make sure that it is off, then run: vmcl confirm-off ${waitsFor}.`,
-      },
-    ];
-  }
-  return quorumDisks
-    .filter(({ mountedOn }) => mountedOn === null)
-    .map(({ home, failure }) => ({
-      id: 'quorum-disk-unattended',
-      severity: 'error',
-      host: home,
-      title: `No host can mount the quorum disk of ${home}: VMs of ${home} that are down stay down.`,
-      cause: failure ?? 'Its resource is stopped.',
-      remedy: 'Check its storage. Minime keeps trying to mount it.',
-    }));
-}
-
-/** Notifies the admins of such VMs. */
 export class UnattendedNotifier {
   readonly #host: Host;
   readonly #self: string;
   readonly #waits: WaitNotifier;
-  #quorate = true;
-  /** True if the admins were notified that there is no quorum, and not yet that the VMs run. */
-  #toldOfQuorum = false;
+  readonly #standIn: WaitNotifier;
+  #lastNotCopied = '';
+  #isInService = true;
+  /** True if the admins were notified while the cluster could not note that, and not yet that the VMs run. */
+  #toldAlone = false;
 
   constructor(host: Host, self: string) {
     this.#host = host;
     this.#self = self;
     const notify = (message: Message): void => {
-      if (!this.#quorate) this.#toldOfQuorum = true;
+      if (!this.#isInService) this.#toldAlone = true;
       notifyInBackground(host, message);
     };
     const { clock, engine, log } = host;
-    this.#waits = new WaitNotifier({ clock, engine, log, notify }, longerMs);
+    // One wait often turns into another. The admins must hear of it after two minutes in all.
+    this.#waits = new WaitNotifier({ clock, engine, log, notify }, longerMs, { isOneWait: true });
+    this.#standIn = new WaitNotifier({ clock, engine, log, notify }, longerMs + standInMs);
   }
 
-  /** True if there is quorum again: the next rejoin must report that the VMs run. Never rejects. */
+  /** True if this host is in service again: the next rejoin must report that the VMs run. Never rejects. */
   async look(): Promise<boolean> {
+    const host = this.#host;
     try {
-      const state = await this.#host.engine.state();
-      this.#quorate = state.quorate;
-      // If Corosync or Pacemaker does not answer, votes or disks are missing from the state.
-      const isPartial =
-        state.trouble.some(({ part }) => part === 'corosync') ||
-        (state.quorate && state.quorumDisks.length === 0);
-      if (!isPartial) this.#waits.look(unattended(state, this.#self));
-      if (!state.quorate || !this.#toldOfQuorum) return false;
-      this.#toldOfQuorum = false;
-      await raiseAlarm(this.#host, this.#self);
+      const state = await host.engine.state();
+      const hasEngine = state.engine === 'running' && pacemakerAnswers(state);
+      this.#isInService = hasEngine && state.quorate;
+      this.#waits.look(await this.#problems(state, hasEngine));
+      this.#standIn.look(await this.#untold(unmountedDisks(state)));
+      if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
+      if (!this.#isInService || !this.#toldAlone) return false;
+      this.#toldAlone = false;
+      await raiseAlarm(host, this.#self);
       return true;
     } catch (error) {
-      this.#host.log.warn({ error }, 'whether a host looks after all VMs is not known');
+      host.log.warn({ error }, 'could not find out whether a host looks after all VMs');
       return false;
     }
+  }
+
+  async #problems(state: EngineState, hasEngine: boolean): Promise<Finding[]> {
+    const host = this.#host;
+    const hasRejoined = await hasFlag(host, 'rejoined');
+    // Later, a service that has failed may be one that an admin is working on.
+    if (!hasEngine && !hasRejoined) await this.#retry();
+    const hasOwnDisk = (await host.quorumDisks.mounted()).some(({ home }) => home === this.#self);
+    const waitsForDisk = !hasRejoined && !hasOwnDisk;
+    return whatVmsWaitFor(state, { self: this.#self, hasEngine, waitsForDisk, now: host.clock.now() });
+  }
+
+  /** Leaves out hosts of which the admins have been told that VMs are down. */
+  async #untold(problems: readonly Finding[]): Promise<Finding[]> {
+    if (problems.length === 0) return [];
+    const alarms = await this.#host.engine.documents(hostDocuments.alarm(''));
+    return problems.filter(({ host = '' }) => !alarms.has(hostDocuments.alarm(host)));
+  }
+
+  async #retry(): Promise<void> {
+    const { engine, log } = this.#host;
+    try {
+      const failed = await engine.retryStartup();
+      if (failed.length > 0) log.warn({ failed }, 'starting the cluster engine again');
+    } catch (error) {
+      log.warn({ error }, 'could not start the cluster engine again');
+    }
+  }
+
+  #notCopied(error: unknown): void {
+    if (String(error) !== this.#lastNotCopied)
+      this.#host.log.warn({ error }, 'could not copy the notification settings');
+    this.#lastNotCopied = String(error);
   }
 }

@@ -24,6 +24,7 @@ export async function fenceTest(
 ): Promise<HostCallResult<'fence.test'>> {
   const state = await host.engine.state();
   refuse(target, state);
+  await refuseWithoutSbd(host, target, state);
   const started = performance.now();
   const seconds = (): number => Math.round((performance.now() - started) / 100) / 10;
   const [agent] = state.fencing.agents;
@@ -108,6 +109,26 @@ function refuse(target: string, { members, localNode, engine, quorate }: EngineS
     kind: 'conflict',
     message: 'This part of the cluster has no quorum and must not fence.',
     remedy: 'Bring back hosts or the links to them.',
+  });
+}
+
+/** SBD stops with Corosync. The poison pill is then delivered, and nobody takes it. */
+async function refuseWithoutSbd(
+  host: Host,
+  target: string,
+  { fencing, members }: EngineState,
+): Promise<void> {
+  if (!fencing.method.startsWith('sbd')) return;
+  const heard = (await host.heartbeats.heard()).filter((one) => one.host === target);
+  const isUnarmed = heard.some(({ state, last }) => state === 'beating' && last?.canBeFenced === false);
+  const isOnline = members.some(({ name, online }) => name === target && online);
+  if (!isUnarmed && (isOnline || (await host.engine.lossOf(target)).state !== 'left')) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${target} cannot be fenced: SBD does not run there.`,
+    cause:
+      'SBD stops with the cluster engine. The fencing would be reported as done, and the VMs there would run on.',
+    remedy: `Start its engine: systemctl start pacemaker. Or switch ${target} off, and confirm that with vmcl confirm-off ${target}.`,
   });
 }
 

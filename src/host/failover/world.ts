@@ -25,8 +25,10 @@ export async function worldOf(
   host: Host,
   kind: ActivityKind,
 ): Promise<FailoverWorld & { ownDisk(): Promise<HomeDisk | undefined> }> {
-  const { nodeName, clusterId } = await configOf(host);
+  const { nodeName, clusterId, serialCables = [] } = await configOf(host);
   const key = await host.clusterKey();
+  const elsewhere = serialCables.filter((ends) => ends.every((end) => end.host !== nodeName));
+  const cabled = new Set(elsewhere.flat().map((end) => end.host));
   const known = new Map<string, HomeDisk>();
   const mounted = async (): Promise<HomeDisk[]> => {
     const disks = await host.quorumDisks.mounted();
@@ -44,7 +46,8 @@ export async function worldOf(
     clock: host.clock,
     engine: host.engine,
     peers: host.peers,
-    fates: new Fates({ clock: host.clock, engine: host.engine, peers: host.peers }),
+    heartbeats: host.heartbeats,
+    fates: new Fates({ ...host, cabled }),
     awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
     ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
     isMounted: async (disk) => (await mounted()).includes(disk),

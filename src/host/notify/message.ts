@@ -1,4 +1,9 @@
-import { type FailoverRecord, summaryOf } from '../../contract/cluster/failover.ts';
+import {
+  causeText,
+  type FailoverRecord,
+  shutDownCleanly,
+  summaryOf,
+} from '../../contract/cluster/failover.ts';
 import type { NotificationKind, WebhookBody } from '../../contract/cluster/notifications.ts';
 import { printable } from '../../contract/printable.ts';
 
@@ -24,12 +29,13 @@ export function begunMessage(record: FailoverRecord): Message {
   const continued = record.owners.length > 1;
   const failed = listed(record.failed);
   const { total } = summaryOf(record).counts;
+  const isPlanned = record.failed.every((host) => record.fencing[host] === shutDownCleanly);
   return {
     kind: continued ? 'failover-continued' : 'failover-begun',
     title: continued
       ? `${owner} continues the failover of ${failed}.`
       : record.drill === undefined
-        ? `${failed} failed: ${owner} takes over.`
+        ? `${failed} ${isPlanned ? 'shut down' : 'failed'}: ${owner} takes over.`
         : `Fire drill: ${owner} takes over ${failed}.`,
     lines: [`${vms(total)} to be started elsewhere.`, ...fencingLines(record)],
     record,
@@ -63,7 +69,7 @@ const outdatedLines = ({ findings }: FailoverRecord): string[] =>
 function leftLines({ vms: all }: FailoverRecord): string[] {
   const left = all.filter(({ outcome }) => outcome === 'stays-down' || outcome === 'refused');
   return [
-    ...left.slice(0, mostVms).map(({ name, reasons }) => `${name} is down. ${reasons.join(' ')}`.trim()),
+    ...left.slice(0, mostVms).map((vm) => `${vm.name} is down. ${causeText(vm)}`.trim()),
     ...(left.length > mostVms ? [`and ${left.length - mostVms} more.`] : []),
     ...(left.some(({ nextTry }) => nextTry !== undefined)
       ? ['Minime keeps trying to start them, and notifies you when all are running.']
@@ -94,8 +100,8 @@ export const backMessage = (host: string): Message => ({
   lines: [],
 });
 
-const fencingLines = ({ fencing }: FailoverRecord): string[] =>
-  Object.entries(fencing).map(([host, how]) => `${host}: ${how}.`);
+const fencingLines = ({ fencing, seen }: FailoverRecord): string[] =>
+  Object.entries(fencing).map(([host, how]) => `${host}: ${how}. ${seen?.[host] ?? ''}`.trim());
 
 export const waitsMessage = (
   title: string,

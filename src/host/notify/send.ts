@@ -1,6 +1,6 @@
 import type { Deliveries, Delivery } from '../../contract/cluster/notifications.ts';
 import { toErrorInfo } from '../../contract/errors.ts';
-import { noteOutage } from '../history/note.ts';
+import { noteEvent, noteOutage } from '../history/note.ts';
 import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { type Message, mailOf, type Sender, testMessage, webhookOf } from './message.ts';
 import { type Channels, readChannels } from './settings.ts';
@@ -11,10 +11,17 @@ const retryMs = [2000, 10_000, 30_000];
 /** Sends a message on all configured channels. Never rejects: a failure becomes an event. */
 export async function notify(host: Host, message: Message): Promise<void> {
   try {
-    await noteDeliveries(host, await deliver(host, message, retryMs));
+    const [deliveries] = await Promise.all([deliver(host, message, retryMs), noteAlarm(host, message)]);
+    await noteDeliveries(host, deliveries);
   } catch (error) {
     host.log.error({ error, message: message.title }, 'an admin could not be notified');
   }
+}
+
+/** No record of a failover tells of these. */
+async function noteAlarm(host: Host, { kind, title, lines }: Message): Promise<void> {
+  if (kind !== 'failover-waits' && kind !== 'vm-runs-twice') return;
+  await noteEvent(host, { kind: 'alarm', severity: 'error', text: title, details: lines });
 }
 
 const underWay = new Set<Promise<void>>();
@@ -35,6 +42,8 @@ export async function allSent(): Promise<void> {
 
 /** Tries only once, because the caller waits for the answer. */
 export async function sendTest(host: Host): Promise<Deliveries> {
+  // The settings may have been changed on another host a moment ago.
+  await host.engine.state({ fresh: true }).catch(() => undefined);
   return await deliver(host, testMessage(await nodeNameOf(host)), []);
 }
 
@@ -59,7 +68,7 @@ async function deliver(host: Host, message: Message, pauses: readonly number[]):
   return { email: mailed, webhook: posted };
 }
 
-/** While members come and go, the cluster engine may not answer for a moment. */
+/** A host that has never seen the settings needs the cluster engine, which may not answer for a moment. */
 async function channelsOf(host: Host, pauses: readonly number[]): Promise<Channels> {
   for (const pause of pauses) {
     try {

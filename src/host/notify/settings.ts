@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { z } from 'zod';
 import {
   emailSettingsSchema,
@@ -10,8 +11,10 @@ import type { Finding } from '../../contract/finding.ts';
 import { newerRemedy } from '../../contract/stored/stored.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
+import { writeAtomically } from '../util/atomicFile.ts';
+import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
-import { Revisions } from '../util/revisions.ts';
+import { type Revision, Revisions } from '../util/revisions.ts';
 import { newerText, nextText } from '../util/storedFile.ts';
 import { seal, unseal } from './seal.ts';
 
@@ -39,7 +42,10 @@ interface InForce {
 }
 
 async function readInForce(host: Host): Promise<InForce> {
-  const { revision, text: sealed } = await revisions.read(host.engine);
+  return await opened(host, await revisions.read(host.engine));
+}
+
+async function opened(host: Host, { revision, text: sealed }: Revision): Promise<InForce> {
   const text = sealed === undefined ? undefined : unseal(sealed, await host.clusterKey());
   return {
     revision,
@@ -48,9 +54,23 @@ async function readInForce(host: Host): Promise<InForce> {
   };
 }
 
-/** The configured channels, if any. Rejects with `unreachable` while the engine is down. */
+/** The settings as they are in the CIB, still sealed. Empty if there are none. */
+const copyOf = ({ paths }: Host): string => join(paths.state, 'notifications.sealed');
+
+/** Keeps a copy of the settings on this host, for when it has no cluster engine. Rejects while it has none. */
+export async function copyChannels(host: Host): Promise<void> {
+  const { text = '' } = await revisions.read(host.engine);
+  if (text !== (await readIfExists(copyOf(host)))) await writeAtomically(copyOf(host), text);
+}
+
+/** The configured channels, if any. Rejects if the engine is down, and this host has no copy of the settings. */
 export async function readChannels(host: Host): Promise<Channels> {
-  return (await readInForce(host)).kept ?? noChannels;
+  const found = await revisions.read(host.engine).catch(async (error: unknown): Promise<Revision> => {
+    const text = await readIfExists(copyOf(host));
+    if (text === undefined) throw error;
+    return { revision: 0, text };
+  });
+  return (await opened(host, found)).kept ?? noChannels;
 }
 
 /** The settings without secrets, and their problems. */

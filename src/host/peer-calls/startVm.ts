@@ -1,7 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
 import { isDisk } from '../../contract/vm/passedDevice.ts';
-import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
+import { outdatedDefinition, type StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
 import { mustNotHaveOtherFile } from '../portability/sameFile.ts';
@@ -89,6 +89,8 @@ async function startAlone(
   // Check this only after writing the note: a host that surveys us after `until` must see it.
   const isLate = host.clock.now() > until;
   let outcome: StartOutcome | undefined;
+  /** True if the VM starts from the definition that this host has, which must then stay whatever happens. */
+  let isOnlyCopy = false;
   try {
     const isThere = await patiently(host, () => runsHere(host, uuid));
     if (typeof isThere === 'string') {
@@ -105,16 +107,17 @@ async function startAlone(
       return { outcome: 'late' };
     }
     try {
-      // On the home host, the existing definition is newer than any copy, and so are its NVRAM and TPM state.
+      // The home host uses its own definition, with its own NVRAM and TPM state.
       const own = (await host.config())?.nodeName === home ? await definedHere(host, uuid) : undefined;
-      if (own !== undefined) await mustHaveDisks(host, own, content);
+      if (own !== undefined)
+        await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
       else {
-        const [layer] = await withinClock(host.clock, host.hypervisor.layersAbove(content), prepareMs);
-        if (layer !== undefined) throw outdated(layer);
-        await mustNotHaveOtherFile(host, uuid, content.xml);
-        await patiently(host, () =>
-          withinClock(host.clock, host.hypervisor.define(uuid, content), prepareMs),
-        );
+        const current = await currentContent(host, uuid, content);
+        isOnlyCopy = current !== content;
+        await mustNotHaveOtherFile(host, uuid, current.xml);
+        const define = (): Promise<void> =>
+          withinClock(host.clock, host.hypervisor.define(uuid, content), prepareMs);
+        if (!isOnlyCopy) await patiently(host, define);
       }
     } catch (error) {
       outcome = { outcome: 'failed', reason: reasonOf(error) };
@@ -122,7 +125,7 @@ async function startAlone(
     }
     outcome = await startDefined(host, uuid, timeoutS);
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
-    if (outcome.outcome !== 'running') await tidyUp(host, home, definition, outcome);
+    if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
     return outcome;
   } finally {
     const endedAt = host.clock.now();
@@ -132,10 +135,37 @@ async function startAlone(
   }
 }
 
+async function layerAbove({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer | undefined> {
+  return (await withinClock(clock, hypervisor.layersAbove(content), prepareMs))[0];
+}
+
+/** Undefined if this host has no definition of the VM, or cannot read all of it. */
+const contentHere = ({ clock, hypervisor }: Host, uuid: string): Promise<VmContent | undefined> =>
+  withinClock(clock, hypervisor.content(uuid), prepareMs).catch(() => undefined);
+
+/** Even the home host's definition is outdated if the VM got a snapshot on a host that died before the handover. */
+async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
+  const own = await contentHere(host, uuid);
+  const layer = own === undefined ? undefined : await layerAbove(host, own);
+  if (layer !== undefined) throw outdated(layer);
+}
+
+/**
+ * `saved`, unless a snapshot has outdated it. If that was taken here, this host still has the right definition.
+ * Rejects with `conflict` if it has not.
+ */
+async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
+  const layer = await layerAbove(host, saved);
+  if (layer === undefined) return saved;
+  const own = await contentHere(host, uuid);
+  if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
+  throw outdated(layer);
+}
+
 const outdated = ({ disk, above }: DiskLayer): MinimeError =>
   new MinimeError({
     kind: 'conflict',
-    message: `Its saved definition is older than its disks: ${above} was begun on top of ${disk} since, by a snapshot.`,
+    message: `${outdatedDefinition}: ${above} was begun on top of ${disk} since, by a snapshot.`,
     cause: `Started from ${disk}, it would lose what it wrote since. Define it by hand with ${above}, and start it.`,
   });
 

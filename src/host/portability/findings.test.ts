@@ -165,3 +165,11 @@ describe('what peers publish', () => {
     expect(judge({ nics: [{ kind: 'bridge', bridge: 'br9' }] }, { peers: new Map() })).toEqual([]);
   });
 });
+
+it('a VM is unprotected if the locks on its disks never end', () => {
+  const nfs = { source: 'srv:/x', folder: '/nfs', version: '3', options: 'vers=3' };
+  const locks = (seenBy: string[]) => ({ locks: [{ folder: '/nfs/vms', nfs, seenBy, notSeenBy: [] }] });
+  expect(judge(disk(file('/nfs/a')), locks(['n2']))).toEqual(['error vm-lock-never-ends']);
+  expect(judge(disk(file('/nfs/a')), locks([]))).toEqual([]);
+  expect(judge(disk(file('/nfs/a'), { device: 'cdrom' }), locks(['n2']))).toEqual([]);
+});

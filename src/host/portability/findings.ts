@@ -1,6 +1,9 @@
+import { type FolderLocks, locksNeverEnd } from '../../contract/cluster/storageLocks.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { Protection } from '../../contract/host-api/hostState.ts';
-import type { VmDisk, VmHostDevice, VmRecord } from '../ports/hypervisor.ts';
+import { locksNeverEndRemedy } from '../../provision/nfs.ts';
+import type { HostThing, VmDisk, VmHostDevice, VmRecord } from '../ports/hypervisor.ts';
+import { mountOf } from '../util/proc.ts';
 import type { PeerFacts } from './peerFacts.ts';
 import { type Requirement, requirementsOf } from './requirements.ts';
 import { describeSource, isSharedPath, type StorageView, sharing } from './storage.ts';
@@ -12,6 +15,8 @@ export interface PortabilityView extends StorageView {
    */
   peers: ReadonlyMap<string, PeerFacts>;
   own: PeerFacts | undefined;
+  /** Absent if nothing is known of them. */
+  locks?: readonly FolderLocks[];
 }
 
 type Vm = Pick<VmRecord, 'name' | 'persistent' | 'autostart' | 'spec' | 'unreadable'>;
@@ -38,8 +43,12 @@ function judgeSpec(vm: Vm, view: PortabilityView): Draft[] {
   return [
     ...judgePersistence(vm),
     ...vm.spec.disks.flatMap((disk) => judgeDisk(disk, view)),
+    ...vm.spec.disks.flatMap((disk) => judgeLock(disk, view)),
     ...vm.spec.files.flatMap(({ purpose, path }) => judgeFile(purpose, path, view)),
-    ...vm.spec.hostDevices.map(judgeHostDevice),
+    ...vm.spec.hostDevices.map((device) =>
+      device.optional ? optionalDevice(device) : judgeHostDevice(device),
+    ),
+    ...(vm.spec.hostThings ?? []).flatMap((thing) => judgeHostThing(thing, view)),
     ...judgeTpm(vm),
     ...requirementsOf(vm.spec).flatMap((needed) => judgePeers(view.peers, needed)),
     ...judgeCpu(vm, view),
@@ -89,6 +98,23 @@ function judgeDisk(disk: VmDisk, view: StorageView): Draft[] {
   ];
 }
 
+/** Any number of hosts can read a medium, whatever locks a dead one has left. */
+function judgeLock({ device, source, target }: VmDisk, { mounts, locks = [] }: PortabilityView): Draft[] {
+  if (source?.kind !== 'file' || device === 'cdrom') return [];
+  const mount = mountOf(source.real ?? source.path, mounts);
+  const nfs = locks.find((one) => locksNeverEnd(one) && one.nfs?.folder === mount?.folder)?.nfs;
+  if (nfs === undefined) return [];
+  return [
+    {
+      id: 'vm-lock-never-ends',
+      severity: 'error',
+      title: `The lock on disk ${target} would outlive this host.`,
+      cause: `${nfs.folder} is mounted with NFS ${nfs.version}, which keeps the locks of a host until that host has booted.`,
+      remedy: locksNeverEndRemedy(nfs),
+    },
+  ];
+}
+
 /** Most definitions do not list them. The trials look at the images themselves. */
 function judgeBaseImages({ target, below = [] }: VmDisk, view: StorageView): Draft[] {
   const local = below.find((path) => path.startsWith('/') && !isSharedPath(path, view));
@@ -124,6 +150,43 @@ function judgeFile(purpose: string, path: string, view: StorageView): Draft[] {
     },
   ];
 }
+
+function judgeHostThing(thing: HostThing, view: StorageView): Draft[] {
+  switch (thing.is) {
+    case 'checked':
+      if (isSharedPath(`${thing.path}/`, view)) return [];
+      return [
+        {
+          id: 'vm-host-thing',
+          severity: 'warning',
+          title: `The VM needs a ${thing.what} of its host: ${thing.path}.`.replace(/\ba (?=[aeiou])/, 'an '),
+          cause: 'It can start only on hosts that have one at the same path.',
+          remedy: 'The trial starts show which hosts have it.',
+        },
+      ];
+    case 'adapted':
+      return [
+        { id: 'vm-adapted', severity: 'info', title: `On another host, ${thing.what} may be different.` },
+      ];
+    case 'unknown':
+      return [
+        {
+          id: 'vm-not-proved',
+          severity: 'warning',
+          title: `Not proved for other hosts: ${thing.what}.`,
+          cause: 'This host cannot tell what that needs, and a trial start cannot show it.',
+          remedy: 'Start the VM once on each other host, or take that out of its definition.',
+        },
+      ];
+  }
+}
+
+const optionalDevice = ({ name }: VmHostDevice): Draft => ({
+  id: 'vm-host-device',
+  severity: 'warning',
+  title: `A device of this host is passed through to the VM: ${name}.`,
+  cause: 'On a host that has no such device, the VM starts without it.',
+});
 
 const judgeHostDevice = ({ name, replaceable }: VmHostDevice): Draft =>
   replaceable

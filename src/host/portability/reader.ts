@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { configIfGood, type Host, nodeNameOf } from '../host.ts';
+import { readFolderLocks } from '../state/folderLocks.ts';
 import type { PortabilityView } from './findings.ts';
 import { composeFacts, type PeerFacts, parseFacts } from './peerFacts.ts';
 import { foldersOnNetwork } from './sharedFolders.ts';
@@ -18,14 +19,22 @@ export class PortabilityReader {
   }
 
   async view(): Promise<PortabilityView> {
-    const [mounts, config, name, all] = await Promise.all([
+    const [mounts, config, name, all, locks] = await Promise.all([
       this.#host.machine.mounts(),
       configIfGood(this.#host),
       nodeNameOf(this.#host),
       this.#allFacts(),
+      readFolderLocks(this.#host),
     ]);
     const peers = new Map([...all].filter(([node]) => node !== name));
-    return { host: name, mounts, sharedFolders: config?.sharedFolders ?? [], peers, own: all.get(name) };
+    return {
+      host: name,
+      mounts,
+      sharedFolders: config?.sharedFolders ?? [],
+      peers,
+      own: all.get(name),
+      locks,
+    };
   }
 
   async #allFacts(): Promise<Map<string, PeerFacts>> {

@@ -17,6 +17,8 @@ export interface ResourceFailure {
   operation: string;
   node: string;
   reason: string;
+  /** When it failed last, in Unix milliseconds, if the engine tells. */
+  at?: number;
 }
 
 /** Raw state of the cluster engine, before any assessment. */
@@ -46,6 +48,10 @@ export interface EngineState {
   /** Why parts of this state are missing, for example an invalid file or a failed tool. */
   trouble: EngineTrouble[];
 }
+
+/** Corosync alone has members and quorum too, but starts and fences nothing. */
+export const pacemakerAnswers = ({ members }: Pick<EngineState, 'members'>): boolean =>
+  members.some(({ pacemaker }) => pacemaker !== undefined);
 
 export interface EngineTrouble {
   part: 'corosync.conf' | 'corosync' | 'pacemaker' | 'sbd';
@@ -106,6 +112,11 @@ export interface ClusterEngine {
   retryStop(resource: string): Promise<void>;
   /** Has the engine start a resource that failed to start, without waiting until it would try again. */
   retryStart(resource: string): Promise<void>;
+  /**
+   * Starts the engine again if one of its services has failed, without waiting for it. Resolves with the names of those
+   * services. Leaves an engine alone that an admin has stopped.
+   */
+  retryStartup(): Promise<string[]>;
   /**
    * Small texts by name, shared by all hosts of the cluster. Returns those whose names begin with `prefix`.
    * Rejects with `unreachable` while the engine is not running.

@@ -46,7 +46,17 @@ export interface VmHostDevice {
   name: string;
   /** True if an equal device of another host can take its place. */
   replaceable: boolean;
+  /** Set if the VM starts without it. */
+  optional?: true;
 }
+
+/**
+ * Something else of its host that a VM names. `checked`: other hosts look for `path`. `adapted`: it is changed when the VM
+ * starts on another host. `unknown`: nothing proves that another host has it.
+ */
+export type HostThing =
+  | { is: 'checked'; what: string; path: string }
+  | { is: 'adapted' | 'unknown'; what: string };
 
 /** What a VM requires of its host. Sizes in bytes. */
 export interface VmSpec {
@@ -63,6 +73,8 @@ export interface VmSpec {
   hostDevices: VmHostDevice[];
   /** Other files that the VM needs to start: kernel, initrd, shared folders. */
   files: { purpose: string; path: string }[];
+  /** Absent if there are none. */
+  hostThings?: HostThing[];
   tpm: 'none' | 'emulated' | 'passthrough';
   /** UUIDs or names of secrets that its disks need, and that the hypervisor of each host keeps. */
   secrets?: string[];

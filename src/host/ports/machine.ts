@@ -1,3 +1,4 @@
+import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
 
 /** CPU time of all cores since boot, in clock ticks. */
@@ -56,6 +57,15 @@ export interface Machine {
   withMark<T>(path: string, work: (mark: string) => Promise<T>): Promise<T | undefined>;
   /** True if there is a file `mark` beside the one at `path`. Undefined if that cannot be told. */
   hasMark(path: string, mark: string): Promise<boolean | undefined>;
+  /** Undefined if the path is not on NFS. Does not access the storage. */
+  nfsAt(path: string): Promise<NfsMount | undefined>;
+  /**
+   * Creates a file in `folder`, locks it as QEMU locks an image, and passes its path to `work`. It is gone afterwards.
+   * Undefined if no file can be locked there. Rejects with `timeout` if the storage does not answer.
+   */
+  withLockedFile<T>(folder: string, work: (path: string) => Promise<T>): Promise<T | undefined>;
+  /** True if a lock would keep QEMU from writing to the file. Undefined if that cannot be told. Rejects with `timeout`. */
+  isLocked(path: string): Promise<boolean | undefined>;
   /**
    * Bytes of the file system that contains `folder`. `free`: what VMs can still write. Rejects with `timeout`
    * if the file system does not answer.

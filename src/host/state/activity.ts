@@ -7,24 +7,25 @@ import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 
 /**
- * The current failover or rejoin of a process of this host, in a file for the processes that display it. Lost
+ * The current failover or rejoin of a process of this host, or the VMs that run twice, in a file for the processes that display it. Lost
  * at a reboot.
  */
 export type ActivityKind = 'failover' | 'rejoin';
+type Shown = ActivityKind | 'runs-twice';
 
 const activitySchema = z.object({ running: z.array(z.string()), problems: z.array(findingSchema) });
 export type Activity = z.infer<typeof activitySchema>;
 
-const pathOf = (host: Host, kind: ActivityKind): string => join(host.paths.run, `activity-${kind}.json`);
+const pathOf = (host: Host, kind: Shown): string => join(host.paths.run, `activity-${kind}.json`);
 
-export async function readActivity(host: Host, kind: ActivityKind): Promise<Activity> {
+export async function readActivity(host: Host, kind: Shown): Promise<Activity> {
   return (await readJsonIfExists(pathOf(host, kind), activitySchema)) ?? { running: [], problems: [] };
 }
 
 /** Writes only changes. Never rejects: a failover must not wait for its display. */
 export function activityWriter(
   host: Host,
-  kind: ActivityKind,
+  kind: Shown,
 ): (running: readonly string[], problems: readonly Finding[]) => Promise<void> {
   let last = '';
   return async (running, problems) => {

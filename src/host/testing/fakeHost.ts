@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { BackupWorkName } from '../../contract/backups/backupWork.ts';
+import type { Heard } from '../../contract/cluster/heartbeats.ts';
 import type { WebhookBody } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
@@ -32,6 +33,9 @@ export class FakeHost extends FakeHypervisor {
   /** Documents that the cluster keeps, by name. */
   readonly documents = new Map<string, string>();
   mounts: Mount[] = [];
+  heard: Heard[] = [{ host: 'n1', via: 'storage', place: '/shared', state: 'beating' }];
+  /** Services of the engine that have failed to start. */
+  failedUnits: string[] = [];
   /** True if this host sees a file that another one creates beside this path. */
   seesMark: (path: string) => boolean | undefined = () => undefined;
   space: (folder: string) => Promise<{ size: number; free: number }> = () =>
@@ -91,6 +95,9 @@ export class FakeHost extends FakeHypervisor {
         mountAt: (path) => Promise.resolve(mountOf(path, this.mounts)),
         withMark: (_path, work) => work(`.minime-${'0'.repeat(36)}`),
         hasMark: (path) => Promise.resolve(this.seesMark(path)),
+        nfsAt: () => Promise.resolve(undefined),
+        withLockedFile: () => Promise.resolve(undefined),
+        isLocked: () => Promise.resolve(undefined),
         space: (path) => this.space(path),
         blockDevices: () => Promise.resolve(this.blockDevices),
         thinPools: () => this.thinPools(),
@@ -113,6 +120,7 @@ export class FakeHost extends FakeHypervisor {
         confirmFenced: async (target) => void this.confirmed.push(target),
         retryStop: async (resource) => void this.moved.push(`${resource} stopped`),
         retryStart: async (resource) => void this.moved.push(`${resource} started`),
+        retryStartup: async () => this.failedUnits.splice(0),
         documents: async (prefix) => new Map([...this.documents].filter(([name]) => name.startsWith(prefix))),
         createDocument: async (name, text) => {
           if (this.documents.has(name)) return false;
@@ -156,6 +164,7 @@ export class FakeHost extends FakeHypervisor {
         call: (_host, name, params, options) => callLocally(this.host, name, params, options),
         warmUp: () => Promise.resolve(),
       },
+      heartbeats: { heard: () => Promise.resolve(this.heard) },
       messenger: {
         mail: async (mail) => {
           await this.onMail(mail);

@@ -28,6 +28,8 @@ const blockingFindings: ReadonlySet<string> = new Set([
   'failover-waits-for-word',
   'failover-waits-for-disk',
   'failover-host-runs-on',
+  'failover-host-alive',
+  'failover-fencing-unproved',
   'failover-home-silent',
   'failover-left-by-policy',
 ]);

@@ -13,6 +13,7 @@ import {
   powerOffVm,
   restoreDisk,
   setDiskFault,
+  setPoisonPillDisk,
   setStartFault,
   shutDownVm,
   snapshotDisk,
@@ -81,6 +82,18 @@ function breakVmStorage(cluster: EmbeddedCluster): void {
     for (const { name } of cluster.guests.all()) setStartFault(cluster, name, host, { kind: 'fails' });
 }
 
+function loseStorage(cluster: EmbeddedCluster): void {
+  breakVmStorage(cluster);
+  for (const home of cluster.disks.keys()) setDiskFault(cluster, home, 'gone');
+  for (const host of cluster.hosts.keys()) cluster.heartbeats.cutOff(host);
+}
+
+function repairDisks(cluster: EmbeddedCluster): void {
+  for (const host of cluster.hosts.keys()) cluster.heartbeats.reconnect(host);
+  setPoisonPillDisk(cluster, true);
+  for (const home of cluster.disks.keys()) setDiskFault(cluster, home, undefined);
+}
+
 /** Sends an admin's decision to the first host that is up. */
 function decide(cluster: EmbeddedCluster, vms: readonly string[], what: 'try-again' | 'leave-off'): void {
   const [first] = [...cluster.hosts.values()].filter(({ boot }) => boot?.booted === true);
@@ -95,6 +108,9 @@ const actions: Record<string, Doing> = {
   boot: eachHost((cluster, host) => cluster.powerOn(host)),
   shutdown: (cluster, [host = '']) => {
     void cluster.shutDown(host);
+  },
+  reboot: (cluster, [host = '']) => {
+    void cluster.shutDown(host).then(() => cluster.powerOn(host));
   },
   'soft-reboot': (cluster, [host = '']) => {
     void cluster.softReboot(host);
@@ -143,6 +159,21 @@ const actions: Record<string, Doing> = {
     const { boot } = cluster.host(host);
     if (boot?.booted === true) cluster.agents.mask(boot);
   }),
+  'unmask-agent': eachHost((cluster, host) => {
+    const { boot } = cluster.host(host);
+    if (boot?.booted === true) cluster.agents.unmask(boot);
+  }),
+  /** A switch fails, and an admin stops the engine of this host meanwhile. Then the others find each other again. */
+  'stop-engine-unseen': (cluster, [host = '']) => {
+    const { boot } = cluster.host(host);
+    if (boot?.booted !== true) return;
+    for (const name of cluster.hosts.keys()) partition(cluster, [name]);
+    cluster.options.clock.after(5000, () => void cluster.stopEngine(boot));
+    cluster.options.clock.after(8000, () => {
+      const others = [...cluster.hosts.keys()].filter((name) => name !== host);
+      partition(cluster, others);
+    });
+  },
   'kill-agent': eachHost((cluster, host) => {
     const { boot } = cluster.host(host);
     if (boot?.booted === true) cluster.agents.kill(boot);
@@ -167,13 +198,32 @@ const actions: Record<string, Doing> = {
   /** No host can reach the storage of any VM. */
   'vm-storage-gone': breakVmStorage,
   /** No host can reach any shared storage. VMs that run have what they need in memory. */
-  'storage-gone': (cluster) => {
-    breakVmStorage(cluster);
-    for (const home of cluster.disks.keys()) setDiskFault(cluster, home, 'gone');
+  'storage-gone': loseStorage,
+  /** A power cut of the whole site. The hosts are back at once, and none of their storage is. */
+  'boot-without-storage': (cluster) => {
+    for (const host of cluster.hosts.keys()) cluster.kill(host);
+    loseStorage(cluster);
+    setPoisonPillDisk(cluster, false);
+    for (const host of cluster.hosts.keys()) cluster.powerOn(host);
+  },
+  /** These hosts no longer reach the shared folder with the heartbeats. Their VMs run on, as on LUNs. */
+  'lose-folder': eachHost((cluster, host) => cluster.heartbeats.cutOff(host)),
+  'folder-returns': eachHost((cluster, host) => cluster.heartbeats.reconnect(host)),
+  /** Takes `none`, `until-boot`, or the seconds for which the locks of a dead host stay. */
+  locks: (cluster, [how = '']) => {
+    cluster.guests.locks.behaviour = how === 'none' || how === 'until-boot' ? how : Number(how);
+  },
+  /** Lays a serial cable between two hosts. */
+  serial: (cluster, hosts) => {
+    cluster.heartbeats.cables.push(hosts);
+    const serialCables = cluster.heartbeats.cables.map((ends) =>
+      ends.map((host) => ({ host, port: '/dev/ttyS1' })),
+    );
+    for (const host of cluster.hosts.keys()) Object.assign(cluster.configOf(host), { serialCables });
   },
   'storage-returns': (cluster) => {
     for (const { startFaults } of cluster.hosts.values()) startFaults.clear();
-    for (const home of cluster.disks.keys()) setDiskFault(cluster, home, undefined);
+    repairDisks(cluster);
   },
   'starts-work': eachHost((cluster, host) => cluster.host(host).startFaults.clear()),
   'fencing-fails': eachHost((cluster, host) => {
@@ -208,6 +258,7 @@ const actions: Record<string, Doing> = {
   /** An admin takes a snapshot while a backup checkpoint exists. */
   'take-snapshot': (cluster, [vm = '']) => takeSnapshot(cluster, vm),
   'vm-shutdown': (cluster, [vm = '']) => shutDownVm(cluster, vm),
+  /** Also stands for a QEMU that gets SIGTERM: the hypervisor's port reports both alike. */
   'vm-crashes': (cluster, [vm = '']) => crashVm(cluster, vm),
   'vm-power-off': (cluster, [vm = '']) => powerOffVm(cluster, vm),
   'vm-start': (cluster, [vm = '', host = '']) => {
@@ -252,9 +303,7 @@ const actions: Record<string, Doing> = {
   /** A host cannot reach the quorum disk of another host, or its own. */
   'no-path': (cluster, [host = '', home = '']) => cutPath(cluster, host, home),
   'repair-disk': diskFault(undefined),
-  'repair-disks': (cluster) => {
-    for (const home of cluster.disks.keys()) setDiskFault(cluster, home, undefined);
-  },
+  'repair-disks': repairDisks,
   tamper: async (cluster, [vm = '']) => {
     await changeDefinition(cluster, vm, tamperedText);
   },

@@ -154,7 +154,9 @@ export function outcomeText({ vms, records }: Outcome, since: number): string[] 
         ...vm.reasons.map((reason) => `    ${reason}`),
       );
     }
-    for (const { severity, title } of record.findings) lines.push(`  ${severity}: ${title}`);
+    // The IDs of failovers are random.
+    for (const { severity, title } of record.findings)
+      lines.push(`  ${severity}: ${title.replace(/(?<=failover )[\da-f-]{36}/, 'ID')}`);
   }
   return lines;
 }

@@ -5,6 +5,7 @@ import { fault } from './faults.ts';
 import { type Expectations, violations } from './invariants.ts';
 import { outcomeOf } from './outcome.ts';
 import { Scenario, type ScenarioCluster, scenarioClusterSchema } from './scenario.ts';
+import { downInSilence } from './silence.ts';
 
 /** A cluster and what is done to it. `toString` prints it as the files of a scenario. */
 export interface Disaster {
@@ -85,13 +86,17 @@ function withHosts<T extends { host: number; memory: number }>(
 
 type Cluster = typeof clusters extends fc.Arbitrary<infer T> ? T : never;
 
-const faultsSeconds = { from: 6, to: 80 };
+/** Not before every host has its copy of the notification settings. */
+const faultsSeconds = { from: 11, to: 80 };
 const shortSeconds = 30;
-const repairSeconds = 120;
-/** The longest pause between two attempts is five minutes. */
-const untilSeconds = 600;
+/** A late repair shows whether the admins are told of what stays down. */
+const repairSeconds = fc.constantFrom(120, 120, 120, 330);
+/** From the repair on. The longest pause between two attempts is five minutes. */
+const recoverySeconds = 480;
 
 const events = fc.record({
+  repairAt: repairSeconds,
+  locks: fc.constantFrom('0', '0', 'none', '20', '90', 'until-boot'),
   shutDown: fc.array(fc.nat({ max: 6 }), { maxLength: 1 }),
   timed: fc.array(
     fc.record({
@@ -119,11 +124,20 @@ const events = fc.record({
 
 function commandsFor(
   { hosts, vms }: Cluster,
-  { shutDown, timed, triggered, deadly }: typeof events extends fc.Arbitrary<infer T> ? T : never,
+  {
+    shutDown,
+    timed,
+    triggered,
+    deadly,
+    repairAt,
+    locks,
+  }: typeof events extends fc.Arbitrary<infer T> ? T : never,
 ): string {
   const host = (index: number): string => hosts[index % hosts.length]?.name ?? '';
   const vm = (index: number): string => vms[index % vms.length]?.name ?? '';
   return [
+    `at 0s locks ${locks}`,
+    `at 0s set-notifications ${host(0)}`,
     ...shutDown.map((index) => `at 0s vm-power-off ${vm(index)}`),
     ...deadly.map((index) => `after "start ${vm(index)}" +0.3s crash-owner`),
     ...triggered.map(({ line: [step, count], how }) => `when ${step} ${count} ${how}`),
@@ -133,11 +147,11 @@ function commandsFor(
         `at ${half / 2}s ${begin(host(on.host), vm(on.vm))}`,
         ...(isShort && end !== undefined ? [`at ${half / 2 + shortSeconds}s ${end(host(on.host))}`] : []),
       ]),
-    ...repairs(repairSeconds),
+    ...repairs(repairAt),
     // Nobody tells the engine when a stall ends: the hosts must notice that themselves.
-    `at ${repairSeconds + 30}s disk-answers`,
-    ...afterwards,
-    `until ${untilSeconds}s`,
+    `at ${repairAt + 30}s disk-answers`,
+    ...afterwards(repairAt),
+    `until ${repairAt + recoverySeconds}s`,
     '',
   ].join('\n');
 }
@@ -152,6 +166,7 @@ export const repairs = (seconds: number): string[] =>
     'starts-work',
     'repair-disks',
     'pacemaker-works',
+    'unmask-agent',
     'boot',
     'start-engine',
     'end-maintenance',
@@ -162,9 +177,9 @@ export const repairs = (seconds: number): string[] =>
  * too often, or whose hosts failed just after starting them, need an admin's decision. All others must start by
  * themselves. If its disk had stalled, a host takes up to two minutes longer to shut down.
  */
-const afterwards = [
-  ...['boot', 'start-engine', 'try-again'].map((name) => `at ${repairSeconds + 120}s ${name}`),
-  `at ${repairSeconds + 180}s boot`,
+const afterwards = (repairAt: number): string[] => [
+  ...['boot', 'start-engine', 'try-again'].map((name) => `at ${repairAt + 120}s ${name}`),
+  `at ${repairAt + 180}s boot`,
 ];
 
 export const disasters: fc.Arbitrary<Disaster> = fc.tuple(clusters, events).map(([cluster, drawn]) => {
@@ -180,7 +195,8 @@ export const disasters: fc.Arbitrary<Disaster> = fc.tuple(clusters, events).map(
  * A minute after the repairs, and half a minute after the admin's decisions, most clusters are well again, and the
  * rest of the time would pass without an event.
  */
-const looksAtMs = [repairSeconds + 60, repairSeconds + 150].map((seconds) => seconds * 1000);
+const looksAtMs = ({ untilMs }: Script): number[] =>
+  [60, 150].map((seconds) => untilMs + (seconds - recoverySeconds) * 1000);
 
 /**
  * Runs the scenario. Resolves with the broken rules and the log. `untilWell`: ends it as soon as all hosts are back and
@@ -197,14 +213,15 @@ export async function survive(
   const broken = async (): Promise<string[]> => {
     const since = scenario.clock.now() - scenario.now;
     const outcome = await outcomeOf(scenario.cluster);
-    return violations(scenario, outcome, expectations(description, script, since));
+    const expected = expectations(description, script, since);
+    return [...violations(scenario, outcome, expected), ...downInSilence(scenario, outcome, expected)];
   };
   const isWell = async (): Promise<boolean> => {
     const isBack = [...hosts.values()].every(({ boot }) => boot?.booted === true && engine.hasQuorum(boot));
     return isBack && (await broken()).length === 0;
   };
   try {
-    await scenario.run(untilWell ? looksAtMs : [], isWell);
+    await scenario.run(untilWell ? looksAtMs(script) : [], isWell);
     return { wrong: await broken(), log: scenario.lines };
   } finally {
     scenario.cluster.close();

@@ -40,7 +40,7 @@ export class Scenario {
   readonly defects: string[] = [];
   /** Steps written to journals since the scenario began, in order. */
   readonly steps: Written[] = [];
-  readonly #description: ScenarioCluster;
+  readonly description: ScenarioCluster;
   readonly script: Script;
   readonly #pending: Promise<void>[] = [];
   /** True once `when` and `after` lines no longer trigger. */
@@ -49,7 +49,7 @@ export class Scenario {
   readonly #counts = new Map<string, number>();
 
   constructor(description: ScenarioCluster, script: Script) {
-    this.#description = description;
+    this.description = description;
     this.script = script;
     this.cluster = new EmbeddedCluster({
       description,
@@ -85,12 +85,12 @@ export class Scenario {
     await cluster.prepare();
     for (const host of cluster.hosts.keys()) cluster.powerOn(host);
     await clock.runUntil(vmsStartAtMs);
-    const first = this.#description.hosts[0]?.name ?? '';
+    const first = this.description.hosts[0]?.name ?? '';
     const program = cluster.program(bootOf(cluster, first));
     this.#pending.push(
-      setPolicy(program.host, policyOf(this.#description.policy), 'scenario').then(() => undefined),
+      setPolicy(program.host, policyOf(this.description.policy), 'scenario').then(() => undefined),
     );
-    for (const { name, host, running } of this.#description.vms) {
+    for (const { name, host, running } of this.description.vms) {
       if (!running) continue;
       const { hypervisor } = cluster.program(bootOf(cluster, host)).host;
       this.#pending.push(hypervisor.start(uuidOf(name)));
@@ -127,7 +127,7 @@ export class Scenario {
 
   #written(home: string, path: string, data: string, { host }: Boot): void {
     const name = (uuid: string): string =>
-      this.#description.vms.find((vm) => uuidOf(vm.name) === uuid)?.name ?? uuid;
+      this.description.vms.find((vm) => uuidOf(vm.name) === uuid)?.name ?? uuid;
     for (const event of stepsIn(path, data)) {
       this.steps.push({ home, what: event.what, writer: host });
       this.#note(host, `journal of ${home}: ${stepText(event, name)}`);

@@ -38,6 +38,7 @@ export const debian: Distribution = {
     'resource-agents': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
+    perl: ['perl'],
     'disk-images': ['qemu-utils'],
     'ssh-server': ['openssh-server'],
   },

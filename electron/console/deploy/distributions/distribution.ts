@@ -86,6 +86,8 @@ export const capabilities = [
    */
   'fuser',
   'xfs-tools',
+  /** With all its standard modules, for the heartbeat on shared storage. */
+  'perl',
   /** qemu-img and qemu-nbd, for backups, snapshots and trials. QEMU itself works without them. */
   'disk-images',
 ] as const;

@@ -15,6 +15,7 @@ export const rhel: Distribution = {
     'resource-agents': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
+    perl: ['perl'],
     'disk-images': ['qemu-img'],
     'ssh-server': ['openssh-server'],
   },

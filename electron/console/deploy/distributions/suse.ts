@@ -15,6 +15,7 @@ export const suse: Distribution = {
     'resource-agents': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
+    perl: ['perl'],
     'disk-images': ['qemu-img', 'qemu-tools'],
     'ssh-server': ['openssh-server', 'openssh'],
   },

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
+import { serialPorts } from '../../../../src/provision/serialPorts.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { contentOf } from './deviceContent.ts';
 import { existingCluster } from './existingCluster.ts';
@@ -14,7 +15,7 @@ import { watchdogsOf } from './watchdogs.ts';
  */
 export async function hostFacts(hostId: string, host: RemoteHost, signal?: AbortSignal): Promise<HostFacts> {
   const probe = probeOf(host, signal);
-  const [hostname, release, addresses, devices, watchdogs, cluster, agents] = await Promise.all([
+  const [hostname, release, addresses, devices, watchdogs, cluster, agents, ports] = await Promise.all([
     probe.output('uname', '-n'),
     probe.text('/etc/os-release'),
     networkAddresses(probe),
@@ -22,6 +23,7 @@ export async function hostFacts(hostId: string, host: RemoteHost, signal?: Abort
     watchdogsOf(probe),
     existingCluster(probe),
     fenceAgents(probe),
+    serialPorts(async (...argv) => (await probe.exec(...argv)).stdout),
   ]);
   const other = foreignCluster(cluster, cluster.manifest ?? null);
   return {
@@ -49,6 +51,7 @@ export async function hostFacts(hostId: string, host: RemoteHost, signal?: Abort
           },
         }),
     fenceAgents: agents,
+    serialPorts: ports,
   };
 }
 

@@ -54,6 +54,7 @@ const choices: Record<Exclude<keyof DeploymentSpec, 'clusterName'>, string> = {
   tokenMs: 'the heartbeat timeout',
   quorumDisks: 'the quorum disks',
   fencing: 'fencing',
+  serialCables: 'the serial cables',
   sharedFolders: 'the shared folders',
 };
 
@@ -71,9 +72,11 @@ function recordDifferences(one: DeploymentRecord, other: DeploymentRecord, chang
 export function withoutHost(spec: DeploymentSpec, nodeName: string): DeploymentSpec {
   const without = <T>(values: Record<string, T>) =>
     Object.fromEntries(Object.entries(values).filter(([name]) => name !== nodeName));
-  const { quorumDisks, fencing } = spec;
+  const { quorumDisks, fencing, serialCables } = spec;
+  const cables = serialCables?.filter((ends) => ends.every(({ host }) => host !== nodeName));
   return {
     ...spec,
+    ...(cables === undefined ? {} : { serialCables: cables }),
     hosts: spec.hosts.filter((host) => host.nodeName !== nodeName),
     quorumDisks:
       quorumDisks.kind === 'device' ? { ...quorumDisks, devices: without(quorumDisks.devices) } : quorumDisks,

@@ -160,6 +160,7 @@ function hostConfig(plan: Design, host: Inspection): string {
       fencing: { method: fencing.method, devices: fencing.method === 'sbd-disk' ? fencing.devices : [] },
       dispatch: dispatchOf(plan.spec),
       sharedFolders: plan.spec.sharedFolders,
+      serialCables: plan.spec.serialCables,
     },
     null,
     2,

@@ -21,6 +21,7 @@ export function checkChoices(spec: DeploymentSpec): Finding[] {
       }),
     ),
     ...checkLinks(spec),
+    ...checkCableEnds(spec),
     ...checkQuorumDisks(spec),
     ...checkFencing(spec),
   ];
@@ -54,6 +55,19 @@ function checkLinks(spec: DeploymentSpec): Finding[] {
           }),
         ]
       : []),
+  ];
+}
+
+function checkCableEnds({ serialCables = [], hosts }: DeploymentSpec): Finding[] {
+  const isHost = ({ host }: { host: string }): boolean => hosts.some(({ nodeName }) => nodeName === host);
+  const joinsTwo = serialCables.every((ends) => ends.every(isHost) && ends[0]?.host !== ends[1]?.host);
+  if (joinsTwo && repeated(serialCables.flat().map(({ host, port }) => `${host} ${port}`)).length === 0)
+    return [];
+  return [
+    bad('serial-cable-ends', 'The serial cables do not fit the hosts.', {
+      cause: 'A cable joins two hosts of the cluster, and a port takes one cable.',
+      remedy: 'Look for the cables again.',
+    }),
   ];
 }
 

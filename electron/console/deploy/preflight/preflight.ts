@@ -6,7 +6,8 @@ import { networkAddresses } from '../facts/hostFacts.ts';
 import { probeOf } from '../facts/probe.ts';
 import { clusterIdFor } from '../identity.ts';
 import { type Inspection, inspect } from '../plan/inspection.ts';
-import { sbdTimes } from '../plan/sbd/sbdTimes.ts';
+import { hasMultipath, sbdTimes } from '../plan/sbd/sbdTimes.ts';
+import { checkCables } from './cables.ts';
 import { checkChoices } from './choices.ts';
 import { checkClocks, measureClock } from './clocks.ts';
 import { checkDevices } from './devices.ts';
@@ -14,6 +15,7 @@ import { checkDispatch, checkDispatchPort } from './dispatch.ts';
 import { checkExisting } from './existing.ts';
 import { checkFenceAgent } from './fenceAgent.ts';
 import { bad, good } from './findings.ts';
+import { checkFolderLocks } from './folderLocks.ts';
 import { checkHeartbeat } from './heartbeat.ts';
 import {
   checkAddresses,
@@ -51,6 +53,7 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
   const machineIds = hosts.map((host) => host.machineId);
   const clusterId = known?.clusterId ?? clusterIdFor(spec.clusterName, machineIds);
   const nodeNames = [...spec.hosts.map((host) => host.nodeName), ...Object.keys(known?.nodeIds ?? {})];
+  const { serialCables: cables = [] } = spec;
   const folders = new Set(
     [...spec.sharedFolders, ...(spec.quorumDisks.kind === 'image' ? [spec.quorumDisks.folder] : [])].map(
       (folder) => folder.replace(/(?<=.)\/$/, ''),
@@ -74,16 +77,22 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
       checkDispatch(spec, nodes, signal),
     ),
     check('times', null, 'Measure the poison-pill disk and the heartbeat links', () =>
-      checkTimes(spec, nodes, sbdTimes(spec, hosts).watchdogS, signal),
+      checkTimes(spec, nodes, { ...sbdTimes(spec, hosts), isMultipath: hasMultipath(spec, hosts) }, signal),
     ),
     check('devices', null, 'Look at the disks', () =>
       checkDevices(spec, hosts, { clusterId, nodeNames }, signal),
     ),
     ...[...folders].map((folder) =>
-      check(`folder${folder}`, null, `Prove that ${folder} is shared`, () =>
-        checkSharedFolder(folder, nodes, signal),
-      ),
+      check(`folder${folder}`, null, `Prove that ${folder} is shared`, async () => {
+        const found = await checkSharedFolder(folder, nodes, signal);
+        const hasDisks = spec.sharedFolders.some((one) => one.replace(/(?<=.)\/$/, '') === folder);
+        const isShared = found.every(({ severity }) => severity !== 'error');
+        return hasDisks && isShared ? [...found, ...(await checkFolderLocks(folder, nodes, signal))] : found;
+      }),
     ),
+    ...(cables.length === 0
+      ? []
+      : [check('cables', null, 'Try the serial cables', () => checkCables(cables, nodes, signal))]),
   ]);
   throwIfAborted(signal);
   return all;

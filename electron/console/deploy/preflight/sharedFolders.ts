@@ -51,7 +51,7 @@ export async function checkSharedFolder(
               host: node.name,
               subject: folder,
               cause: info.cause ?? info.message,
-              remedy: 'Let root of this host write there; with NFS export it with no_root_squash.',
+              remedy: `Let root of this host write there. ${noRootSquash}`,
             }),
           ];
         }
@@ -64,6 +64,7 @@ export async function checkSharedFolder(
       return [
         good('shared-folder', `${folder} is the same on all hosts.`, { subject: folder }),
         ...(server === undefined ? [] : [servedByMember(folder, server.name)]),
+        ...(await Promise.all(tokens.map((token) => squashed(folder, token, signal)))).flat(),
       ];
     }
     return blind.map(({ reader, writer }) =>
@@ -77,6 +78,28 @@ export async function checkSharedFolder(
   } finally {
     await removeTokens(tokens);
   }
+}
+
+const noRootSquash =
+  'NFS exports have root_squash by default: on the server, add no_root_squash to the line in /etc/exports, and run exportfs -r.';
+
+/** Root could write, but as another user. */
+async function squashed(folder: string, { node, path }: Token, signal: AbortSignal): Promise<Finding[]> {
+  const owner = (await probeOf(node.remote, signal).exec('stat', '--format=%u', path)).stdout.trim();
+  if (!/^[1-9]\d*$/.test(owner)) return [];
+  return [
+    doubtful(
+      'shared-folder-squashed',
+      `Root of ${node.name} has no rights of its own in ${folder} (root_squash).`,
+      {
+        host: node.name,
+        subject: folder,
+        cause:
+          'libvirt cannot give a disk there to the user of QEMU. A VM starts only where that user owns its disks already, and restored VMs do not.',
+        remedy: noRootSquash,
+      },
+    ),
+  ];
 }
 
 /** The host that serves the folder to the others. Undefined if it comes from elsewhere. */

@@ -49,7 +49,7 @@ describe('the shortest times that storage and network allow', () => {
       return { name, hostId: name, remote };
     });
     const signal = new AbortController().signal;
-    expect(told(await checkTimes(specOf(3), nodes, 5, signal))).toEqual([
+    expect(told(await checkTimes(specOf(3), nodes, { watchdogS: 5, isMultipath: false }, signal))).toEqual([
       expect.stringContaining('answers within 2 ms'),
       expect.stringContaining('took 81 ms there and back'),
     ]);

@@ -37,7 +37,7 @@ export interface Slowest {
 export async function checkTimes(
   spec: DeploymentSpec,
   nodes: readonly Node[],
-  watchdogS: number,
+  { watchdogS, isMultipath }: { watchdogS: number; isMultipath: boolean },
   signal: AbortSignal,
 ): Promise<Finding[]> {
   const devices = spec.fencing.method === 'sbd-disk' ? spec.fencing.devices : [];
@@ -63,7 +63,10 @@ export async function checkTimes(
       ),
     ),
   ]);
-  return [...judgeDisks(slowest(reads), watchdogS), ...judgeNetwork(slowest(pings), spec.tokenMs)];
+  return [
+    ...judgeDisks(slowest(reads), watchdogS, isMultipath),
+    ...judgeNetwork(slowest(pings), spec.tokenMs),
+  ];
 }
 
 const slowest = (all: readonly (Slowest | undefined)[]): Slowest | undefined =>
@@ -89,7 +92,8 @@ async function slowestPing(
   return answer.code === 0 && ms > 0 ? { host, ms } : undefined;
 }
 
-export function judgeDisks(seen: Slowest | undefined, watchdogS: number): Finding[] {
+/** With multipath, no measurement shows how long it takes to give up a path. */
+export function judgeDisks(seen: Slowest | undefined, watchdogS: number, isMultipath = false): Finding[] {
   if (seen === undefined) return [];
   const neededS = Math.max(shortestWatchdogS, Math.ceil((busyFactor.disk * seen.ms) / 1000));
   const answers = `The poison-pill disk answers within ${shown(seen.ms)}`;
@@ -102,14 +106,15 @@ export function judgeDisks(seen: Slowest | undefined, watchdogS: number): Findin
       }),
     ];
   }
-  if (neededS === watchdogS) return [good('poison-pill-time', `${answers} on all hosts.`)];
+  if (neededS === watchdogS || isMultipath) return [good('poison-pill-time', `${answers} on all hosts.`)];
   return [
     {
       id: 'shorter-watchdog-timeout',
       severity: 'info',
       title: `${answers}: a watchdog timeout of ${neededS} s would do.`,
       cause: `A failed host would count as off after ${2 * neededS} s instead of ${2 * watchdogS} s, but a host that hangs for ${neededS} s would be reset.`,
-      remedy: 'To have failovers begin earlier, change it under Fencing.',
+      remedy: 'To have failovers begin earlier, use the shortest safe timeouts.',
+      offers: { watchdogS: neededS },
     },
   ];
 }
@@ -134,7 +139,8 @@ export function judgeNetwork(seen: Slowest | undefined, tokenMs: number): Findin
       severity: 'info',
       title: `${answers}: a token timeout of ${neededMs} ms would do.`,
       cause: `A failed host would be noticed ${(tokenMs - neededMs) / 1000} s earlier, but a host that hangs for ${neededMs / 1000} s would be fenced.`,
-      remedy: 'To have failovers begin earlier, change it under Network.',
+      remedy: 'To have failovers begin earlier, use the shortest safe timeouts.',
+      offers: { tokenMs: neededMs },
     },
   ];
 }

@@ -11,6 +11,7 @@ import { type Installed, survey } from './installed.ts';
 import { requireDown } from './requireDown.ts';
 import {
   cleanSteps,
+  heartbeatSteps,
   quiesceSteps,
   stopSteps,
   unloadSteps,
@@ -98,6 +99,7 @@ export async function stepsOf(
     ...stopSteps(node, manifest.units),
     ...unmountSteps(node, hostConfig?.quorumDisks ?? recorded ?? []),
     ...unmountBackupSteps(node, await mountsOf(probe)),
+    ...heartbeatSteps(node, hostConfig),
     ...unloadSteps(node, driver),
     ...cleanSteps(node, manifest, { distribution, ...packages }),
   ];

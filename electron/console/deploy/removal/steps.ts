@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
-import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
+import { type HostConfig, hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
 import type { Distribution, InterruptedInstall } from '../distributions/distribution.ts';
@@ -136,6 +137,21 @@ export const unmountBackupSteps = (node: Node, mounts: readonly Mount[]): Step[]
         },
       ),
     );
+
+/** Deletes this host's heartbeat. Storage that is gone must not keep the cluster from being removed. */
+export function heartbeatSteps(node: Node, config: HostConfig | undefined): Step[] {
+  const files =
+    config?.sharedFolders?.map((folder) => beatFile(folder, config.clusterId, config.nodeName)) ?? [];
+  if (files.length === 0) return [];
+  return [
+    commandStep(node, 'clean', 'heartbeat', 'Delete the heartbeat on the shared storage', {
+      argv: ['rm', '--force', '--', ...files],
+      done: async () => false,
+      mayFail: true,
+      verify: false,
+    }),
+  ];
+}
 
 const DETACH =
   'losetup --noheadings --output NAME --associated "$1" | xargs --no-run-if-empty --max-args=1 losetup --detach';

@@ -18,6 +18,8 @@ export const forecastSchema = z.object({
   plan: planSchema,
   /** Seconds from the failure until the first start: detection, fencing, mounting. */
   startsAfterS: z.number().nonnegative(),
+  /** Set if the storage keeps the locks of a failed host for longer than its fencing takes: for so many seconds. */
+  leaseS: z.number().optional(),
   /** By VM UUID: seconds from the failure until the VM runs. */
   startedAtS: z.record(z.string(), z.number()),
 });

@@ -10,6 +10,8 @@ import {
 import { errorInfoSchema } from '../../errors.ts';
 import { clusterId, nothing, operationStarted } from './shapes.ts';
 
+const portOfHost = z.object({ hostId: z.string(), port: z.string().startsWith('/dev/') });
+
 /** Calls about the deployment of clusters. */
 export const deployCalls = {
   /**
@@ -33,6 +35,11 @@ export const deployCalls = {
   'deploy.installFenceAgent': {
     input: z.object({ hostIds: z.array(z.string()).min(1), agent: z.string() }),
     output: nothing,
+  },
+  /** Sends a line of text through each of these serial ports for five seconds, and returns the pairs that hear each other. */
+  'deploy.findCables': {
+    input: z.object({ ports: z.array(portOfHost).min(2).max(256) }),
+    output: z.object({ cables: z.array(z.array(portOfHost).length(2)) }),
   },
   /** Checks everything on all hosts. The findings of the operation are the result. */
   'deploy.preflight': { input: deploymentSpecSchema, output: operationStarted },

@@ -34,6 +34,8 @@ export interface ProgramOptions {
   /** Creates a second instance of the same host, for `runAgent`, which queries it in two ways. */
   another?: () => Host;
   serveBackups?: ServeBackups;
+  /** Runs beside the agent until `signal` is aborted. Never rejects. */
+  besideAgent?: (signal: AbortSignal) => Promise<void>;
 }
 
 /** The command line. Calls `finish` with the exit code. The caller reports thrown errors. */
@@ -41,7 +43,7 @@ export function vmclProgram(
   host: Host,
   finish: (exitCode: number) => void,
   terminal: Terminal,
-  { another = () => host, serveBackups }: ProgramOptions = {},
+  { another = () => host, serveBackups, besideAgent }: ProgramOptions = {},
 ): Command {
   const { input, output } = terminal;
   const print = (text: string): void => void output.write(`${text}\n`);
@@ -131,7 +133,10 @@ export function vmclProgram(
     .description('care for the VMs of this host, and of failed ones, until it is stopped; run by systemd')
     .action(async () => {
       const die = (): void => finish(exitCodes.failed);
-      await untilStopped((signal) => runAgent({ host, shown: another() }, { signal, die }));
+      await untilStopped((signal) => {
+        void besideAgent?.(signal);
+        return runAgent({ host, shown: another() }, { signal, die });
+      });
       finish(exitCodes.done);
     });
 

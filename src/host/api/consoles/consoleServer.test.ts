@@ -30,6 +30,7 @@ const member = (name: string, nodeId: number): (typeof noEngine.members)[number]
   name,
   nodeId,
   online: true,
+  pacemaker: { state: 'online', dc: nodeId === 1 },
 });
 
 let folder = '';

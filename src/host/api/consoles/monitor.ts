@@ -3,6 +3,7 @@ import { collectEvents } from '../../history/collect.ts';
 import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
+import { folderLocksFile } from '../../state/folderLocks.ts';
 import { isStartingVms } from '../../state/starting.ts';
 import { mkdir, watchFolder } from '../../util/files.ts';
 import { pause } from '../../util/patience.ts';
@@ -34,6 +35,8 @@ const minimumIntervalMs: Record<SectionName, number> = {
 const loadEveryMs = 5000;
 /** For disks that stop answering. Most other changes of them cause an event. */
 const quorumDisksEveryMs = 15_000;
+/** For heartbeats on storage and cables. What else the section has is cached. */
+const clusterEveryMs = 5000;
 /** Also for a system disk that fills up. */
 const systemEveryMs = 5 * 60_000;
 /** For the expiry of acknowledgements by admins, and for the free space of the VMs' storage. */
@@ -51,6 +54,7 @@ const collectAfterMs = settleMs + 1000;
  * what they do. A regular sync changes three of these files each time, and some sections take long to read. Pure.
  */
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
+  if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];
@@ -122,6 +126,7 @@ export class HostMonitor {
       }),
       every(loadEveryMs, 'load'),
       every(quorumDisksEveryMs, 'quorumDisks'),
+      every(clusterEveryMs, 'cluster'),
       every(systemEveryMs, 'system'),
       every(slowEveryMs, 'vms'),
       every(slowEveryMs, 'policy'),

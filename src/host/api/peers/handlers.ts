@@ -73,6 +73,10 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     'trial.vms': () => vmsToTry(host),
     'trial.vm': ({ uuid }) => vmToTry(host, uuid),
     'disk.marked': async ({ path, mark }) => ({ marked: await host.machine.hasMark(path, mark) }),
+    'disk.locked': async ({ path }) => {
+      const [locked, nfs] = await Promise.all([host.machine.isLocked(path), host.machine.nfsAt(path)]);
+      return { locked, leaseS: nfs?.leaseS };
+    },
     'disk.list': ({ reread }) => listDisks(host, reread),
     'failover.record': async ({ record }) => {
       await storeRecord(host, record);

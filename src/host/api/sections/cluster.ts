@@ -1,12 +1,17 @@
 import type { ClusterSection, Member } from '../../../contract/cluster/clusterState.ts';
+import { heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
 import { configIfGood, type Host } from '../../host.ts';
+import { readFolderLocks } from '../../state/folderLocks.ts';
 import { clusterProblems } from './clusterProblems.ts';
+import { heartbeatProblems } from './heartbeatProblems.ts';
 
 export async function readCluster(host: Host): Promise<ClusterSection> {
-  const [state, config, identity] = await Promise.all([
+  const [state, config, identity, heard, folderLocks] = await Promise.all([
     host.engine.state(),
     configIfGood(host),
     host.machine.identity(),
+    host.heartbeats.heard(),
+    readFolderLocks(host),
   ]);
   const members = await Promise.all(state.members.map((member) => withLoss(host, member)));
   const self = state.localNode ?? config?.nodeName ?? identity.hostname;
@@ -16,11 +21,17 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     quorate: state.quorate,
     members,
     links: state.links,
+    // What they say changes every second.
+    heartbeats: heard.map((one) => heartbeatSchema.parse(one)),
+    folderLocks,
     fencing: state.fencing,
     quorumDisks: state.quorumDisks,
     virtualIps: state.virtualIps,
     backupDisks: state.backupDisks,
-    problems: clusterProblems(state, self),
+    problems: [
+      ...clusterProblems(state, self),
+      ...(config === undefined ? [] : heartbeatProblems(heard, state, self)),
+    ],
     ...(config === undefined ? {} : { id: config.clusterId }),
     ...(name === undefined ? {} : { name }),
     ...(state.transport === undefined ? {} : { transport: state.transport }),

@@ -1,6 +1,11 @@
 import { backupDiskIdPrefix } from '../../../contract/backups/backupDisk.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import type { EngineState, EngineTrouble, ResourceFailure } from '../../ports/clusterEngine.ts';
+import {
+  type EngineState,
+  type EngineTrouble,
+  pacemakerAnswers,
+  type ResourceFailure,
+} from '../../ports/clusterEngine.ts';
 import { judgeFencing } from './fencingProblems.ts';
 
 /** What is wrong with the cluster right now, as this host sees it. Pure. */
@@ -16,6 +21,7 @@ export function clusterProblems(state: EngineState, self: string): Finding[] {
 function judgeRunning(state: EngineState, self: string): Finding[] {
   return [
     ...(state.quorate ? [] : [notQuorate(state)]),
+    ...(pacemakerAnswers(state) ? [] : [pacemakerStopped(self)]),
     ...judgeMembers(state),
     ...judgeLinks(state, self),
     ...judgeFencing(state, self),
@@ -65,6 +71,16 @@ const engineStopped = (host: string): Finding => ({
   title: 'The cluster engine is not running on this host.',
   cause: 'Corosync is configured but does not answer.',
   remedy: 'Start it: systemctl start pacemaker. See journalctl -u corosync for the reason.',
+  command: 'systemctl start pacemaker',
+});
+
+const pacemakerStopped = (host: string): Finding => ({
+  id: 'pacemaker-stopped',
+  severity: 'error',
+  host,
+  title: `Pacemaker does not answer on ${host}: this host starts no VMs.`,
+  cause: 'It is still starting, was stopped, or waits for SBD, which needs its disk and its watchdog.',
+  remedy: 'See systemctl status sbd pacemaker.',
   command: 'systemctl start pacemaker',
 });
 

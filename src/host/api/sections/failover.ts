@@ -13,16 +13,17 @@ import { withTimeout } from '../../util/patience.ts';
 const answerMs = 5000;
 
 export async function readFailoverSection(host: Host): Promise<FailoverSection> {
-  const [away, own, rejoined, moved, moves] = await Promise.all([
+  const [away, own, twice, rejoined, moved, moves] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
+    readActivity(host, 'runs-twice'),
     hasFlag(host, 'rejoined'),
     readMovedAway(host),
     readMoves(host),
   ]);
   return {
     rejoined,
-    problems: [...away.problems, ...own.problems, ...moved.problems],
+    problems: [...twice.problems, ...away.problems, ...own.problems, ...moved.problems],
     ...(moved.vms === undefined ? {} : { movedAway: moved.vms }),
     ...(moves === undefined ? {} : { moves }),
   };

@@ -1,11 +1,12 @@
 import { lastFencing } from '../../../contract/cluster/clusterState.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import type { EngineState } from '../../ports/clusterEngine.ts';
+import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts';
 
 /** What keeps the cluster from fencing a failed host, and so from starting its VMs elsewhere. Pure. */
 export function judgeFencing({ fencing, members, inMaintenance }: EngineState, self: string): Finding[] {
   const problems: Finding[] = inMaintenance === true ? [maintenanceMode] : [];
-  if (!fencing.enabled) {
+  // Only Pacemaker knows whether it fences.
+  if (pacemakerAnswers({ members }) && !fencing.enabled) {
     problems.push({
       id: 'fencing-disabled',
       severity: 'error',

@@ -1,8 +1,10 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { SystemSection } from '../../../contract/host-api/hostState.ts';
+import { judgeLocks } from '../../../provision/nfs.ts';
 import type { Host } from '../../host.ts';
 import { PortabilityReader } from '../../portability/reader.ts';
 import { folderProblems } from '../../portability/sharedFolders.ts';
+import { readFolderLocks } from '../../state/folderLocks.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../state/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { newerFileProblems } from './newerFiles.ts';
@@ -20,6 +22,10 @@ export async function readSystem(
   const trouble = await systemDiskTrouble(host);
   if (trouble !== undefined) problems.push(systemDiskFinding(trouble, nodeName));
   problems.push(...(await folderProblems(host, portability)));
+  const locks = (await readFolderLocks(host)).map((one) => judgeLocks(nodeName, one));
+  problems.push(
+    ...locks.filter(({ id }) => id === 'storage-locks-never-end' || id === 'storage-locks-not-seen'),
+  );
   problems.push(...(await newerFileProblems(host, nodeName)));
   return {
     hostname: identity.hostname,

@@ -1,4 +1,4 @@
-import type { HostDeath, StartAttempt } from '../../../contract/cluster/failover.ts';
+import type { HostDeath, StartAttempt, Why } from '../../../contract/cluster/failover.ts';
 import type { WantedVm } from '../../../contract/host-api/survey.ts';
 
 /**
@@ -31,6 +31,21 @@ export type Phase =
   | 'not-wanted'
   | 'handed';
 
+/** A lock that keeps a VM from starting. Times by the clock that is never set. */
+export interface DiskLock {
+  /** False once it was found to have ended. */
+  isHeld: boolean;
+  /** Absent if QEMU did not name the file. */
+  path?: string;
+  /** The dead host that has left it, as far as that is known. */
+  of?: string;
+  /** When that host died, or else when the lock was first met. */
+  since: number;
+  leaseS?: number;
+  /** When to look at it next. */
+  next: number;
+}
+
 export interface BoardVm {
   uuid: string;
   name: string;
@@ -53,6 +68,10 @@ export interface BoardVm {
   /** Hosts on which it is not tried again, and why. */
   excluded: { host: string; reason: string }[];
   reasons: string[];
+  /** What keeps it down. Only valid in the phases `down` and `refused`, and while it waits for a lock. */
+  why?: Why;
+  /** Set once a start has met a lock on its disk, until it runs. */
+  lock?: DiskLock;
   runningAt?: number;
   /** When we found that it runs. Like `check` and `again`, by the clock that is never set. */
   upSince?: number;
@@ -109,6 +128,9 @@ export const isToStart = ({ phase }: BoardVm): boolean => phase === 'planned' ||
  */
 export const hasHung = ({ attempts, phase }: BoardVm): boolean =>
   attempts.some(({ outcome }) => outcome === 'hung' || (outcome === 'unknown' && phase === 'to-check'));
+
+export const waitsForLock = ({ phase, lock }: BoardVm): boolean =>
+  phase === 'planned' && lock?.isHeld === true;
 
 export const runsSomewhere = ({ phase }: BoardVm): boolean => phase === 'running' || phase === 'elsewhere';
 

@@ -6,6 +6,7 @@ import type { Log } from '../../host.ts';
 import type { Message } from '../../notify/message.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ClusterEngine } from '../../ports/clusterEngine.ts';
+import type { Heartbeats } from '../../ports/heartbeats.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
 import type { Announcement } from '../../state/announced.ts';
@@ -18,6 +19,7 @@ export interface FailoverWorld {
   clock: Clock;
   engine: Pick<ClusterEngine, 'state' | 'lossOf' | 'documents' | 'createDocument' | 'removeDocument'>;
   peers: Peers;
+  heartbeats: Heartbeats;
   fates: Pick<Fates, 'of'>;
   /**
    * Quorum disks of other hosts that are mounted here. Returns the same object for as long as a disk stays

@@ -1,3 +1,5 @@
+import { causeText } from '../../../contract/cluster/failover.ts';
+import { type Heard, placeText } from '../../../contract/cluster/heartbeats.ts';
 import { hasLostDisk } from '../../../contract/cluster/lostDisk.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { BoardVm } from './board.ts';
@@ -26,6 +28,30 @@ export const waitingForConfirmation = (home: string, running?: number): Finding 
       : 'Its cluster engine has stopped. While it is stopped, the VMs there are not protected by failover.',
   remedy: `Start its cluster engine: systemctl start corosync pacemaker.${running === undefined ? ` If ${home} is off, confirm that it is off.` : ''}`,
   command: 'systemctl start corosync pacemaker',
+});
+
+const vmsText = (count = 0): string => (count === 1 ? '1 VM' : `${count} VMs`);
+
+export const cutOffButAlive = (home: string, heard: Heard): Finding => ({
+  id: 'failover-host-alive',
+  severity: 'error',
+  host: home,
+  title: `${home} is cut off from the network, but alive.`,
+  cause: `By its heartbeat ${placeText(heard)}, it runs ${vmsText(heard.last?.vms)}. None of its VMs starts elsewhere, whatever the fencing reports.`,
+  remedy: `Repair its network, and start its cluster engine if that has stopped. Or switch ${home} off, and confirm that it is off.`,
+});
+
+/** For a host whose heartbeat does not confirm its fencing. */
+export const fencingUnproved = (home: string, heard: Heard): Finding => ({
+  id: 'failover-fencing-unproved',
+  severity: 'error',
+  host: home,
+  title: `${home} is reported as fenced, but may still run its VMs. They are not restarted elsewhere.`,
+  cause:
+    heard.state === 'unreadable'
+      ? `Its heartbeat ${placeText(heard)} cannot be read. ${heard.cause ?? ''}`.trim()
+      : `By its last heartbeat ${placeText(heard)}, SBD had stopped there, so it takes no poison pill. It may only have lost the storage.`,
+  remedy: `Make sure that ${home} is off, then confirm that on the Overview, or with vmcl confirm-off ${home}.`,
 });
 
 export const waitingForDisk = (home: string): Finding => ({
@@ -198,7 +224,7 @@ export function vmsDown(vms: readonly BoardVm[], unixOffset: number): Finding[] 
         ...(hasLostDisk(attempts) ? { isLost: true as const } : {}),
       })),
       title: `${mine.length === 1 ? '1 VM' : `${mine.length} VMs`} of ${home} could not be started.`,
-      cause: mine.map(({ name, reasons }) => [`${name}:`, ...reasons].join(' ')).join('\n'),
+      cause: mine.map((vm) => `${vm.name}: ${causeText({ reasons: vm.reasons, why: vm.why })}`).join('\n'),
       remedy: `Next try at ${new Date(next + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
     };
   });

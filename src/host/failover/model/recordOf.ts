@@ -1,11 +1,17 @@
 import type { Drill } from '../../../contract/cluster/drill.ts';
-import type { FailoverRecord, FailoverVm, StartAttempt } from '../../../contract/cluster/failover.ts';
+import {
+  type FailoverRecord,
+  type FailoverVm,
+  type StartAttempt,
+  shutDownCleanly,
+} from '../../../contract/cluster/failover.ts';
 import type { Plan } from '../../../contract/cluster/plan.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostLoss } from '../../../contract/host-api/survey.ts';
 import { isWaiting } from './again.ts';
-import { type BoardVm, homeOf, isHandedOver } from './board.ts';
+import { type BoardVm, homeOf, isHandedOver, waitsForLock } from './board.ts';
+import { notTrusted } from './why.ts';
 
 export interface RecordView {
   id: string;
@@ -43,6 +49,10 @@ export function recordOf(view: RecordView): FailoverRecord {
   const detected = lost === undefined ? undefined : earliest([lost, view.mountedAt]);
   const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? before?.fenced;
   const planned = before?.planned ?? view.plannedAt;
+  const seenNow = [...view.losses].flatMap(([host, loss]) =>
+    loss.seen === undefined ? [] : [[host, loss.seen] as const],
+  );
+  const seen = { ...Object.fromEntries(seenNow), ...view.earlier?.seen };
   const plan = planFrom(view.earlier?.plan, view.plan);
   return {
     format: 1,
@@ -62,6 +72,7 @@ export function recordOf(view: RecordView): FailoverRecord {
     fencing: Object.fromEntries(
       [...view.losses].map(([host, loss]) => [host, fencingText(loss, fencedBefore[host])]),
     ),
+    ...(Object.keys(seen).length === 0 ? {} : { seen }),
     vms: [
       ...view.vms.map((vm) => {
         const told = view.earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
@@ -110,7 +121,7 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
     case 'member':
       return how ?? 'it is back';
     case 'left':
-      return 'shut down cleanly';
+      return shutDownCleanly;
     case 'unfenced':
       return 'not responding, not fenced';
     case 'fenced': {
@@ -157,6 +168,8 @@ function vmOf(
   // After the end, only VMs that had stayed down are tried again.
   const outcome = now === 'pending' && endedAt !== undefined ? 'stays-down' : now;
   const runs = outcome === 'running' || outcome === 'running-elsewhere';
+  const why =
+    vm.phase === 'refused' ? notTrusted(vm) : vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
   return {
     uuid: vm.uuid,
     name: vm.name,
@@ -174,6 +187,7 @@ function vmOf(
     ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
     ...(isWaiting(vm) && vm.again !== undefined ? { nextTry: Math.floor(vm.again.at + unixOffset) } : {}),
     reasons: [...vm.reasons],
+    ...(why === undefined ? {} : { why }),
     handedOver: isHandedOver(vm),
   };
 }

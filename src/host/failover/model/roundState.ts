@@ -1,5 +1,6 @@
 import type { Drill } from '../../../contract/cluster/drill.ts';
 import { type FailoverRecord, nextStamp } from '../../../contract/cluster/failover.ts';
+import type { Heard } from '../../../contract/cluster/heartbeats.ts';
 import type { Plan } from '../../../contract/cluster/plan.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../contract/finding.ts';
@@ -53,6 +54,8 @@ export interface RoundState {
   back: string[];
   /** All other hosts that are not members. */
   absent: string[];
+  /** The heartbeats on storage and cables, from when the members were last read. */
+  heard: readonly Heard[];
   /** Members that answered neither a call nor a question through the cluster engine. */
   readonly mute: Set<string>;
   /** By host: how many milliseconds its clock was ahead of ours when it last answered. */
@@ -103,6 +106,7 @@ export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginn
     members: [],
     back: [],
     absent: [],
+    heard: [],
     mute: new Set(),
     ahead: new Map(),
     past: new Map(),

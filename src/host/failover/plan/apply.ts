@@ -3,6 +3,7 @@ import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
+import { mayRunOn } from '../model/why.ts';
 import { check } from './check.ts';
 import type { Surveyed } from './survey.ts';
 
@@ -53,6 +54,7 @@ export async function apply(
       delete vm.check;
       delete vm.mayComeUpOn;
       delete vm.again;
+      delete vm.lock;
       await notes.write(homes, { what: ours ? 'started' : 'elsewhere', uuid, host });
       return;
     }
@@ -127,6 +129,7 @@ async function wait(
   const isMute = members.includes(host) && mute.has(host);
   const until = isMute ? ` until ${host} answers or is fenced (vmcl fence ${host})` : '';
   explain(vm, reason, `So it is not started anywhere else${until}.`);
+  vm.why = mayRunOn(host, reason);
   setPhase(world.log, vm, 'down', reason);
   vm.mayComeUpOn = host;
   tryLater(vm, elapsed);

@@ -20,6 +20,7 @@ export async function holdBack(state: RoundState, mine: readonly BoardVm[]): Pro
     if (finding === undefined) continue;
     report(state, finding);
     explain(vm, finding.title);
+    vm.why = { cause: finding.title, remedy: finding.remedy };
     setPhase(state.world.log, vm, 'down', finding.title);
     vm.heldBack = true;
     delete vm.again;
@@ -73,6 +74,10 @@ function crashesRepeatedly({ world, past, policy }: RoundState, vm: BoardVm): Fi
     vm,
     `That happened ${vm.ends.length} times within an hour, so there is a pause before the next start.`,
   );
+  vm.why = {
+    cause: `It has crashed ${vm.ends.length} times within an hour, so its next start waits.`,
+    until: Math.floor(at),
+  };
   setPhase(world.log, vm, 'down', 'it crashed, and its next start is not due yet');
   const elapsed = world.clock.elapsed();
   vm.again = { since: vm.again?.since ?? elapsed, at: elapsed + at - now };

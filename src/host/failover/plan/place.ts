@@ -1,3 +1,4 @@
+import { outdatedDefinition } from '../../../contract/vm/startOutcome.ts';
 import type { BoardVm } from '../model/board.ts';
 import { placeChosen } from './choice.ts';
 import { type Placed, type Placement, type PlaceView, placeByPlan } from './placeByPlan.ts';
@@ -8,9 +9,16 @@ import { type Placed, type Placement, type PlaceView, placeByPlan } from './plac
  */
 const homeFirstMs = 5 * 60_000;
 
-/** True if the VM has been failing to start at home for so long that other hosts are tried as well. */
-export const mayLeaveHome = ({ phase, again }: BoardVm, now: number): boolean =>
-  phase === 'to-plan' && again !== undefined && now - again.since >= homeFirstMs;
+/**
+ * True if the VM has been failing to start at home for so long that other hosts are tried as well. If its definition is
+ * outdated, only another host can have the right one.
+ */
+export function mayLeaveHome({ phase, again, attempts }: BoardVm, now: number): boolean {
+  if (phase !== 'to-plan' || again === undefined) return false;
+  return (
+    now - again.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
+  );
+}
 
 /**
  * A VM for which an admin chose a host gets that host. A VM whose home is up starts there, as it did before;

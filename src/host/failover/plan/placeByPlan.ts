@@ -1,4 +1,5 @@
-import type { Plan } from '../../../contract/cluster/plan.ts';
+import type { Why } from '../../../contract/cluster/failover.ts';
+import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { overCpuText, refusalText, staysDownText, yieldedTexts } from '../../../contract/cluster/planText.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import { fromSurveys, type TrialsOfVm, trialsOf } from '../../../planner/fromSurveys.ts';
@@ -13,7 +14,7 @@ const surveyMs = 30_000;
 export type Placed =
   | { uuid: string; outcome: 'start'; host: string; position: number; reasons: string[] }
   /** `final`: true if no host may ever take it, whatever changes on the hosts. */
-  | { uuid: string; outcome: 'down'; reasons: string[]; final?: boolean };
+  | { uuid: string; outcome: 'down'; reasons: string[]; why?: Why; final?: boolean };
 
 export interface Placement {
   placed: Placed[];
@@ -78,11 +79,22 @@ function candidate(vm: BoardVm, failed: readonly string[], trials?: TrialsOfVm):
   };
 }
 
+const makeRoom =
+  'Make room or add a host, and it starts by itself. Or choose a host for it with “Start on…”.';
+const remedies: Record<PlannedStaysDown['cause'], string> = {
+  rule: 'If it should run all the same, choose a host for it with “Start on…”.',
+  unprotected: 'Start its own host again, or restore the VM from a backup.',
+  'no-host': makeRoom,
+  undecided: makeRoom,
+};
+
 function placedOf(vm: Plan['vms'][number]): Placed {
   const refusals = vm.refused.map(refusalText);
   if (vm.outcome === 'stays-down') {
     const final = vm.cause === 'rule' || vm.cause === 'unprotected';
-    return { uuid: vm.uuid, outcome: 'down', reasons: [staysDownText(vm), ...refusals], final };
+    const reasons = [staysDownText(vm), ...refusals];
+    const cause = [staysDownText(vm), ...refusals.map((text) => `${text.replace(/\.$/, '')}.`)].join(' ');
+    return { uuid: vm.uuid, outcome: 'down', reasons, why: { cause, remedy: remedies[vm.cause] }, final };
   }
   const over = overCpuText(vm);
   const reasons = [...(over === null ? [] : [`It starts ${over}.`]), ...yieldedTexts(vm), ...refusals];

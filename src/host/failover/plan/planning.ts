@@ -5,6 +5,7 @@ import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { peerSilent, waitingForRejoin } from '../model/problems.ts';
 import { changed, clear, explain, type RoundState, report } from '../model/roundState.ts';
+import { startsFailed } from '../model/why.ts';
 import { runsNothing } from '../read/fates.ts';
 import { announce } from './announce.ts';
 import { apply } from './apply.ts';
@@ -42,7 +43,11 @@ const isAway = ({ losses, notes, atHome }: RoundState, host: string): boolean =>
  * members.
  */
 export async function refreshMembers(state: RoundState): Promise<void> {
-  const { members } = await state.world.engine.state();
+  const [{ members }, heard] = await Promise.all([
+    state.world.engine.state(),
+    state.world.heartbeats.heard(),
+  ]);
+  state.heard = heard;
   const online = members.filter((member) => member.online).map(({ name }) => name);
   const offline = members.filter((member) => !member.online).map(({ name }) => name);
   state.members = online.filter((name) => !isAway(state, name));
@@ -235,6 +240,7 @@ function enter(log: Log, vm: BoardVm, placed: Placed, now: number): void {
   if (placed.outcome === 'down') {
     setPhase(log, vm, 'down', 'no host can take it');
     vm.noHost = true;
+    vm.why = startsFailed(vm) ?? placed.why ?? { cause: placed.reasons.join(' ') };
     if (placed.final === true) delete vm.again;
     else tryLater(vm, now);
     explain(vm, ...placed.reasons);

@@ -1,10 +1,13 @@
+import type { Heard } from '../../../contract/cluster/heartbeats.ts';
 import type { HostFate, HostLoss, HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { Host } from '../../host.ts';
+import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { onlineMembers } from '../../state/members.ts';
 import { trustedRunRecord } from '../../sync/run-record/noteRunning.ts';
 import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
+import { witnessOf } from './witness.ts';
 
 /** Everything that any host knows about a host that may be lost. */
 export interface Fate extends HostFate {
@@ -15,10 +18,13 @@ export interface Fate extends HostFate {
 /**
  * True if it is confirmed that none of the host's VMs runs there. Only then may they start elsewhere.
  *
+ * Its heartbeats come first (`witnessOf`). While they say that it runs VMs, nothing else counts. If they are `unarmed` or
+ * `unreadable`, a fencing counts only if an admin confirmed it, or the host has booted since. Otherwise:
+ *
  * | cluster engine | run record | the host itself | confirmed |
  * |---|---|---|---|
  * | member, or silent and unfenced | | | no |
- * | fenced, without doubt | | is not asked | yes |
+ * | fenced, without doubt | | runs no VM, or is silent. Asked only if it has no heartbeat | yes |
  * | fenced, in doubt | | is silent | yes |
  * | left | says that all VMs were stopped for a shutdown | is silent | yes |
  * | left | does not say so | is silent | no |
@@ -29,24 +35,34 @@ export interface Fate extends HostFate {
  * | left | is from an earlier boot | runs none, and its cluster engine has not started for minutes | yes |
  * | fenced in doubt, or left | is from this boot, or missing | runs none | no: an admin may be working there |
  */
-export function runsNothing({ loss, record, answer }: Fate): boolean {
+export function runsNothing({ loss, record, answer, heard = [] }: Fate): boolean {
   if (loss.state === 'member' || loss.state === 'unfenced') return false;
+  const { kind } = witnessOf(heard);
+  if (kind === 'runs-vms') return false;
   const stopped = record?.shutdown?.stoppedAt !== undefined;
-  if (answer === undefined) return loss.state === 'fenced' || stopped;
-  if (answer.running.length > 0 || answer.defined === undefined) return false;
+  const isUnproved = (kind === 'unarmed' || kind === 'unreadable') && loss.how !== confirmedByHand;
+  const isFenced = loss.state === 'fenced' && !isUnproved;
+  if (answer === undefined) return isFenced || stopped;
+  if (answer.running.length > 0) return false;
+  if (isFenced && !isInDoubt(loss, record)) return true;
+  if (answer.defined === undefined) return false;
   if (stopped) return true;
   const booted = record !== undefined && answer.bootId !== undefined && answer.bootId !== record.bootId;
   return booted && (loss.state === 'fenced' || answer.rejoining !== true);
 }
 
+const heardOf = async ({ heartbeats }: Pick<World, 'heartbeats'>, name: string): Promise<Heard[]> =>
+  (await heartbeats.heard()).filter(({ host }) => host === name);
+
 /** What this host knows about another one, for members that ask. */
 export async function fateSeenHere(host: Host, name: string): Promise<HostFate> {
   const disk = await diskOf(host, name);
-  const [loss, record] = await Promise.all([
+  const [loss, record, heard] = await Promise.all([
     host.engine.lossOf(name),
     disk === undefined ? undefined : trustedRunRecord(disk).catch(() => undefined),
+    heardOf(host, name),
   ]);
-  return { loss, ...(record === undefined ? {} : { record }) };
+  return { loss, record, heard };
 }
 
 /**
@@ -61,7 +77,10 @@ const memberMs = 3000;
  */
 const againMs = { least: 2000, most: 30_000 };
 
-type World = Pick<FailoverWorld, 'clock' | 'engine' | 'peers'>;
+type World = Pick<FailoverWorld, 'clock' | 'engine' | 'peers' | 'heartbeats'> & {
+  /** Hosts that have a serial cable to a third one. Only that one can hear them. */
+  cabled?: ReadonlySet<string>;
+};
 
 /** Finds out what happened to hosts, and caches the answers of others for some seconds. */
 export class Fates {
@@ -86,30 +105,52 @@ export class Fates {
     }: { record?: HostFate['record']; trusting?: boolean; members?: boolean } = {},
   ): Promise<Fate> {
     const loss = await this.#world.engine.lossOf(host);
-    const isClear = loss.state === 'member' ? !members : trusting || !isInDoubt(loss, record);
-    if (loss.state !== 'left' && isClear) {
+    const heard =
+      loss.state === 'member' || (trusting && loss.state === 'fenced')
+        ? undefined
+        : await heardOf(this.#world, host);
+    const { kind } = witnessOf(heard ?? []);
+    const isDoubted = loss.state === 'fenced' && heard !== undefined;
+    const isWitnessed = kind === 'stopped' || kind === 'runs-none';
+    const asks = {
+      host:
+        loss.state === 'left' ||
+        (loss.state === 'member' && members) ||
+        (isDoubted && (isInDoubt(loss, record) || !isWitnessed)),
+      members:
+        isDoubted && (kind === 'unreadable' || kind === 'none' || this.#world.cabled?.has(host) === true),
+    };
+    if (!asks.host && !asks.members) {
       this.#known.delete(host);
-      return { loss, record };
+      return { loss, record, heard };
     }
     const now = this.#world.clock.elapsed();
-    const about = JSON.stringify([loss.state, loss.fencedAt, record?.bootId, record?.shutdown]);
+    const about = JSON.stringify([loss.state, loss.fencedAt, record?.bootId, record?.shutdown, kind]);
     const known = this.#known.get(host);
     const same = known?.about === about ? known : undefined;
     const since = same?.since ?? now;
     const pauseMs = Math.min(againMs.most, Math.max(againMs.least, (now - since) / 4));
-    if (same !== undefined && now - same.at < pauseMs) return await same.fate;
-    const fate = this.#ask(host, loss, record);
-    this.#known.set(host, { about, since, at: now, fate });
-    return await fate;
+    const isFresh = same !== undefined && now - same.at < pauseMs;
+    const asked = isFresh ? same.fate : this.#ask(host, { loss, record }, asks);
+    if (!isFresh) this.#known.set(host, { about, since, at: now, fate: asked });
+    const fate = await asked;
+    // What this host hears is never taken from the cache, and may have changed while the others were asked.
+    return { ...fate, heard: [...(await heardOf(this.#world, host)), ...(fate.heard ?? [])] };
   }
 
-  async #ask(host: string, loss: HostLoss, record: HostFate['record']): Promise<Fate> {
+  /** `heard` of the result is what other members hear. */
+  async #ask(
+    host: string,
+    { loss, record }: HostFate,
+    asks: { host: boolean; members: boolean },
+  ): Promise<Fate> {
     const { clock, peers } = this.#world;
     const timeoutMs = loss.state === 'member' ? memberMs : hostMs;
-    const asked = peers.call(host, 'survey', {}, { timeoutMs });
     const [answer, reports] = await Promise.all([
-      withTimeout(clock, timeoutMs, asked).catch(() => undefined),
-      loss.state === 'left' || (loss.state !== 'member' && record === undefined)
+      asks.host
+        ? withTimeout(clock, timeoutMs, peers.call(host, 'survey', {}, { timeoutMs })).catch(() => undefined)
+        : undefined,
+      asks.members || loss.state === 'left' || (loss.state !== 'member' && record === undefined)
         ? this.#askMembers(host)
         : [],
     ]);
@@ -118,6 +159,7 @@ export class Fates {
       loss: loss.state === 'left' ? (witnessed ?? loss) : loss,
       record: record ?? reports.find((report) => report.record !== undefined)?.record,
       answer: answer?.host === host ? answer : undefined,
+      heard: reports.flatMap(({ heard = [] }) => heard),
     };
   }
 

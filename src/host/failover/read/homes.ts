@@ -1,3 +1,4 @@
+import { stoppedAfterMs } from '../../../contract/cluster/heartbeats.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostLoss } from '../../../contract/host-api/survey.ts';
@@ -7,6 +8,7 @@ import type { RunRecord } from '../../quorum-disk/runRecord.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import * as problems from '../model/problems.ts';
 import { type Fate, runsNothing } from './fates.ts';
+import { witnessOf, witnessText } from './witness.ts';
 
 export interface ReadyHome {
   disk: HomeDisk;
@@ -29,6 +31,8 @@ interface Watched {
    */
   lacking: readonly string[];
   begun: readonly string[];
+  /** Set once it was found to be cut off, but alive. */
+  wasAlive?: string;
 }
 
 /** Decides whether the VMs of a home host may start here, or what they wait for. */
@@ -37,11 +41,19 @@ function judgeHome(
   fate: Fate,
   leave: boolean,
 ): { ready: true } | { ready: false; finding: Finding } {
-  const { loss, record, answer } = fate;
+  const { record } = fate;
   const wait = (finding: Finding) => ({ ready: false as const, finding });
-  if (loss.state === 'unfenced') return wait(problems.waitingForFencing(home));
-  if (!runsNothing(fate)) return wait(problems.waitingForConfirmation(home, answer?.running.length));
+  if (!runsNothing(fate)) return wait(whyNotConfirmed(home, fate));
   return record?.shutdown !== undefined && leave ? wait(problems.leftByPolicy(home)) : { ready: true };
+}
+
+function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
+  if (loss.state === 'unfenced') return problems.waitingForFencing(home);
+  const witness = witnessOf(heard);
+  if (answer === undefined && witness.kind === 'runs-vms') return problems.cutOffButAlive(home, witness.by);
+  if (answer === undefined && witness.kind !== 'none' && loss.state === 'fenced')
+    return problems.fencingUnproved(home, witness.by);
+  return problems.waitingForConfirmation(home, answer?.running.length);
 }
 
 /** A host that shuts down stays a member for some seconds. Report it only after this time. */
@@ -172,7 +184,15 @@ export class HomeWatch {
     }
     const leave = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
     const verdict = judgeHome(disk.home, fate, leave);
-    if (verdict.ready) return old ? { finding: problems.waitingForDisk(disk.home) } : { loss: fate.loss };
-    return { finding: verdict.finding };
+    if (!verdict.ready) {
+      // For some seconds, the heartbeat of a host that has just died cannot be told from that of a living one.
+      const isSure = clock.elapsed() - known.seenAt > 2 * stoppedAfterMs;
+      if (isSure && verdict.finding.id === 'failover-host-alive')
+        known.wasAlive = `${disk.home} was cut off from the network, but alive.`;
+      return { finding: verdict.finding };
+    }
+    if (old) return { finding: problems.waitingForDisk(disk.home) };
+    const seen = `${known.wasAlive ?? ''} ${witnessText(witnessOf(fate.heard ?? []))}`.trim();
+    return { loss: { ...fate.loss, seen } };
   }
 }

@@ -11,9 +11,16 @@ export class WaitNotifier {
   readonly #world: Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify'>;
   readonly #patienceMs: number;
   readonly #known = new Map<string, { since: number; told: boolean }>();
+  readonly #isOneWait: boolean;
 
-  constructor(world: Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify'>, longerMs = 0) {
+  /** `isOneWait`: a problem that follows another one without a break is as old as that, unless that was reported. */
+  constructor(
+    world: Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify'>,
+    longerMs = 0,
+    { isOneWait = false } = {},
+  ) {
     this.#world = world;
+    this.#isOneWait = isOneWait;
     this.#patienceMs = patienceMs + longerMs;
   }
 
@@ -22,9 +29,11 @@ export class WaitNotifier {
     const now = this.#world.clock.elapsed();
     const waiting = problems.filter(({ severity }) => severity === 'error');
     const keys = new Set(waiting.map(keyOf));
+    const untold = [...this.#known.values()].flatMap(({ since, told }) => (told ? [] : since));
+    const since = this.#isOneWait ? Math.min(now, ...untold) : now;
     for (const key of this.#known.keys()) if (!keys.has(key)) this.#known.delete(key);
     for (const finding of waiting) {
-      const known = this.#known.get(keyOf(finding)) ?? { since: now, told: false };
+      const known = this.#known.get(keyOf(finding)) ?? { since, told: false };
       this.#known.set(keyOf(finding), known);
       if (known.told || now - known.since < this.#patienceMs) continue;
       known.told = true;

@@ -46,7 +46,8 @@ function release(state: RoundState, vm: BoardVm): void {
   delete vm.mayComeUpOn;
   if (isSettled(vm)) return;
   setPhase(state.world.log, vm, 'down', `the quorum disk of ${vm.homes[0]} moved to another host`);
-  explain(vm, `The quorum disk of ${vm.homes[0]} was moved to another host, which continues.`);
+  vm.why = { cause: `The quorum disk of ${vm.homes[0]} was moved to another host, which continues.` };
+  explain(vm, vm.why.cause);
 }
 
 /**

@@ -14,7 +14,9 @@ import { mayLeaveHome } from '../plan/place.ts';
 import { isPlanningDue, planNow, refreshMembers } from '../plan/planning.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { Agents } from '../start/agents.ts';
+import { withoutHeard } from '../start/heardElsewhere.ts';
 import { launch } from '../start/launch.ts';
+import { LockWatch } from '../start/locks.ts';
 import { nextStarts, openTiers } from '../start/schedule.ts';
 import { beginRound, type RoundOptions } from './beginRound.ts';
 import { closeOrphans } from './closeRecord.ts';
@@ -36,6 +38,7 @@ export class Round {
   readonly #state: RoundState;
   readonly #tasks: Tasks;
   readonly #agents = new Agents();
+  readonly #locks = new LockWatch();
   /** Hosts that were silent once. They get no second, longer timeout again. */
   readonly #hurried = new Set<string>();
   #planning = false;
@@ -269,15 +272,16 @@ export class Round {
     const due = nextStarts(vms, open, policy.failover.startsPerHost);
     if (due.length > 0 && !isFresh(this.#state)) this.#askAgain(due);
     else {
-      for (const vm of due) this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
+      for (const vm of withoutHeard(this.#state, due))
+        this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
       // Asks early, while the current starts are in progress, so that the next ones need not wait for the
       // answers.
       const next = vms.filter(({ phase }) => phase === 'planned');
       if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
     }
     this.#options.handover.offer(this.#state);
-    const asked = this.#agents.ask(this.#state, open, signal);
-    if (asked !== undefined) this.#tasks.add(asked);
+    for (const asked of [this.#agents.ask(this.#state, open, signal), this.#locks.look(this.#state, signal)])
+      if (asked !== undefined) this.#tasks.add(asked);
   }
 
   /** Releases the cluster lock for a while: members may need it to start their own VMs. */

@@ -62,6 +62,7 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     // The admin who chose that host sees why it could not take the VM.
     delete vm.chosen;
     vm.reasons = refused.get(vm.uuid) ?? vm.reasons;
+    if (refused.has(vm.uuid)) delete vm.why;
   }
   if (able.length < due.length) changed(state);
   if (able.length === 0 && missing.length === 0) return isOver;

@@ -3,8 +3,10 @@ import { tryLater } from '../model/again.ts';
 import { type BoardVm, homeOf } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
+import { mayRunOn } from '../model/why.ts';
 import { exclusionText } from '../read/wanted.ts';
 import { dropGoneDisks } from '../round/losses.ts';
+import { awaitLock, isLockError } from './locks.ts';
 import { type StartResult, startOn } from './starter.ts';
 
 /**
@@ -71,9 +73,16 @@ async function settle(
       vm.runningAt = now;
       vm.upSince = elapsed;
       delete vm.again;
+      delete vm.lock;
       await notes.write(homes, { what: 'started', uuid, host });
       return;
     case 'failed':
+      if (isLockError(result.reason)) {
+        vm.attempts = vm.attempts.filter((one) => one !== attempt);
+        await notes.write(homes, { what: 'lost', uuid, host, reason: 'Its disk was still locked.' });
+        awaitLock(state, vm, result.reason);
+        return;
+      }
       end('failed', result.reason);
       exclude(vm, host, 'failed', result.reason);
       await notes.write(homes, { what: 'failed', uuid, host, reason: result.reason });
@@ -91,6 +100,7 @@ async function settle(
         vm,
         `Its start on ${host} hangs and may still succeed, so it is not tried elsewhere: ${result.reason}`,
       );
+      vm.why = mayRunOn(host, `Its start on ${host} hangs and may still succeed.`);
       setPhase(world.log, vm, 'down', `its start hangs on ${host}`);
       vm.mayComeUpOn = host;
       tryLater(vm, elapsed);

@@ -1,5 +1,5 @@
 import type { Policy, ReadinessCondition } from '../../../contract/cluster/policy.ts';
-import { type BoardVm, hasHung, isSettled, runsSomewhere } from '../model/board.ts';
+import { type BoardVm, hasHung, isSettled, runsSomewhere, waitsForLock } from '../model/board.ts';
 
 /** What is known about the readiness of a tier. */
 export interface TierReadiness {
@@ -9,9 +9,9 @@ export interface TierReadiness {
 
 /**
  * True if the next tier must wait for this VM. It waits for a start that hangs only until that times out the
- * first time.
+ * first time, and not for a lock.
  */
-const holdsBack = (vm: BoardVm): boolean => !isSettled(vm) && !hasHung(vm);
+const holdsBack = (vm: BoardVm): boolean => !isSettled(vm) && !hasHung(vm) && !waitsForLock(vm);
 
 /**
  * The tiers whose VMs may start now: the first one, and each further one once all tiers before it are ready.
@@ -83,7 +83,7 @@ export function nextStarts(
     if (phase === 'starting' && host !== undefined) busy.set(host, count(host) + 1);
   }
   const due = vms
-    .filter((vm) => vm.phase === 'planned' && open.has(vm.tier))
+    .filter((vm) => vm.phase === 'planned' && open.has(vm.tier) && !waitsForLock(vm))
     .sort((a, b) => a.tier - b.tier || (a.position ?? 0) - (b.position ?? 0));
   return due.filter(({ host }) => {
     if (host === undefined || count(host) >= startsPerHost) return false;

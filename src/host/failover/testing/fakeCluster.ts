@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
+import type { Heard } from '../../../contract/cluster/heartbeats.ts';
 import { initialPolicy, type Policy } from '../../../contract/cluster/policy.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
@@ -204,13 +205,25 @@ export class FakeCluster {
       sleep: (ms: number, signal?: AbortSignal) => whileAlive(() => this.clock.sleep(ms, signal)),
     };
     const engine = fakeEngine(this, whileAlive);
+    const heard = (): Heard[] =>
+      [...this.hosts.values()]
+        .filter(({ up }) => !up)
+        .map(({ name }) => ({
+          host: name,
+          via: 'storage',
+          place: '/shared',
+          state: 'stopped',
+          last: { at: 0, vms: 1 },
+        }));
+    const heartbeats = { heard: () => whileAlive(heard) };
     return {
       self,
       clusterId: 'c1',
       clock,
       engine,
       peers,
-      fates: new Fates({ clock, engine, peers }),
+      heartbeats,
+      fates: new Fates({ clock, engine, peers, heartbeats }),
       awayDisks: () => whileAlive(() => mounted().filter(({ home }) => home !== self)),
       isMounted: (disk) => whileAlive(() => mounted().includes(disk)),
       noteDisk: () => Promise.resolve(),

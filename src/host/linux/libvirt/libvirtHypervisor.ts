@@ -22,13 +22,14 @@ import { hasDefinitionFile } from './definitions/definitions.ts';
 import { parseDomain } from './definitions/domainXml.ts';
 import { KnownDefinitions } from './definitions/knownDefinitions.ts';
 import { VmContents } from './definitions/vmContents.ts';
-import { resolveVolumes } from './definitions/volumes.ts';
+import { findVolumes } from './definitions/volumes.ts';
 import { DevicePlacer } from './devices/passedDevices.ts';
 import { LibvirtWatch } from './libvirtWatch.ts';
 import { Lifecycle } from './lifecycle.ts';
 import { isSettled, type Listed, readListing } from './listing.ts';
 import { Migration } from './migration/migrate.ts';
 import { reachByTcp } from './migration/migrationRoute.ts';
+import { adapt } from './needs/adapt.ts';
 import { libvirtPaths } from './paths.ts';
 import { destroyVm, linuxKernel } from './processes/destroy.ts';
 import { namesInMemory, qemuProcesses } from './processes/processes.ts';
@@ -184,7 +185,7 @@ export class LibvirtHypervisor implements Hypervisor {
   async #withDevices(uuid: string, content: VmContent, options: DefineOptions = {}): Promise<VmContent> {
     const present = options.isRestore === true ? await this.#contents.definitions([uuid]) : undefined;
     const known = present?.get(uuid);
-    const { disks } = await resolveVolumes(this.#virsh, parseDomain(content.xml));
+    const { disks } = await findVolumes(this.#virsh, parseDomain(content.xml));
     return await this.#devices.place(uuid, content, {
       ...options,
       disks,
@@ -194,7 +195,7 @@ export class LibvirtHypervisor implements Hypervisor {
 
   async define(uuid: string, content: VmContent, options?: DefineOptions): Promise<void> {
     const placed = await this.#withDevices(uuid, content, options);
-    await this.#changing(this.#lifecycle.define(uuid, placed));
+    await this.#changing(this.#lifecycle.define(uuid, { ...placed, xml: await adapt(placed.xml) }));
     await this.snapshots.keep(uuid, content.snapshots ?? []);
     this.#known.forget(uuid);
   }

@@ -7,6 +7,7 @@ import type { Runner, RunResult } from '../../ports/runner.ts';
 import { toolFailed } from '../runner/childRunner.ts';
 import { readContent } from './definitions/content.ts';
 import { parseDomain } from './definitions/domainXml.ts';
+import { findVolumes } from './definitions/volumes.ts';
 import { domainFailure } from './failures.ts';
 import { libvirtPaths } from './paths.ts';
 import { type NvramFiles, nvramFiles } from './state-files/nvramFiles.ts';
@@ -98,7 +99,12 @@ export class Lifecycle {
   async start(uuid: string, signal?: AbortSignal): Promise<void> {
     const argv = this.#virsh.argv(['start', vmUuidSchema.parse(uuid)]);
     const options = { timeoutMs: startTimeoutMs, ...(signal === undefined ? {} : { signal }) };
-    const result = await this.#runner.run(argv, options);
+    let result = await this.#runner.run(argv, options);
+    if (/Storage volume not found|storage pool '.*' .*is not active/i.test(result.stderr)) {
+      const [xml = ''] = (await this.#virsh.inactiveXml([uuid])).values();
+      await findVolumes(this.#virsh, parseDomain(xml));
+      result = await this.#runner.run(argv, options);
+    }
     if (result.code === 0 || (await this.#runsAlready(uuid, result))) return;
     throw domainFailure(argv, result);
   }

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Pause, VmState } from '../../../contract/vm/vm.ts';
+import { wasSignalled } from './processes/signalled.ts';
 import { type DomainStats, parseDomstats, parseUuidList, type Virsh } from './virsh.ts';
 
 export interface Listed {
@@ -51,6 +52,8 @@ export async function readListing(
   }
   await findStates(virsh, listed, processes);
   await findDiskErrors(virsh, listed);
+  for (const vm of listed.values())
+    if (vm.off === 'by-will' && (await wasSignalled(vm.name))) vm.off = 'crashed';
   return listed;
 }
 

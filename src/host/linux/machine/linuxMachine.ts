@@ -2,14 +2,17 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { hostname, networkInterfaces, release } from 'node:os';
 import { z } from 'zod';
+import type { NfsMount } from '../../../contract/cluster/storageLocks.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { BlockDevice } from '../../../contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../provision/blockDevices.ts';
+import { nfsMountOf } from '../../../provision/nfs.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../ports/machine.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { Part } from '../../util/part.ts';
 import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
+import { isLocked, withLockedFile } from './imageLocks.ts';
 import { hasMark, withMark } from './marks.ts';
 import { lvsCommand, parseThinPools } from './thinPools.ts';
 
@@ -116,6 +119,21 @@ export class LinuxMachine implements Machine {
 
   hasMark(path: string, mark: string): Promise<boolean | undefined> {
     return hasMark(this.#runner, path, mark);
+  }
+
+  async nfsAt(path: string): Promise<NfsMount | undefined> {
+    const mount = await mountAt(path);
+    return mount?.fsType.startsWith('nfs') === true
+      ? nfsMountOf(mount.folder, readProc('self/mountstats'))
+      : undefined;
+  }
+
+  withLockedFile<T>(folder: string, work: (path: string) => Promise<T>): Promise<T | undefined> {
+    return withLockedFile(this.#runner, folder, work);
+  }
+
+  isLocked(path: string): Promise<boolean | undefined> {
+    return isLocked(this.#runner, path);
   }
 
   /**

@@ -121,7 +121,9 @@ const unlessCut = (reason: string): string =>
 function failuresOf(result: XmlNode): ResourceFailure[] {
   return children(child(result, 'failures'), 'failure').map((failure) => {
     const [, resource = '', operation = ''] = /^(.*)_([a-z-]+)_\d+$/.exec(attribute(failure, 'op_key')) ?? [];
+    const at = Date.parse(attribute(failure, 'last-rc-change'));
     return {
+      ...(Number.isNaN(at) ? {} : { at }),
       resource,
       operation: attribute(failure, 'task') || operation,
       node: attribute(failure, 'node'),

@@ -29,6 +29,7 @@ import { BackupDisks } from './resources/backupDisks.ts';
 import { askFenceDevices } from './resources/fenceDevices.ts';
 import { Resources } from './resources/resources.ts';
 import { VirtualIps } from './resources/virtualIps.ts';
+import { retryStartup } from './startup.ts';
 
 export interface PacemakerEngineOptions {
   runner: Runner;
@@ -169,6 +170,10 @@ export class PacemakerEngine implements ClusterEngine {
   async retryStart(resource: string): Promise<void> {
     await new Resources(this.#runner).forgetFailures(resource);
     this.#parts.outdateAll();
+  }
+
+  retryStartup(): Promise<string[]> {
+    return retryStartup(this.#runner);
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {

@@ -127,6 +127,7 @@ describe('crm_mon', () => {
     const state = parseCrmMon(fixture('crm-mon-failed.xml'));
     expect(state.failures).toHaveLength(9);
     expect(state.failures[0]).toEqual({
+      at: Date.UTC(2026, 10, 22, 17, 11, 17),
       resource: 'quorum-disk-n1',
       operation: 'start',
       node: 'n3',

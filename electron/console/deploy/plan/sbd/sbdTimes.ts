@@ -17,13 +17,17 @@ const multipathWatchdogS = 15;
  */
 export function sbdTimes(spec: DeploymentSpec, hosts: readonly Pick<Inspection, 'devices'>[]): SbdTiming {
   const { fencing } = spec;
-  const devices = fencing.method === 'sbd-disk' ? fencing.devices : [];
-  const multipath = hosts.some((host) =>
-    devices.some((path) => deviceNamed(host.devices, path)?.multipath === true),
-  );
   const chosen = fencing.method === 'agent' ? undefined : fencing.watchdogS;
-  const watchdogS = chosen ?? (multipath ? multipathWatchdogS : usualWatchdogS);
+  const watchdogS = chosen ?? (hasMultipath(spec, hosts) ? multipathWatchdogS : usualWatchdogS);
   return { watchdogS, msgwaitS: 2 * watchdogS };
+}
+
+export function hasMultipath(
+  { fencing }: DeploymentSpec,
+  hosts: readonly Pick<Inspection, 'devices'>[],
+): boolean {
+  const devices = fencing.method === 'sbd-disk' ? fencing.devices : [];
+  return hosts.some((host) => devices.some((path) => deviceNamed(host.devices, path)?.multipath === true));
 }
 
 /**

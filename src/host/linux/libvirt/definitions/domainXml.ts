@@ -4,6 +4,7 @@ import type { VmDisk, VmHostDevice, VmNic, VmSource, VmSpec } from '../../../por
 import { attribute, child, children, parseXml, text, type XmlNode } from '../../../util/xml.ts';
 import { secretsOfDisks } from '../devices/diskSecrets.ts';
 import { isIrreplaceable } from '../devices/domainDevices.ts';
+import { hostThingsOf } from '../needs/hostThings.ts';
 import { damageOf } from './damageNote.ts';
 
 /**
@@ -21,6 +22,7 @@ export function parseDomain(xml: string): VmSpec & { uuid: string; name: string 
   const devices = child(domain, 'devices');
   const type = child(os, 'type');
   const damage = damageOf(domain);
+  const hostThings = hostThingsOf(domain);
   const nvram = child(os, 'nvram');
   // Since libvirt 8.5 the path can be in a `<source>` element, and libvirt keeps it there.
   const nvramPath = text(nvram) || attribute(child(nvram, 'source'), 'file');
@@ -39,6 +41,7 @@ export function parseDomain(xml: string): VmSpec & { uuid: string; name: string 
     nics: children(devices, 'interface').map(nicOf),
     hostDevices: hostDevicesOf(devices),
     files: filesOf(os, devices),
+    ...(hostThings.length === 0 ? {} : { hostThings }),
     tpm: tpmOf(devices),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(nvramPath === '' ? {} : { nvramPath }),
@@ -143,7 +146,12 @@ function hostDevicesOf(devices: XmlNode | undefined): VmHostDevice[] {
   const passed = children(devices, 'hostdev').map((device) => {
     const type = attribute(device, 'type') || attribute(device, 'mode');
     const name = `${type.toUpperCase()} device ${addressOf(child(device, 'source'))}`.trim();
-    return { name, replaceable: !isIrreplaceable(device) };
+    const isOptional = attribute(child(device, 'source'), 'startupPolicy') === 'optional';
+    return {
+      name,
+      replaceable: !isIrreplaceable(device),
+      ...(isOptional ? { optional: true as const } : {}),
+    };
   });
   const cards = children(devices, 'interface')
     .filter((nic) => attribute(nic, 'type') === 'hostdev')

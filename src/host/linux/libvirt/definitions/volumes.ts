@@ -13,6 +13,29 @@ const networkPools = ['rbd', 'sheepdog', 'gluster', 'iscsi-direct', 'vstorage'];
 /** libvirt accesses the volume itself, which may be on dead storage. */
 const answerMs = 3000;
 
+/** To read a pool, libvirt opens every image in it. */
+const refreshMs = 20_000;
+
+/**
+ * Like `resolveVolumes`, for a VM that is about to start. libvirt lists the volumes of a pool only when it is told to, so it
+ * misses those that another host has created since. And a pool does not start with its host if its storage comes later.
+ */
+export async function findVolumes(virsh: Virsh, spec: VmSpec): Promise<VmSpec> {
+  const found = await resolveVolumes(virsh, spec);
+  const pools = new Set(found.disks.flatMap(({ source }) => (source?.kind === 'volume' ? source.pool : [])));
+  if (pools.size === 0) return found;
+  const stopped = (await virsh.run(['pool-list', '--inactive', '--autostart', '--name']))
+    .split('\n')
+    .map((line) => line.trim());
+  for (const pool of pools) {
+    // The volume then stays unknown, which the caller reports.
+    await virsh
+      .run([stopped.includes(pool) ? 'pool-start' : 'pool-refresh', '--pool', pool], refreshMs)
+      .catch(() => undefined);
+  }
+  return await resolveVolumes(virsh, found);
+}
+
 /** Replaces volumes of storage pools by the files, devices or network disks behind them. */
 export async function resolveVolumes(virsh: Virsh, spec: VmSpec): Promise<VmSpec> {
   if (!spec.disks.some((disk) => disk.source?.kind === 'volume')) return spec;

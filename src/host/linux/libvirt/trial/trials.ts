@@ -27,6 +27,7 @@ import { judgeDevices } from './deviceObstacles.ts';
 import { type DiskVerdict, judgeDisks } from './disks/diskObstacles.ts';
 import { readSecrets, secretObstacles } from './disks/secrets.ts';
 import { EqualDomains } from './equalDomains.ts';
+import { judgeHostThings } from './judgeHostThings.ts';
 import { freePages, judgeMemory } from './judgeMemory.ts';
 import { filesLeftBy, trialVm } from './mark.ts';
 import { isShortOfMemory, isWithoutReason, obstacleOf } from './obstacleOf.ts';
@@ -78,11 +79,15 @@ export class LibvirtTrials implements VmTrials {
     const cards = await ownCardsOf(xml, { virsh: this.#virsh, devices: devicesHere });
     // Before the start, which takes huge pages itself.
     const memory = await judgeMemory(xml, totalmem());
-    const beside = Promise.all([this.#judgeDevices(content, cards), this.#judgeDisks(content, origin)]);
+    const beside = Promise.all([
+      this.#judgeDevices(content, cards),
+      this.#judgeDisks(content, origin),
+      judgeHostThings(this.#runner, parseDomain(xml).hostThings ?? []),
+    ]);
     // We only wait for these checks if the start gave a result.
     beside.catch(() => undefined);
     const started = await this.#start(content, cards, options, this.#shares);
-    const [judged, disks] = await unlessCalledOff(beside, options.signal);
+    const [judged, disks, things] = await unlessCalledOff(beside, options.signal);
     const devices = [...judged.devices, ...memory.devices];
     const obstacles = [
       ...started.obstacles,
@@ -90,13 +95,14 @@ export class LibvirtTrials implements VmTrials {
       ...memory.obstacles,
       ...nameTaken(xml, started.vms),
       ...disks.obstacles,
+      ...things.obstacles,
     ];
     return {
       // The start may have failed for a reason that we also found otherwise.
       obstacles: obstacles.filter(
         ({ title }, index) => obstacles.findIndex((each) => each.title === title) === index,
       ),
-      leftOut: [...judged.leftOut, ...started.leftOut, ...disks.leftOut],
+      leftOut: [...new Set([judged, started, disks, things].flatMap(({ leftOut }) => leftOut))],
       ...(devices.length === 0 ? {} : { devices }),
     };
   }

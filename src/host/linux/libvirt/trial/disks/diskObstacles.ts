@@ -7,7 +7,7 @@ import { mountedAs } from '../../../../util/proc.ts';
 import { attribute, child, children, parseXml, type XmlNode } from '../../../../util/xml.ts';
 import { parseDomain } from '../../definitions/domainXml.ts';
 import { mountAt } from '../../definitions/realPath.ts';
-import { resolveVolumes } from '../../definitions/volumes.ts';
+import { findVolumes } from '../../definitions/volumes.ts';
 import { type DiskSources, differenceOf, disksStillUsed, remedyFor } from '../../devices/sameDisk.ts';
 import type { Reach } from '../../migration/migrationRoute.ts';
 import type { Virsh } from '../../virsh.ts';
@@ -45,7 +45,7 @@ export async function judgeDisks(
   origin: TrialOrigin,
 ): Promise<DiskVerdict> {
   const { runner, virsh } = sources;
-  const { disks, files } = await resolveVolumes(virsh, parseDomain(xml));
+  const { disks, files } = await findVolumes(virsh, parseDomain(xml));
   const domain = parseXml(xml, 'domain');
   const elements = children(child(domain, 'devices'), 'disk');
   const found = await Promise.all([
@@ -191,7 +191,7 @@ const notWritable = (target: string, path: string): TrialObstacle => ({
 const noVolume = (target: string, { pool, volume }: { pool: string; volume: string }): TrialObstacle => ({
   title: `disk ${target} is not there`,
   cause: `libvirt does not find the volume ${volume} in a running storage pool ${pool}.`,
-  remedy: `Define the storage pool ${pool} there and start it: virsh pool-start ${pool}.`,
+  remedy: `Check that the storage pool ${pool} there is on the same storage, and start it: virsh pool-start ${pool}.`,
 });
 
 const servedByHomeHost = (target: string, path: string, home: string): TrialObstacle => ({

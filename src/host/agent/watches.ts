@@ -1,0 +1,47 @@
+import type { Host } from '../host.ts';
+import { LockTest } from '../portability/lockTest.ts';
+import { RepeatedJob } from './repeatedJob.ts';
+import { RunsTwiceWatch } from './runsTwice.ts';
+import { UnattendedNotifier } from './unattended.ts';
+
+export interface WatchOptions {
+  /** May answer from its last known state. */
+  shown: Host;
+  self: string;
+  startOwnVms: () => void;
+  requestSync: () => void;
+  die: (why: string) => void;
+}
+
+/** The jobs that look out for trouble. They run apart from the sync, which may wait for storage. */
+export function beginWatches(
+  host: Host,
+  { shown, self, startOwnVms, requestSync, die }: WatchOptions,
+): RepeatedJob[] {
+  const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): RepeatedJob =>
+    new RepeatedJob({
+      clock: host.clock,
+      run,
+      onFailure: (error) => host.log.warn({ error }, `could not ${what}`),
+      firstMs,
+      everyMs,
+      requestMs: 1000,
+      limitMs: 15 * 60_000,
+      onStuck: () => die(`it takes too long to ${what}`),
+    });
+  const unattended = new UnattendedNotifier(host, self);
+  const twice = new RunsTwiceWatch(host, self);
+  const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
+  const lookAfter = async (): Promise<void> => {
+    if (await unattended.look()) startOwnVms();
+  };
+  const tryLocks = async (): Promise<void> => {
+    // The run record says which VMs are protected.
+    if (await locks.look()) requestSync();
+  };
+  return [
+    every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
+    every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
+    every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
+  ];
+}

@@ -1,0 +1,56 @@
+import type { Heard } from '../../../contract/cluster/heartbeats.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import type { EngineState } from '../../ports/clusterEngine.ts';
+
+/** What is wrong with this host's heartbeat on the storage, and with its cables. Pure. */
+export function heartbeatProblems(
+  heard: readonly Heard[],
+  { engine, members }: EngineState,
+  self: string,
+): Finding[] {
+  if (engine === 'none') return [];
+  const own = heard.filter(({ host, via }) => host === self && via === 'storage');
+  const isOnline = (name: string): boolean => members.some((one) => one.name === name && one.online);
+  const cables = heard.filter(
+    ({ host, via, state }) => via === 'serial' && state !== 'beating' && isOnline(host),
+  );
+  return [
+    ...(own.length === 0 ? [notRunning(self)] : []),
+    ...own.filter(({ state }) => state !== 'beating').map(notWritten),
+    ...cables.map((cable) => cableDown(self, cable)),
+  ];
+}
+
+const risk = 'Without it, a failover relies on the fencing alone, or waits for an admin.';
+
+const notRunning = (host: string): Finding => ({
+  id: 'storage-heartbeat-off',
+  severity: 'warning',
+  host,
+  title: `${host} has no heartbeat on the shared storage.`,
+  cause: `minime-heartbeat.service does not run. ${risk}`,
+  remedy: 'Start it. See journalctl -u minime-heartbeat for the reason.',
+  command: 'systemctl start minime-heartbeat',
+});
+
+const notWritten = ({ host, place, cause }: Heard): Finding => ({
+  id: 'storage-heartbeat-not-written',
+  severity: 'warning',
+  host,
+  subject: place,
+  title: `${host} cannot write its heartbeat to ${place}.`,
+  cause: `${cause ?? ''} ${risk}`.trim(),
+  remedy: cause?.includes('Permission denied')
+    ? 'Let root write there. NFS exports have root_squash by default: export the folder with no_root_squash.'
+    : 'Check that the storage is mounted and answers.',
+});
+
+const cableDown = (self: string, { host, place, cause }: Heard): Finding => ({
+  id: 'serial-heartbeat-down',
+  severity: 'warning',
+  host: self,
+  subject: place,
+  title: `${self} does not hear ${host} on the serial cable.`,
+  cause: cause ?? `Nothing arrives at ${place}, although ${host} is in the cluster.`,
+  remedy: `Check the cable, and that minime-agent runs on ${host}.`,
+});

@@ -1,0 +1,25 @@
+import { join } from 'node:path';
+import type { Heard } from '../../../contract/cluster/heartbeats.ts';
+import type { Heartbeats } from '../../ports/heartbeats.ts';
+import { parseJson } from '../../util/json.ts';
+import { namesInMemory, readInMemory } from '../libvirt/processes/processes.ts';
+import { heardIn, monotonicMs, viewSchema } from './view.ts';
+
+/** Below the run folder: what `resources/host/bin/heartbeat` saw, and what the agent heard on its cables. */
+export const viewFolders = { storage: 'heartbeats', serial: 'cables' } as const;
+
+export const linuxHeartbeats = (runFolder: string): Heartbeats => ({
+  heard: async () => Object.values(viewFolders).flatMap((name) => heardBelow(join(runFolder, name))),
+});
+
+function heardBelow(folder: string): Heard[] {
+  try {
+    return namesInMemory(folder)
+      .filter((name) => name.endsWith('.json'))
+      .flatMap((name) => viewSchema.safeParse(parseJson(readInMemory(join(folder, name)))).data ?? [])
+      .flatMap((view) => heardIn(view, monotonicMs()));
+  } catch {
+    // Only root can look.
+    return [];
+  }
+}

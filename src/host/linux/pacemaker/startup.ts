@@ -1,0 +1,18 @@
+import type { Runner } from '../../ports/runner.ts';
+
+const units = ['corosync.service', 'sbd.service', 'pacemaker.service'];
+
+/**
+ * systemd gives up for good once a service has failed to start, as SBD does without its disk and Corosync without its
+ * address. See `ClusterEngine`.
+ */
+export async function retryStartup(runner: Pick<Runner, 'run' | 'must'>): Promise<string[]> {
+  const states = (await runner.run(['systemctl', 'is-active', ...units])).stdout.split('\n');
+  const failed = units.filter((_, index) => states[index] === 'failed');
+  if (failed.length === 0 || states.includes('deactivating')) return failed;
+  // Otherwise systemd refuses after some failures in quick succession.
+  await runner.must(['systemctl', 'reset-failed', ...failed]);
+  // Pacemaker requires the others. SBD refuses to be started by name.
+  await runner.must(['systemctl', 'start', '--no-block', 'pacemaker.service']);
+  return failed;
+}

@@ -1,0 +1,9 @@
+import type { Heard } from '../../contract/cluster/heartbeats.ts';
+
+export interface Heartbeats {
+  /**
+   * The heartbeat of each host in each place, as seen here within the last seconds. That on the storage includes this
+   * host's own. Never waits for storage, and never rejects. Empty if nothing listens here.
+   */
+  heard(): Promise<Heard[]>;
+}
