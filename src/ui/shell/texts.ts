@@ -61,6 +61,8 @@ const announcements = {
       `${host} has left the cluster and may still be running. Its VMs wait until you confirm that it is off.`,
     'runs-on': (host: string) =>
       `${host} has left the cluster but still runs its VMs. They are not protected.`,
+    alive: (host: string) => `${host} is cut off from the network, but alive.`,
+    unproved: (host: string) => `${host} is reported as fenced, but may still be running.`,
     awaited: (host: string) => `${host} has not come back. No VM starts without it.`,
   } satisfies Record<UnfencedHost['fencing'], (host: string) => string>,
   failover: {

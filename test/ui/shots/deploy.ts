@@ -33,6 +33,15 @@ export const deployShots: readonly Shot[] = [
     },
   },
   {
+    name: 'deploy-2-serial-cables',
+    scenario: 'bare',
+    hash: '#/deploy',
+    act: async (page) => {
+      await change(page, 'heartbeat links');
+      await press(page, 'Find cables');
+    },
+  },
+  {
     name: 'deploy-2-storage',
     scenario: 'bare',
     hash: '#/deploy',

@@ -42,6 +42,8 @@ export const overviewShots: readonly Shot[] = [
   { name: 'overview-large', scenario: 'large', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-recovered', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-taking-over', scenario: 'takingOver', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-locks', scenario: 'waitingForLocks', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-cut-off', scenario: 'cutOff', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-unfenced', scenario: 'unfenced', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-failed-over', scenario: 'failedOver', hash: `#/clusters/${CLUSTER}/overview` },
   {

@@ -117,6 +117,41 @@ describe('the deployment page', () => {
     expect(screen.getByRole('heading', { level: 2 }).textContent).toBe('Deploy');
   });
 
+  it('offers the shortest safe timeouts with one click', async () => {
+    const { bridge } = await open({
+      'deploy.preflight': (_input, bridge) => {
+        const findings = [{ tokenMs: 1000 }, { watchdogS: 3 }].map((offers, index) => ({
+          ...{ id: `shorter-${index}`, severity: 'info' as const, title: 'Less would do.', offers },
+        }));
+        bridge.emit('operation.changed', operation({ id: 'check', state: 'done', findings }));
+        return { operationId: 'check' };
+      },
+    });
+    await click('Check only');
+    await click('Use the shortest safe timeouts');
+    fireEvent.click(screen.getByLabelText('Erase these 4 devices'));
+    await click('Deploy now');
+    expect(bridge.calls.find(({ name }) => name === 'deploy.run')?.input).toMatchObject({
+      spec: { tokenMs: 1000, fencing: { watchdogS: 3 } },
+    });
+  });
+
+  it('looks for serial cables on the ticked ports, and never on a console', async () => {
+    const serialPorts = [{ path: '/dev/ttyS0', usedBy: 'a console of the kernel' }, { path: '/dev/ttyS1' }];
+    const hosts = threeFacts().map((host) => ({ ...host, serialPorts }));
+    const { bridge } = await open({
+      'deploy.facts': () => ({ hosts, sharedFolders: sharedFolders(), errors: [] }),
+      'deploy.findCables': ({ ports }) => ({ cables: [ports] }),
+    });
+    await act(async () => fireEvent.click(line('Heartbeat links').getByRole('button', { name: /^Change/ })));
+    fireEvent.click(screen.getByLabelText('kvm3: /dev/ttyS1'));
+    await click('Find cables');
+    expect(bridge.calls.find(({ name }) => name === 'deploy.findCables')?.input).toEqual({
+      ports: ['kvm1', 'kvm2'].map((hostId) => ({ hostId, port: '/dev/ttyS1' })),
+    });
+    expect(screen.getByText('Serial cable from kvm1 (/dev/ttyS1) to kvm2 (/dev/ttyS1)')).toBeTruthy();
+  });
+
   it('accepts embedded hosts that came without high availability', async () => {
     const { bridge } = await renderConsole(<DeployScreen />, embeddedBare(), core());
     expect(bridge.calls.find(({ name }) => name === 'deploy.facts')?.input).toEqual({

@@ -23,6 +23,7 @@ const groups: Record<EventKind, EventGroup> = {
   'backups-failing': 'hosts',
   'backups-changed': 'changes',
   rejoined: 'hosts',
+  alarm: 'hosts',
   'fence-test': 'changes',
   'fence-confirmed': 'changes',
   deployment: 'changes',

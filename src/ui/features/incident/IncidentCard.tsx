@@ -100,6 +100,7 @@ function Waiting({ cluster, unfenced, vms, consequences, isHidden }: WaitingProp
           ].join(', ')}
         </Status>
       ) : null}
+      {unfenced.cause === undefined ? null : <p>{unfenced.cause}</p>}
       <p>{body}</p>
       {cluster.id !== null && needsConfirmation(unfenced, isOverdue) ? (
         <div>
@@ -109,7 +110,7 @@ function Waiting({ cluster, unfenced, vms, consequences, isHidden }: WaitingProp
         </div>
       ) : null}
       {/* A host that is found to run must not be confirmed as off: its VMs would run twice. */}
-      {confirming && cluster.id !== null && fencing !== 'runs-on' ? (
+      {confirming && cluster.id !== null && fencing !== 'runs-on' && fencing !== 'alive' ? (
         <ConfirmOffDialog
           clusterId={cluster.id}
           host={name}

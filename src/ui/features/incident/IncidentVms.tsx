@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
+import { useNow } from '../../components/time/clock.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Incident, IncidentVm } from '../../store/selectors/problems/incidents.ts';
@@ -45,7 +46,7 @@ interface LeftVmsProps extends IncidentVmsProps {
 function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
   const all = vmRowsOf(useConsole(selectVmRows), cluster.key);
   const doing = useConsole(selectVmActions);
-  // VMs that still wait to be started are counted in the headline.
+  // VMs that only wait for their turn are counted in the headline.
   const left = vms
     .map((vm) =>
       doing.get(vm.uuid) === 'start' && (vm.state === 'down' || vm.state === 'ruled')
@@ -53,7 +54,11 @@ function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
         : vm,
     )
     .filter(
-      ({ state }) => state === 'down' || state === 'ruled' || (state === 'starting' && stage === 'over'),
+      ({ state, why }) =>
+        state === 'down' ||
+        state === 'ruled' ||
+        (state === 'starting' && stage === 'over') ||
+        (state === 'waiting' && why !== undefined),
     );
   if (cluster.id === null) return null;
   const missed = left.filter(({ state }) => state === 'down');
@@ -68,8 +73,8 @@ function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
                 <strong>
                   <VmName clusterKey={cluster.key} vm={vm} />
                 </strong>
-                <Standing vm={vm} />
-                {vm.holder === null || vm.state === 'starting' ? null : (
+                <Standing vm={vm} aheadMs={cluster.viewFrom.connection.clockAheadMs ?? 0} />
+                {vm.holder === null || vm.state === 'starting' || vm.state === 'waiting' ? null : (
                   <Button
                     variant="secondary"
                     size="sm"
@@ -99,6 +104,7 @@ const tones: Partial<Record<IncidentVm['state'], Tone>> = {
   down: 'error',
   ruled: 'off',
   starting: 'working',
+  waiting: 'waiting',
 };
 
 /** Some reasons already end with a full stop. */
@@ -107,7 +113,13 @@ const asSentence = (text: string): string => `${text.replace(/\.$/, '')}.`;
 /** The record lists any further reasons. */
 const mostReasons = 3;
 
-function Standing({ vm: { state, on, reasons } }: { vm: IncidentVm }) {
+/** `aheadMs`: by how much the clocks of the hosts are ahead. */
+function Standing({ vm: { state, on, reasons, why }, aheadMs }: { vm: IncidentVm; aheadMs: number }) {
+  const leftS = Math.round(((why?.until ?? 0) - useNow() - aheadMs) / 1000);
+  const cause =
+    why === undefined
+      ? reasons.slice(0, mostReasons).map(asSentence).join(' ')
+      : words.more(why.cause, leftS);
   const text =
     state === 'starting'
       ? on === undefined
@@ -115,10 +127,13 @@ function Standing({ vm: { state, on, reasons } }: { vm: IncidentVm }) {
         : words.startingOn(on)
       : state === 'ruled'
         ? words.byRule
-        : reasons.slice(0, mostReasons).map(asSentence).join(' ') || words.noReason;
+        : cause || words.noReason;
   return (
     <span className="mm-incident-why">
       <Status tone={tones[state] ?? 'unknown'}>{text}</Status>
+      {state === 'down' && why?.remedy !== undefined ? (
+        <div className="mm-indent mm-dim">{why.remedy}</div>
+      ) : null}
     </span>
   );
 }

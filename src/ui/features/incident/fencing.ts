@@ -34,9 +34,11 @@ export function needsConfirmation({ fencing }: UnfencedHost, isOverdue: boolean)
     case 'under-way':
       return isOverdue;
     case 'runs-on':
+    case 'alive':
       return false;
     case 'failed':
     case 'left':
+    case 'unproved':
     case 'awaited':
       return true;
   }

@@ -2,7 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { UnfencedHost } from '../../store/selectors/failovers.ts';
 import type { Incident, IncidentVm } from '../../store/selectors/problems/incidents.ts';
 import { fencingProgress, needsConfirmation } from './fencing.ts';
-import { incidentTitle, nextWords, placesText, tookText, waitingWords } from './incidentWords.ts';
+import {
+  incidentFacts,
+  incidentTitle,
+  nextWords,
+  placesText,
+  tookText,
+  waitingWords,
+} from './incidentWords.ts';
 
 describe('fencing', () => {
   const at = (seconds: number, lostAt?: number) =>
@@ -26,6 +33,8 @@ describe('fencing', () => {
     ['left', false, true],
     ['awaited', false, true],
     ['runs-on', true, false],
+    ['alive', true, false],
+    ['unproved', false, true],
   ])('asks for the word of the admin only if it is of use: %s, overdue %s', (fencing, isOverdue, wanted) => {
     expect(needsConfirmation({ name: 'n3', fencing }, isOverdue)).toBe(wanted);
     expect(waitingWords({ name: 'n3', fencing }, isOverdue).title).toContain('n3');
@@ -55,6 +64,13 @@ describe('the words of an incident', () => {
     const vms = [...moved, { ...vm('away'), name: 'h', on: 'n2' }, vm('home'), vm('down')];
     expect(placesText(incident({ vms }))).toBe('Running on n2: h. Running on n10: a, b, c, d, e and 2 more.');
     expect(placesText(incident({ vms: [vm('down')] }))).toBe('');
+  });
+
+  it('count the time until the last VM is up', () => {
+    const failover = { details: { times: { detected: 1000, ended: 18_000 } } } as Incident['failover'];
+    const last = (vms: IncidentVm[]) => incidentFacts(incident({ failover, vms }), 60_000).at(-1)?.text;
+    expect(last([{ ...vm('away'), since: 17_000 }, vm('down')])).toBe('Down for 59 s');
+    expect(last([17_000, 41_000].map((since) => ({ ...vm('away'), since })))).toBe('Handled in 40 s');
   });
 
   it('give a long duration in minutes', () => {

@@ -71,9 +71,13 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
     facts.push({ tone: running === wanted ? 'ok' : 'warning', text: words.runningAgain(running, wanted) });
   if (stage === 'over' && wanted === 0) facts.push({ tone: 'off', text: words.noVms });
   if (down > 0) facts.push({ tone: 'error', text: words.down(down) });
-  if (began !== undefined && times?.ended !== undefined)
-    facts.push({ tone: 'info', text: words.handledIn(tookText(times.ended - began)) });
-  return facts;
+  if (began === undefined || times?.ended === undefined) return facts;
+  // The failover ends when nothing more can be started now. For the admin, it lasts until the last VM is up.
+  if (stateCount(incident, 'down', 'starting', 'waiting') > 0)
+    return [...facts, { tone: 'info', text: words.downFor(tookText(Math.max(0, now - began))) }];
+  const ups = incident.vms.flatMap(({ since }) => since ?? []);
+  const end = ups.length === 0 ? times.ended : Math.max(...ups);
+  return [...facts, { tone: 'info', text: words.handledIn(tookText(Math.max(0, end - began))) }];
 }
 
 /** "39 s", "2 min 58 s". */

@@ -28,6 +28,14 @@ const waiting: Record<UnfencedHost['fencing'] | 'overdue', (host: string) => Wor
     title: `${host} left the cluster but still runs its VMs. They are not protected`,
     body: 'Its cluster engine has stopped. Until it runs again, these VMs do not restart elsewhere if the host fails.',
   }),
+  alive: (host) => ({
+    title: `${host} is cut off from the network, but alive`,
+    body: `Repair its network, and start its cluster engine if that has stopped. To restart its VMs elsewhere instead, power ${host} off.`,
+  }),
+  unproved: (host) => ({
+    title: `${host} is reported as fenced, but may still be running. Its VMs need your decision`,
+    body: `Power ${host} off, check that it really is off, then confirm it here.`,
+  }),
   awaited: (host) => ({
     title: `No VM starts until ${host} is back`,
     body: `After a power cut, neither of two hosts starts VMs alone: the other one could already be running them. Switch ${host} on, and all VMs start. If ${host} cannot come back, power it off and confirm that here.`,
@@ -74,6 +82,7 @@ const facts = {
   more: (vms: number) => `${vms} more`,
   down: (vms: number) => (vms === 1 ? '1 VM is down' : `${vms} VMs are down`),
   handledIn: (duration: string) => `Handled in ${duration}`,
+  downFor: (duration: string) => `Down for ${duration}`,
   progress: 'View progress',
   record: 'Full record',
   fencing: (host: string, elapsedS: number, expectedS: number) =>
@@ -109,6 +118,8 @@ const vms = {
   startingOn: (host: string) => `starting on ${host}`,
   byRule: 'left down by its rule',
   noReason: 'No reason is known.',
+  more: (cause: string, seconds: number) =>
+    seconds > 0 ? `${cause.replace(/\.$/, '')}, about ${seconds} s more.` : cause,
 };
 
 export const texts = { waiting, confirmOff, title, facts, next, vms };

@@ -73,6 +73,10 @@ export const texts = {
         `${cluster}: it has left the cluster. Its VMs do not restart elsewhere until you confirm that it is off.`,
       'runs-on': (cluster: string) =>
         `${cluster}: its cluster engine has stopped. Its VMs still run, but are not protected.`,
+      alive: (cluster: string) =>
+        `${cluster}: it is cut off from the network, but alive. Its VMs stay there.`,
+      unproved: (cluster: string) =>
+        `${cluster}: it may still be running. Its VMs do not restart elsewhere until you confirm that it is off.`,
       awaited: (cluster: string) =>
         `${cluster}: it has not come back. No VM starts until it does, or until you confirm that it is off.`,
     } satisfies Record<Exclude<UnfencedHost['fencing'], 'under-way'>, (cluster: string) => string>,

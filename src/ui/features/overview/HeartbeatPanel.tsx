@@ -10,6 +10,7 @@ import {
   type LinkReading,
   linkSummaries,
 } from '../../store/selectors/heartbeat.ts';
+import { otherHeartbeats } from '../../store/selectors/otherHeartbeats.ts';
 import { texts } from './texts.ts';
 
 const words = texts.heartbeat;
@@ -114,7 +115,7 @@ function Reading({ of: { link, reading }, live }: { of: LinkReading; live: boole
 /** Number of broken pairs that a line names. */
 const NAMED = 6;
 
-/** A line per link. */
+/** A line per link, shared folder and serial cable. */
 function Summaries({ cluster, withFigures }: { cluster: Cluster; withFigures: boolean }) {
   return (
     <ul className="mm-lines">
@@ -132,6 +133,13 @@ function Summaries({ cluster, withFigures }: { cluster: Cluster; withFigures: bo
               {words.pairsDown(down.slice(0, NAMED), Math.max(0, down.length - NAMED))}
             </div>
           )}
+        </li>
+      ))}
+      {otherHeartbeats(cluster).map((place) => (
+        <li key={place.name}>
+          <Status tone={place.silent.length > 0 ? 'error' : place.unknown.length > 0 ? 'unknown' : 'ok'}>
+            {words.other(place)}
+          </Status>
         </li>
       ))}
     </ul>

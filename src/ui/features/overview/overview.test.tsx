@@ -12,6 +12,7 @@ import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { RECORD_ID } from '../../testing/fixtures/failoverRecords.ts';
 import {
   acknowledged,
+  cutOff,
   failedOver,
   failoverSection,
   recovered,
@@ -19,6 +20,7 @@ import {
   takingOver,
   unfenced,
   vmsDown,
+  waitingForLocks,
 } from '../../testing/fixtures/failovers.ts';
 import { T0 } from '../../testing/fixtures/hosts.ts';
 import { readinessOf } from '../../testing/fixtures/plans.ts';
@@ -68,6 +70,34 @@ it('keeps what was entered for a problem that worse ones push out of sight', asy
     bridge.emit('host.section', { hostId: 'kvm1', section: 'failover', at: Date.now(), data }),
   );
   expect(note().value).toBe('ticket 7');
+});
+
+it('shows the heartbeats on the storage and on cables beside the links', async () => {
+  const snapshot = healthy();
+  for (const { sections } of snapshot.hosts) delete sections.cluster?.heartbeats;
+  const { cluster } = snapshot.hosts[0]?.sections ?? {};
+  if (cluster === undefined) throw new Error('no cluster');
+  cluster.heartbeats = [
+    { host: 'kvm1', via: 'storage', place: '/srv/vms', state: 'beating' },
+    { host: 'kvm2', via: 'storage', place: '/srv/vms', state: 'stopped' },
+    { host: 'kvm2', via: 'serial', place: '/dev/ttyS1', state: 'beating' },
+  ];
+  await open(snapshot);
+  expect(screen.getByText('Storage /srv/vms: 1 of 2 hosts heard; not heard: kvm2')).toBeTruthy();
+  expect(screen.getByText('Serial cable kvm1 – kvm2: 1 of 1 hosts heard')).toBeTruthy();
+});
+
+it('counts down a lock that VMs wait for', async () => {
+  await open(moveToNow(waitingForLocks()));
+  expect(
+    screen.getAllByText(/^Waiting for the storage to release kvm3's lock, about \d+ s more\.$/),
+  ).not.toEqual([]);
+});
+
+it('does not offer to confirm that a host is off while it is heard', async () => {
+  await open(cutOff());
+  expect(screen.getByRole('heading', { name: /kvm3 is cut off from the network, but alive/ })).toBeTruthy();
+  expect(screen.queryByRole('button', { name: /^Confirm that kvm3 is off/ })).toBeNull();
 });
 
 describe('the dialogs of a failed host', () => {

@@ -1,5 +1,6 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
 import { count, shortenMiddle } from '../../components/format.ts';
+import type { HeartbeatPlace } from '../../store/selectors/otherHeartbeats.ts';
 import type { QuorumDiskRow } from '../../store/selectors/quorumDisks.ts';
 
 const methods: Record<Fencing['method'], string> = {
@@ -198,6 +199,12 @@ const heartbeat = {
   lastReading: (link: number, state: string) => `link ${link} last known ${state}`,
   up: (link: number, up: number, all: number) =>
     all === 0 ? `Link ${link}: unknown` : `Link ${link}: ${up} of ${all} connections up`,
+  other: ({ via, name, beating, silent, unknown }: HeartbeatPlace) =>
+    [
+      `${via === 'storage' ? 'Storage' : 'Serial cable'} ${name}: ${beating.length} of ${beating.length + silent.length + unknown.length} hosts heard`,
+      ...(silent.length === 0 ? [] : [`not heard: ${silent.join(', ')}`]),
+      ...(unknown.length === 0 ? [] : [`unknown: ${unknown.join(', ')}`]),
+    ].join('; '),
   average: (latency: string) => `${latency} on average`,
   worst: (latency: string) => `${latency} at worst`,
   pairsDown: (pairs: readonly { from: string; to: string }[], more: number) =>

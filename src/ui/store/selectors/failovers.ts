@@ -78,10 +78,14 @@ export interface UnfencedHost {
    * - `under-way`, `failed`: state of its fencing, from the cluster's fencing history.
    * - `left`: it left the cluster without a failure, so it is not fenced.
    * - `runs-on`: it left in the same way, but still answers and runs VMs.
+   * - `alive`: it does not answer, but its heartbeat on the storage or a cable goes on.
+   * - `unproved`: it is reported as fenced, but its heartbeat does not confirm that.
    * - `awaited`: it has not returned since a power cut, and the other host of a two-node cluster starts
    *   nothing without it.
    */
-  fencing: 'under-way' | 'failed' | 'left' | 'runs-on' | 'awaited';
+  fencing: 'under-way' | 'failed' | 'left' | 'runs-on' | 'alive' | 'unproved' | 'awaited';
+  /** For `alive` and `unproved`: what its heartbeat shows. */
+  cause?: string | undefined;
   /** When the other hosts noticed that it was gone, by the console's clock. Undefined if they do not report it. */
   lostAt?: number;
 }
@@ -90,6 +94,10 @@ export interface UnfencedHost {
 const WAITS_FOR_FENCING = 'failover-waits-for-fencing';
 const WAITS_FOR_WORD = 'failover-waits-for-word';
 const RUNS_ON = 'failover-host-runs-on';
+const BY_HEARTBEAT: Record<string, 'alive' | 'unproved'> = {
+  'failover-host-alive': 'alive',
+  'failover-fencing-unproved': 'unproved',
+};
 
 /** By cluster key, from what live hosts report. */
 export const selectUnfenced = memoize(
@@ -110,6 +118,9 @@ function unfencedHosts({ view, viewFrom, hosts }: Cluster, failovers: Failovers)
     .flatMap(({ name, pacemaker, lostAt }): UnfencedHost[] => {
       if (view.waitsFor === name) return [{ name, fencing: 'awaited' }];
       if (isWaited(RUNS_ON, name)) return [{ name, fencing: 'runs-on' }];
+      const heard = waits.find(({ id, host }) => host === name && id in BY_HEARTBEAT);
+      if (heard !== undefined)
+        return [{ name, fencing: BY_HEARTBEAT[heard.id] ?? 'unproved', cause: heard.cause }];
       if (isWaited(WAITS_FOR_WORD, name)) return [{ name, fencing: 'left' }];
       if (pacemaker?.state !== 'unclean' && !isWaited(WAITS_FOR_FENCING, name)) return [];
       const failed = lastFencing(view.fencing.history, name)?.outcome === 'failed';

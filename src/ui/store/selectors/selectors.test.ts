@@ -179,6 +179,17 @@ describe('problems', () => {
     expect(healthOf(cluster(troubled()), selectProblems(state(troubled())))).toBe('error');
   });
 
+  it('does not count the paused half of a live migration as a second copy', () => {
+    const from = troubled();
+    const vms = from.hosts[2]?.sections.vms?.vms ?? [];
+    const arriving = vms.findIndex(({ name }) => name === 'mail');
+    vms[arriving] = Object.assign({}, vms[arriving], {
+      state: 'paused',
+      pause: { reason: 'busy', disks: [] },
+    });
+    expect(problemIds(from)).not.toContain('vm-running-twice');
+  });
+
   it('reports split brain if two disjoint partitions both claim quorum', () => {
     const from = troubled();
     for (const host of from.hosts) {

@@ -238,7 +238,7 @@ function mergeVm(
   const left = living.length > 0 || alone === undefined ? null : alone;
   const live = left === null ? living : [instanceOf(left, instances[0])];
   const believed = live.length > 0 ? live : instances;
-  const running = believed.filter(({ vm }) => isActive(vm.state));
+  const running = withoutMigrating(believed.filter(({ vm }) => isActive(vm.state)));
   const shown = running[0] ?? believed[0];
   if (shown === undefined) return null;
   const belongs = left?.home ?? shown.host.name;
@@ -289,4 +289,13 @@ function instanceOf(left: StrandedVm, last: VmInstance | undefined): VmInstance 
   const unknown = { definitionHash: '', disks: [], autostart: false };
   const protection = { protected: true, findings: [] };
   return { host: holder, vm: { uuid, name, state: 'shut-off', memory, vcpus, ...unknown, protection } };
+}
+
+/**
+ * During a live migration both hosts have a process, and libvirt keeps at least one of them paused. The sections of the two
+ * hosts may show both as paused.
+ */
+function withoutMigrating(active: VmInstance[]): VmInstance[] {
+  const executing = active.filter(({ vm }) => vm.pause?.reason !== 'busy');
+  return executing.length > 0 ? executing : active.slice(0, 1);
 }

@@ -109,10 +109,12 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       hosts: hostIds.map((id) => ({
         ...facts(Number(id.slice(-1)), id === 'kvm3' ? { watchdogs: [], watchdogDriver: 'iTCO_wdt' } : {}),
         hostId: id,
+        serialPorts: [{ path: '/dev/ttyS0', usedBy: 'a console of the kernel' }, { path: '/dev/ttyS1' }],
       })),
       sharedFolders: sharedFolders(),
       errors: [],
     }),
+    'deploy.findCables': ({ ports }) => ({ cables: [ports.slice(0, 2)] }),
     'deploy.fenceAgent': () => ipmi,
     'deploy.installFenceAgent': () => ({}),
     'deploy.preflight': (_spec, bridge) => {

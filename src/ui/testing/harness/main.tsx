@@ -41,6 +41,8 @@ const known: Record<string, () => Snapshot> = {
   recovered: failovers.recovered,
   takingOver: failovers.takingOver,
   unfenced: failovers.unfenced,
+  waitingForLocks: failovers.waitingForLocks,
+  cutOff: failovers.cutOff,
   failedOver: failovers.failedOver,
   severalClusters: failovers.severalClusters,
   acknowledged: failovers.acknowledged,

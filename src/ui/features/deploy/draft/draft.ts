@@ -16,6 +16,8 @@ export interface DeployDraft {
   clusterName: string;
   nodeNames: Record<string, string>;
   links: LinkDraft[];
+  /** Each with its two ends. */
+  serialCables: { hostId: string; port: string }[][];
   transport: DeploymentSpec['transport']['kind'];
   multicastAddress: string;
   udpPort: string;
@@ -55,6 +57,7 @@ export function emptyDraft(): DeployDraft {
     clusterName: 'cluster1',
     nodeNames: {},
     links: [],
+    serialCables: [],
     transport: 'knet',
     multicastAddress: '239.255.42.1',
     udpPort: '5405',
@@ -75,6 +78,10 @@ export function emptyDraft(): DeployDraft {
     touched: [],
   };
 }
+
+/** The cables between the hosts that are chosen now. */
+export const chosenCables = ({ serialCables, hostIds }: DeployDraft): DeployDraft['serialCables'] =>
+  serialCables.filter((ends) => ends.every(({ hostId }) => hostIds.includes(hostId)));
 
 /** Marks parts as changed by the admin. */
 export function touch(draft: DeployDraft, ...parts: DraftPart[]): DeployDraft {

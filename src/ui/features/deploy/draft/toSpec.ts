@@ -1,7 +1,7 @@
 import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
 import { type DeploymentSpec, deploymentSpecSchema } from '../../../../contract/deployment/deployment.ts';
 import { texts } from '../texts/index.ts';
-import type { DeployDraft } from './draft.ts';
+import { chosenCables, type DeployDraft } from './draft.ts';
 
 const words = texts.problems;
 
@@ -55,6 +55,9 @@ function specOf(draft: DeployDraft): unknown {
     Object.fromEntries(
       draft.hostIds.flatMap((id) => (values[id] === undefined ? [] : [[nodeName(id), values[id]]])),
     );
+  const cables = chosenCables(draft).map((ends) =>
+    ends.map(({ hostId, port }) => ({ host: nodeName(hostId), port })),
+  );
   return {
     clusterName: draft.clusterName.trim(),
     hosts: draft.hostIds.map((hostId) => ({
@@ -70,6 +73,7 @@ function specOf(draft: DeployDraft): unknown {
         : { kind: 'image', folder: draft.imageFolder.trim(), sizeMiB: number(draft.imageSizeMiB) },
     fencing: fencingOf(draft, perNode),
     sharedFolders: draft.sharedFolders.map((folder) => folder.trim()),
+    ...(cables.length === 0 ? {} : { serialCables: cables }),
   };
 }
 
@@ -142,6 +146,8 @@ function placeOf(path: PropertyKey[], draft: DeployDraft): { step: InputStep; fi
     case 'clusterName':
     case 'tokenMs':
       return { step: 'network', field: top };
+    case 'serialCables':
+      return { step: 'network', field: 'links' };
     case 'transport':
       return { step: 'network', field: second === 'address' ? 'multicastAddress' : 'udpPort' };
     case 'sharedFolders':

@@ -7,7 +7,8 @@ import { FindingList } from '../../../components/findings/FindingLine.tsx';
 import { mergeHosts } from '../../../components/findings/mergeHosts.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import type { Action } from '../../../components/useAction.ts';
-import { useDeploy, useDeployStore } from '../DeployContext.tsx';
+import { useDeploy, useDeployStore, useEditDraft } from '../DeployContext.tsx';
+import { touch } from '../draft/draft.ts';
 import { inputSteps, type Problems } from '../draft/toSpec.ts';
 import { useSpec } from '../draft/useSpec.ts';
 import type { Check } from '../run/useCheck.ts';
@@ -44,6 +45,7 @@ export function ProposalStep({ facts, check, problems }: ProposalStepProps) {
         <ErrorNotice key={`${error.host ?? ''}${error.message}`} error={error} retry={retry} />
       ))}
       <Verdict check={check} />
+      <ShortestTimeouts check={check} />
       <ul className="mm-proposal" aria-label={words.list}>
         {lines
           .filter(({ id }) => isKnown || id === 'hosts')
@@ -62,6 +64,35 @@ export function ProposalStep({ facts, check, problems }: ProposalStepProps) {
         </div>
       ) : null}
     </StepFrame>
+  );
+}
+
+/** Takes over the timeouts that the check has found to be safe. */
+function ShortestTimeouts({ check }: { check: Check }) {
+  const edit = useEditDraft();
+  const { tokenMs, watchdogS }: NonNullable<Finding['offers']> = Object.assign(
+    {},
+    ...check.findings.map(({ offers }) => offers),
+  );
+  if (check.isRunning || (tokenMs === undefined && watchdogS === undefined)) return null;
+  const use = () =>
+    edit((before) =>
+      touch(
+        {
+          ...before,
+          tokenMs: String(tokenMs ?? before.tokenMs),
+          watchdogS: String(watchdogS ?? before.watchdogS),
+        },
+        'fencing',
+      ),
+    );
+  return (
+    <div className="mm-bar">
+      <Button variant="secondary" size="sm" onClick={use}>
+        {words.shortest}
+      </Button>
+      <span className="mm-dim">{words.shortestPrice}</span>
+    </div>
   );
 }
 

@@ -1,7 +1,7 @@
 import type { HostFacts, SharedFolder } from '../../../../contract/deployment/deployment.ts';
 
 import { commonNetworks } from '../defaults/networks.ts';
-import type { DeployDraft, DraftPart } from '../draft/draft.ts';
+import { chosenCables, type DeployDraft, type DraftPart, emptyDraft } from '../draft/draft.ts';
 import type { InputStep } from '../draft/toSpec.ts';
 import { texts } from '../texts/index.ts';
 
@@ -36,10 +36,21 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
   const names = draft.hostIds.map((id) => draft.nodeNames[id] ?? id);
   const hosts = names.length < 2 ? words.tooFewHosts : words.hosts;
   const few = names.length === 2 ? ` ${words.twoHosts}` : '';
+  const cables = chosenCables(draft).map((cable) => cableText(cable, draft));
+  const withPorts = facts.filter(({ serialPorts = [] }) =>
+    serialPorts.some(({ usedBy }) => usedBy === undefined),
+  );
+  const serial = cables.length === 0 && withPorts.length > 1 ? ` ${words.serialPorts}` : '';
+  const token = draft.tokenMs === emptyDraft().tokenMs ? '' : words.token(draft.tokenMs);
   const lines = [
     line('name', 'network', [draft.clusterName], reason('clusterName', words.name)),
     line('hosts', 'hosts', [names.join(', ')], `${reason('hosts', hosts)}${few}`),
-    line('links', 'network', [linkValues(draft, facts).join(', ')], reason('links', linkReason(draft))),
+    line(
+      'links',
+      'network',
+      [linkValues(draft, facts).join(', '), ...cables, token],
+      `${reason('links', linkReason(draft))}${serial}`,
+    ),
     line('folder', 'storage', draft.sharedFolders, folderReason(draft, known)),
     line('quorumDisks', 'storage', quorumDiskValues(draft), quorumDiskReason(draft)),
     line('fencing', 'fencing', fencingValues(draft), words.fencing[draft.fencing]),
@@ -47,6 +58,9 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
   ];
   return lines.filter(({ id }) => id !== 'watchdog' || draft.fencing !== 'agent');
 }
+
+export const cableText = (ends: DeployDraft['serialCables'][number], { nodeNames }: DeployDraft): string =>
+  words.cable(ends.map(({ hostId, port }) => `${nodeNames[hostId] ?? hostId} (${port})`));
 
 function linkValues(draft: DeployDraft, facts: HostFacts[]): string[] {
   const networks = commonNetworks(facts, []);

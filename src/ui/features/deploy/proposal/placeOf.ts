@@ -6,13 +6,13 @@ import type { LineId } from './lines.ts';
 export function lineOfFinding({ id, subject }: Finding, poisonPillDisks: readonly string[]): LineId {
   if (id === 'duplicate-name') return 'name';
   if (
-    /^(heartbeat|dispatch|port-in-use|address|uneven|duplicate-address|one-link|single-link|unencrypted)/.test(
+    /^(heartbeat|serial|dispatch|port-in-use|address|uneven|duplicate-address|one-link|single-link|unencrypted)/.test(
       id,
     )
   ) {
     return 'links';
   }
-  if (id.startsWith('shared-folder')) return 'folder';
+  if (/^(shared-folder|storage-)/.test(id)) return 'folder';
   if (/^(fence|poison-pill|watchdog-needs)/.test(id)) return 'fencing';
   if (id.includes('watchdog')) return 'watchdog';
   if (/^(device|image|no-quorum)/.test(id)) {

@@ -4,6 +4,7 @@ import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { type DeployDraft, touch } from '../draft/draft.ts';
 import { texts } from '../texts/index.ts';
 import { LinksTable } from './LinksTable.tsx';
+import { SerialCables } from './SerialCables.tsx';
 import { StepFrame } from './StepFrame.tsx';
 
 const words = texts.network;
@@ -26,6 +27,7 @@ export function NetworkStep({ problems }: { problems: Problems }) {
         <FormGroup label={words.links} role="group">
           <LinksTable problems={problems} />
         </FormGroup>
+        <SerialCables />
         <Transport draft={draft} problems={problems} />
         <TextField
           label={words.tokenTimeout}

@@ -18,6 +18,8 @@ export const proposal = {
     `The check found ${count(errors, 'error')}, marked below. Nothing was changed. Fix ${errors === 1 ? 'it' : 'them'}, then deploy.`,
   cancelled: 'Cancelled. Nothing was changed.',
   passed: 'All checks passed',
+  shortest: 'Use the shortest safe timeouts',
+  shortestPrice: 'Failovers begin earlier, but a host that hangs for a few seconds is reset.',
   warnings: (warnings: number) => `Ready to deploy, with ${count(warnings, 'warning')}`,
 };
 
@@ -39,6 +41,9 @@ export const lines = {
   twoHosts: 'Three or more are better: of two, neither can outvote the other.',
   severalLinks: 'The networks that all hosts are on. The cluster survives losing one.',
   oneLink: 'The only network that all hosts are on.',
+  cable: (ends: readonly string[]) => `Serial cable from ${ends.join(' to ')}`,
+  token: (ms: string) => `Token timeout: ${ms} ms`,
+  serialPorts: 'The hosts have serial ports: with Change, a cable between them adds a heartbeat.',
   noFolder: 'No folder that all hosts share was found. VM disks must be on storage that all hosts share.',
   ownFolder: 'Your choice. The check proves that all hosts share it.',
   folderOfVms: (vms: number, hosts: readonly string[]) =>

@@ -36,6 +36,15 @@ export const network = {
   addLinkOn: (subnet: string, card: string | null) =>
     card === null ? `Add link on ${subnet}` : `Add link on ${subnet} (${card})`,
   addLink: 'Add another link',
+  cables: {
+    title: 'Serial cables (optional)',
+    help: 'Over a null-modem cable, a host is heard even when all networks fail. To find the cables, a line of text is sent through each ticked port: untick ports with other devices, such as a UPS.',
+    port: (host: string, port: string, usedBy: string | undefined) =>
+      usedBy === undefined ? `${host}: ${port}` : `${host}: ${port} is ${usedBy}`,
+    find: 'Find cables',
+    none: 'No two of these ports hear each other.',
+    remove: (cable: string) => `Do not use: ${cable}`,
+  },
   tokenTimeout: 'Token timeout in milliseconds',
   tokenTimeoutHelp:
     'How long a host can be silent before the others treat it as failed. Shorter finds failures sooner; too short treats a busy host as failed.',

@@ -42,6 +42,9 @@ export function RecordFacts({ record, state }: { record: FailoverRecord; state: 
       {record.kind === 'rejoin' ? null : (
         <Fact name={words.fencing}>
           {fencingText(record) ?? <span className="mm-dim">{words.fencingUnknown}</span>}
+          {Object.entries(record.seen ?? {}).map(([host, seen]) => (
+            <FactDetail key={host}>{record.failed.length > 1 ? `${host}: ${seen}` : seen}</FactDetail>
+          ))}
         </Fact>
       )}
     </section>

@@ -5,7 +5,7 @@ import type { RecordStep } from './steps.ts';
 const outcomes: Record<FailoverVm['outcome'], string> = {
   pending: 'waiting',
   running: 'running',
-  'running-elsewhere': 'already ran elsewhere',
+  'running-elsewhere': 'was already running',
   'stays-down': 'stays down',
   'not-wanted': 'was off before',
   refused: 'refused',

@@ -23,6 +23,8 @@ export interface ListGridProps {
   vms: ClusterVms;
   marks: ReadonlyMap<string, string>;
   outcomes: Outcomes;
+  /** The hosts whose failure is forecast. */
+  failed: readonly string[];
   selected: ReadonlySet<string>;
   /** Index of the row that has the focus, or would get it. */
   active: number;
@@ -125,6 +127,7 @@ export function ListGrid(props: ListGridProps) {
                 vm={props.vms.byUuid.get(row.uuid)}
                 marks={props.marks.get(row.uuid)}
                 outcome={outcomes.get(row.uuid)}
+                failed={props.failed}
                 isSelected={selected.has(row.uuid)}
                 isActive={index === active}
                 isCarried={carried.has(row.uuid)}

@@ -9,10 +9,16 @@ import { type Outcome, resultText } from '../whatif/outcomes.ts';
 
 const words = texts.outcome;
 
+interface OutcomeCellProps {
+  vm: VmRow | undefined;
+  outcome: Outcome | undefined;
+  failed: readonly string[];
+}
+
 /** What happens to a VM if the selected hosts fail, in one line. */
-export function OutcomeCell({ vm, outcome }: { vm: VmRow | undefined; outcome: Outcome | undefined }) {
+export function OutcomeCell({ vm, outcome, failed }: OutcomeCellProps) {
   if (outcome === undefined) {
-    const text = undisturbed(vm);
+    const text = undisturbed(vm, failed);
     return (
       <span className="mm-dim" title={text}>
         {text}
@@ -42,8 +48,10 @@ export function OutcomeCell({ vm, outcome }: { vm: VmRow | undefined; outcome: O
   );
 }
 
-function undisturbed(vm: VmRow | undefined): string {
+function undisturbed(vm: VmRow | undefined, failed: readonly string[]): string {
   if (vm === undefined) return '';
   if (!isActive(vm.state)) return words.notRunning;
+  // The forecast has not arrived, or has failed.
+  if (vm.runningOn.some(({ name }) => failed.includes(name))) return words.notKnown;
   return words.stays(vm.runningOn.map(({ name }) => name));
 }

@@ -120,6 +120,7 @@ export function PriorityList(props: PriorityListProps) {
         vms={vms}
         marks={marks}
         outcomes={outcomes}
+        failed={failed}
         selected={list.selection.vms}
         active={list.active}
         carried={list.carried}

@@ -15,6 +15,7 @@ export interface VmLineProps {
   vm: VmRow | undefined;
   marks: string | undefined;
   outcome: Outcome | undefined;
+  failed: readonly string[];
   isSelected: boolean;
   isActive: boolean;
   isCarried: boolean;
@@ -71,7 +72,7 @@ export const VmLine = memo(function VmLine(props: VmLineProps) {
         {marks}
       </span>
       <span role="gridcell" className="mm-prio-outcome">
-        <OutcomeCell vm={vm} outcome={outcome} />
+        <OutcomeCell vm={vm} outcome={outcome} failed={props.failed} />
       </span>
     </div>
   );

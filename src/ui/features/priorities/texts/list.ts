@@ -106,6 +106,7 @@ const outcome = {
   now: (fate: string) => `now ${fate}`,
   current: (fate: string) => `With the current policy: ${fate}`,
   notRunning: 'does not run',
+  notKnown: 'not known yet',
   stays: (hosts: readonly string[]) => `stays on ${hosts.join(', ')}`,
 };
 

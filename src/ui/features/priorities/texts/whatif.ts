@@ -1,4 +1,5 @@
 import type { PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
+import { shorterLease } from '../../../../contract/cluster/storageLocks.ts';
 import { count } from '../../../components/format.ts';
 
 /** Why a VM stays down, in two words for a narrow column. */
@@ -17,6 +18,8 @@ const summary = {
   staysDown: (vms: number) => `${vms} would stay down`,
   differs: (vms: number) => `${count(vms, 'VM')} would end up differently than under the current policy.`,
   before: (time: string) => `Detection, fencing and mounting take about ${time} before the first start.`,
+  lease: (time: string) =>
+    `No VM starts before the storage releases the host’s locks, after ${time}. ${shorterLease}`,
 };
 
 /** The remaining hosts. */

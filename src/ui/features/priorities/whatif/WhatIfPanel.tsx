@@ -86,7 +86,11 @@ function SummaryLine({ whatIf: { outcomes, forecast }, about }: { whatIf: WhatIf
       <Status tone={staysDown + overCpu > 0 ? 'warning' : 'ok'}>{parts.join('; ')}</Status>
       <span className="mm-dim">
         {differs === 0 ? '' : words.differs(differs)}{' '}
-        {forecast === null ? '' : words.before(formatForecast(forecast.startsAfterS))}
+        {forecast === null
+          ? ''
+          : forecast.leaseS === undefined
+            ? words.before(formatForecast(forecast.startsAfterS))
+            : words.lease(formatForecast(forecast.leaseS))}
       </span>
     </div>
   );

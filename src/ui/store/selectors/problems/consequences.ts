@@ -15,6 +15,8 @@ const ofTheHost: ReadonlySet<string> = new Set([
   'failover-waits-for-fencing',
   'failover-waits-for-word',
   'failover-host-runs-on',
+  'failover-host-alive',
+  'failover-fencing-unproved',
   'failover-home-silent',
   'vms-stay-down',
 ]);

@@ -1,4 +1,4 @@
-import type { FailedOverVm } from '../../../../contract/cluster/failover.ts';
+import type { FailedOverVm, Why } from '../../../../contract/cluster/failover.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { memoize } from '../../memoize.ts';
 import { type Cluster, selectClusters } from '../clusters.ts';
@@ -34,6 +34,8 @@ export interface IncidentVm {
   /** When it started running there. */
   since?: number;
   reasons: string[];
+  /** Absent if its host has an older version. */
+  why?: Why;
   nextTry?: number;
   /** Set if only a backup can bring it back. */
   isLost?: true;
@@ -191,11 +193,12 @@ function incidentOf(
  * again, null if it was removed from the cluster.
  */
 function vmNow(told: FailedOverVm, row: VmRow | undefined, isBack: boolean | null): IncidentVm {
-  const { uuid, name, home, reasons, runningAt: since, nextTry, startingOn, isLost } = told;
+  const { uuid, name, home, reasons, runningAt: since, nextTry, startingOn, isLost, why } = told;
   const vm = {
     ...{ uuid, name, home, reasons, holder: row?.left?.holder.name ?? null },
     ...(nextTry === undefined ? {} : { nextTry }),
     ...(isLost === undefined ? {} : { isLost }),
+    ...(why === undefined ? {} : { why }),
   };
   const runs = (on: string): IncidentVm => ({
     ...vm,

@@ -90,16 +90,24 @@ const selectHostProblems = memoize(
 
 /** All problems, by urgency. Within a severity: partitions, hosts, disks, VMs. */
 export const selectProblems = memoize(
-  [selectHostProblems, selectClusters, selectVmRows, (state: ConsoleState) => state.sections.vms] as const,
-  (ofHosts, clusters, rows, sections): Problem[] => {
+  [
+    selectHostProblems,
+    selectClusters,
+    selectVmRows,
+    (state: ConsoleState) => state.sections.vms,
+    (state: ConsoleState) => state.sections.failover,
+  ] as const,
+  (ofHosts, clusters, rows, sections, failovers): Problem[] => {
     const sink = new ProblemSink(ofHosts);
     for (const cluster of clusters) {
       const { key } = cluster;
-      for (const { finding, host, resume } of vmProblems(
-        vmRowsOf(rows, key),
-        vmStorageRows(cluster, sections),
-      )) {
-        sink.add(finding, key, host, resume);
+      const told = cluster.hosts.flatMap(({ host }) =>
+        host?.freshness === 'live' ? (failovers[host.id] ?? []) : [],
+      );
+      const problems = vmProblems(vmRowsOf(rows, key), vmStorageRows(cluster, sections));
+      for (const { finding, host, resume } of problems) {
+        if (finding.id !== RUNNING_TWICE || !isLeftToHosts(finding, told))
+          sink.add(finding, key, host, resume);
       }
     }
     for (const { finding, host } of vmProblems(vmRowsOf(rows, null))) {
@@ -109,10 +117,24 @@ export const selectProblems = memoize(
   },
 );
 
+/**
+ * True if a host reports itself that the VM runs twice, or is migrating it: at the end, the section of the target may
+ * arrive before that of the source.
+ */
+const isLeftToHosts = ({ subject }: Finding, sections: readonly FailoverSection[]): boolean =>
+  sections.some(
+    ({ problems, moves }) =>
+      problems.some((one) => one.id === RUNS_TWICE && one.subject === subject) ||
+      moves?.vms.some(({ name, state }) => name === subject && state === 'moving') === true,
+  );
+
+/** As the hosts report it. */
+const RUNS_TWICE = 'vm-runs-twice';
+const isTwice = ({ id }: Finding): number => Number(id === RUNNING_TWICE || id === RUNS_TWICE);
+
 /** The worst comes first: a VM that runs twice, since it is destroying its disks at this moment. */
 export const byUrgency = ({ finding: a }: Problem, { finding: b }: Problem): number =>
-  Number(b.id === RUNNING_TWICE) - Number(a.id === RUNNING_TWICE) ||
-  severityRank[a.severity] - severityRank[b.severity];
+  isTwice(b) - isTwice(a) || severityRank[a.severity] - severityRank[b.severity];
 
 export function problemsOf(problems: Problem[], key: string | null): Problem[] {
   return problems.filter((problem) => problem.clusterKey === key);
