@@ -9,6 +9,7 @@ import { ensureImage } from './image/image.ts';
 import { Lab } from './lab.ts';
 import { Bmcs } from './machine/bmc.ts';
 import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
+import { laySerialCable, serialPortTo } from './machine/serialCable.ts';
 import { labPassword, labUsers, type Release, releases } from './names.ts';
 import { labNetworks } from './network.ts';
 import { installPrerequisites, requirePrerequisites } from './prerequisites.ts';
@@ -135,6 +136,17 @@ program
   .command('cut-link <host> <n>')
   .description('pull a network cable: 0 is management, 1 and 2 are heartbeat links')
   .action(async (host: string, link: string) => (await attach()).cutLink(host, toNumber(link)));
+
+program
+  .command('serial <host> <other>')
+  .description('a serial cable between two hosts, until Ctrl-C')
+  .action(async (host: string, other: string) => {
+    const lab = await attach();
+    const cable = laySerialCable(lab.name, lab.host(host).name, lab.host(other).name);
+    console.log(`${serialPortTo(other)} of ${host} leads to ${serialPortTo(host)} of ${other}.`);
+    await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
+    await cable.pull();
+  });
 
 program
   .command('mend-link <host> <n>')

@@ -118,7 +118,7 @@ export class Guests {
 }
 
 /** Reads only as far as the guest has written. */
-async function readRecords(raw: string): Promise<GuestRecord[]> {
+export async function readRecords(raw: string): Promise<GuestRecord[]> {
   const records: GuestRecord[] = [];
   const piece = Buffer.alloc(pieceBytes);
   const file = await open(raw);
