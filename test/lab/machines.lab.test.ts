@@ -1,23 +1,28 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { expectBoots, expectConfined, hostsRunning, recordsOf, startGuest, vm } from './machines/guest.ts';
-import { poisonPill } from './machines/hardware.ts';
-import { boot, copyProgram, expectWholeMachine, vmclBackup } from './machines/host.ts';
+import { backUp, testBoot } from './machines/backingUp.ts';
+import { boot, checkOtherMounts, deploy, expectWatched, expectWholeMachines } from './machines/deploying.ts';
+import { bringBack, cutPower, expectTried, hang, untilProtected } from './machines/failing.ts';
+import { expectBoots, expectConfined, hostsRunning, startGuest } from './machines/guest.ts';
+import type { HostName } from './machines/hardware.ts';
 import { ensureMachineImage } from './machines/image.ts';
 import { type Machines, makeMachines } from './machines/machines.ts';
-import { until } from './machines/progress.ts';
+import { Site } from './machines/site.ts';
 
 /** What containers cannot show: Debian's own kernel, AppArmor, NFS and a watchdog. Each test builds on the one before. */
 
-const repository = '/srv/backup';
 let machines: Machines;
-let remove: (() => Promise<void>) | undefined;
+let site: Site;
+const cleanUp: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
   execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
   machines = await makeMachines(await ensureMachineImage());
-  remove = () => machines.remove();
-  await boot(machines, ['n1']);
+  cleanUp.push(() => machines.remove());
+  await boot(machines);
+  site = await Site.open(machines);
+  cleanUp.push(() => site.console.close());
+  await site.logIn();
 });
 
 afterEach(async ({ task }) => {
@@ -25,42 +30,52 @@ afterEach(async ({ task }) => {
 });
 
 afterAll(async () => {
-  await remove?.();
+  await Promise.all(cleanUp.map((step) => step()));
 });
 
-async function expectRunsOnce(): Promise<void> {
-  await expectBoots(machines, 1);
-  expect(await hostsRunning(machines)).toEqual(['n1']);
-  await expectConfined(machines, 'n1');
+async function expectRunsOnce(host: HostName, boots: number): Promise<void> {
+  await expectBoots(machines, boots);
+  expect(await hostsRunning(machines)).toEqual([host]);
+  await expectConfined(machines, host);
 }
 
-test('a VM runs from NFS, confined by an enforcing AppArmor profile', async () => {
-  await expectWholeMachine(machines.n1);
+test('the check tries the locks of NFS 4.2 and NFS 3, and names root_squash', async () => {
+  await expectWholeMachines(machines);
+  const about = await checkOtherMounts(site);
+  expect
+    .soft(about('/srv/vms'))
+    .toContain('storage-lease: If n1 fails, its VMs in /srv/vms can start elsewhere after 90 s.');
+  expect.soft(about('/srv/old')).toContain('storage-locks-not-seen');
+  expect.soft(about('/srv/squashed')).toContain('add no_root_squash');
+});
+
+test('hosts with AppArmor and NFS are deployed, and SBD feeds their watchdogs', async () => {
+  await deploy(site);
+  await expectWatched(machines);
+});
+
+test('a confined VM on NFS is protected, and starts in a trial on the other host', async () => {
   await startGuest(machines, 'n1');
-  expect(await machines.n1.shell(`virsh domblklist ${vm.name}`)).toContain('/srv/vms/');
-  await expectRunsOnce();
+  await expectRunsOnce('n1', 1);
+  await untilProtected(site, 'n1');
+  await expectTried(site, 'n2');
 });
 
 test('it is backed up to NFS while it runs, and the restore point boots', async () => {
-  const { n1 } = machines;
-  await copyProgram(n1);
-  await vmclBackup(n1, `init ${repository}`);
-  const point: unknown = JSON.parse(await vmclBackup(n1, `run ${vm.name} -r ${repository} --json`));
-  expect(point).toMatchObject({ vm, consistency: 'crash' });
-  const report: unknown = JSON.parse(await vmclBackup(n1, `test-boot ${vm.name} -r ${repository} --json`));
-  expect(report).toMatchObject({ outcome: 'booted' });
-  expect(await n1.shell('virsh list --all --name')).toBe(vm.name);
-  await expectRunsOnce();
+  await backUp(site, 'n1');
+  await testBoot(site, 'n1');
+  await expectRunsOnce('n1', 1);
 });
 
-test('the watchdog resets a host whose SBD is frozen, while its VM still writes', async () => {
-  const { n1 } = machines;
-  const sbd = `sbd -d ${poisonPill.device}`;
-  await n1.shell(`${sbd} -1 20 -4 40 create && ${sbd} -w /dev/watchdog watch </dev/null >/dev/null 2>&1`);
-  expect(await n1.shell('cd /sys/class/watchdog/watchdog0 && cat state timeout')).toBe('active\n20');
-  expect(n1.watchdogResets).toEqual([]);
-  await n1.shell('kill -STOP $(pgrep --exact sbd)');
-  const written = (await recordsOf(machines)).length;
-  await until('the watchdog has reset n1', () => n1.watchdogResets.length > 0);
-  expect((await recordsOf(machines)).length).toBeGreaterThan(written);
+test('after a power cut it runs on the other host, and only there when its host is back', async () => {
+  await cutPower(site, 'n1', 'n2');
+  await expectRunsOnce('n2', 2);
+  await bringBack(site, 'n1');
+  await expectRunsOnce('n2', 2);
+});
+
+test('a host that hangs is reset by its watchdog before the VM starts on the other', async () => {
+  await untilProtected(site, 'n2');
+  await hang(site, 'n2', 'n1');
+  await expectRunsOnce('n1', 3);
 });

@@ -24,8 +24,12 @@ printf '127.0.0.1 localhost\n10.99.1.11 n1\n10.99.1.12 n2\n10.99.2.10 nas\n' >"$
 chroot "$root" systemctl disable --quiet corosync.service pacemaker.service sbd.service logd.service nfs-server.service
 
 # --- NFS. All machines boot at once, so the hosts wait for the server.
-mkdir -p "$root/export/vms" "$root/export/backup" "$root/srv/vms" "$root/srv/backup"
-echo '/export 10.99.2.0/24(rw,sync,no_subtree_check,no_root_squash)' >"$root/etc/exports"
+for folder in vms backup old; do mkdir -p "$root/export/$folder" "$root/srv/$folder"; done
+mkdir -p "$root/squashed" "$root/srv/squashed"
+cat >"$root/etc/exports" <<'EXPORTS'
+/export 10.99.2.0/24(rw,sync,no_subtree_check,no_root_squash)
+/squashed 10.99.2.0/24(rw,sync,no_subtree_check)
+EXPORTS
 cat >"$root/etc/fstab" <<'FSTAB'
 nas:/export/vms /srv/vms nfs retry=10,x-systemd.mount-timeout=600 0 0
 nas:/export/backup /srv/backup nfs retry=10,x-systemd.mount-timeout=600 0 0
@@ -33,8 +37,7 @@ FSTAB
 
 # --- The rest only saves time: emulated, each program that starts costs a second or so.
 for unit in apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer e2scrub_reap.service dpkg-db-backup.timer fstrim.timer \
-  logrotate.timer xfs_scrub_all.timer getty.target ldconfig.service modprobe@.service kmod-static-nodes.service \
-  rpcbind.service rpcbind.socket nfs-blkmap.service rpc-statd-notify.service sshd-keygen.service \
+  logrotate.timer xfs_scrub_all.timer getty.target ldconfig.service modprobe@.service nfs-blkmap.service sshd-keygen.service \
   sys-kernel-debug.mount sys-kernel-tracing.mount proc-sys-fs-binfmt_misc.automount systemd-binfmt.service \
   systemd-firstboot.service systemd-hwdb-update.service systemd-journal-catalog-update.service systemd-logind.service \
   systemd-network-generator.service systemd-pstore.service systemd-sysusers.service systemd-update-done.service \

@@ -9,6 +9,7 @@ export type MachineName = HostName | 'nas';
 /** Addresses are made of this number, here and in init.sh. */
 const numbers: Record<MachineName, number> = { nas: 0, n1: 1, n2: 2 };
 
+export const heartbeatAddress = (host: HostName): string => `10.99.1.1${numbers[host]}`;
 export const poisonPill = { file: 'poison-pill.raw', device: '/dev/disk/by-id/virtio-poison-pill' };
 
 /** A cable is a pair of UDP ports on the loopback address. While one end is off, packets to it are lost. */

@@ -35,7 +35,10 @@ mount -t nfsd nfsd /proc/fs/nfsd
 mount -t rpc_pipefs sunrpc /run/rpc_pipefs
 nfsdcld
 exportfs -r
-# Debian's clients choose version 4.2. Version 3 would need more daemons.
-rpc.mountd --no-nfs-version 3
-rpc.nfsd --no-nfs-version 3
+# Debian's clients choose version 4.2, which needs neither rpcbind nor rpc.statd.
+mkdir /run/rpcbind
+rpcbind
+rpc.statd
+rpc.mountd
+rpc.nfsd
 exec /usr/sbin/sshd -D
