@@ -41,13 +41,13 @@ async function processesOf(lab: Lab): Promise<Process[]> {
     });
 }
 
-/** The agent process and all its descendants. */
-async function agentOf(lab: Lab): Promise<{ agent: Process; all: Process[] }> {
-  const argv = ['systemctl', 'show', '--property=MainPID', '--value', 'minime-agent.service'];
+/** The main process of a service and all its descendants. */
+async function agentOf(lab: Lab, unit = 'minime-agent'): Promise<{ agent: Process; all: Process[] }> {
+  const argv = ['systemctl', 'show', '--property=MainPID', '--value', unit];
   const pid = Number((await lab.exec(host, argv)).trim());
   const processes = await processesOf(lab);
   const agent = processes.find((each) => each.pid === pid);
-  if (agent === undefined) throw new Error(`The agent does not run on ${host}.`);
+  if (agent === undefined) throw new Error(`${unit} does not run on ${host}.`);
   const all = [agent];
   for (const each of all) all.push(...processes.filter(({ parent }) => parent === each.pid));
   return { agent, all };
@@ -73,15 +73,20 @@ export async function agentBench(): Promise<object> {
       }
       await console_.until('all is quiet', (snapshot) => isHealthy(snapshot, hosts), 400_000);
       await sleep(60_000);
-      const before = await agentOf(lab);
-      await sleep(measuredS * 1000);
-      const after = await agentOf(lab);
-      const percent = (100 * (sum(after.all, 'cpuS') - sum(before.all, 'cpuS'))) / measuredS;
+      const measure = async (unit?: string) => {
+        const before = await agentOf(lab, unit);
+        await sleep(measuredS * 1000);
+        const after = await agentOf(lab, unit);
+        return { after, percent: (100 * (sum(after.all, 'cpuS') - sum(before.all, 'cpuS'))) / measuredS };
+      };
+      const [{ after, percent }, heartbeat] = await Promise.all([measure(), measure('minime-heartbeat')]);
       return {
         bench: 'agent',
         rss_mb: Math.round(after.agent.memoryMb),
         with_children_mb: Math.round(sum(after.all, 'memoryMb')),
         cpu_percent: Math.round(percent * 10) / 10,
+        heartbeat_mb: Math.round(sum(heartbeat.after.all, 'memoryMb')),
+        heartbeat_cpu_percent: Math.round(heartbeat.percent * 100) / 100,
         consoles: consoleCount,
         vms: vmCount,
       };

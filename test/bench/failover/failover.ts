@@ -1,23 +1,15 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
-import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
-import type { Lab } from '../../lab/lab.ts';
-import { isHealthy } from '../../support/goodOrder.ts';
+import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
+import type { Finding } from '../../../src/contract/finding.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import { withLabConsole } from '../../support/withLabConsole.ts';
 import { quantile } from '../quantile.ts';
-import { stopFailovers, VirtualDomains } from './virtualDomains.ts';
+import { hosts, type Round, Rounds, vmCount } from './rounds.ts';
 
-const pairs = Number(process.env.BENCH_PAIRS ?? 5);
-const vmCount = 10;
-const hosts = 3;
-const home = 'n1';
-const survivors = ['n2', 'n3'];
-const mebibyte = 1024 * 1024;
+const pairs = Number(process.env.BENCH_PAIRS ?? 3);
+/** Long enough for every VM to have met its lock. */
+const leaseS = 40;
 
-const namesOf = (prefix: string): string[] =>
-  Array.from({ length: vmCount }, (_, index) => `${prefix}${String(index + 1).padStart(2, '0')}`);
 const seconds = (milliseconds: number): number => Math.round(milliseconds / 100) / 10;
 const median = (samples: readonly number[]): number =>
   quantile(
@@ -28,257 +20,99 @@ const median = (samples: readonly number[]): number =>
 /**
  * Time from a host's power cut until the last of its ten VMs runs elsewhere: once by a Minime failover, once
  * with equal VMs as Pacemaker resources, alternating on one lab. Both are measured from outside, by libvirt's
- * state files on the survivors. BENCH_PAIRS sets the number of pairs (default 5).
+ * state files on the survivors. BENCH_PAIRS sets the number of pairs (default 3), and of the other rounds.
  */
 export async function failoverBench(): Promise<object> {
-  return await withLabConsole({ name: 'bfail', hosts, deployed: true }, async (console_, lab) => {
+  return {
+    bench: 'failover',
+    vms: vmCount,
+    pairs,
+    ...(await withDefaults()),
+    ...(await withShortestTimeouts()),
+  };
+}
+
+const withDefaults = (): Promise<object> =>
+  withLabConsole({ name: 'bfail', hosts, deployed: true }, async (console_, lab) => {
     const rounds = new Rounds(console_, lab);
     await rounds.prepare();
-    const totals: {
-      vmcl: number;
-      virtualDomain: number;
-      bare: number;
-      record: FailoverRecord;
-      killed: number;
-    }[] = [];
+    const all: (Round & { virtualDomain: number })[] = [];
     for (let pair = 1; pair <= pairs; pair++) {
-      const { total, ...told } = await rounds.vmcl();
+      const round = await rounds.vmcl({ withBare: true });
       const virtualDomain = await rounds.virtualDomain();
-      totals.push({ vmcl: total, virtualDomain, ...told });
-      console.error(`pair ${pair}: failover ${seconds(total)} s, VirtualDomain ${seconds(virtualDomain)} s`);
+      all.push({ ...round, virtualDomain });
+      console.error(
+        `pair ${pair}: failover ${seconds(round.total)} s, VirtualDomain ${seconds(virtualDomain)} s`,
+      );
     }
-    const medianOf = (pick: (one: (typeof totals)[number]) => number): number =>
-      seconds(median(totals.map(pick)));
+    const medianOf = (pick: (one: (typeof all)[number]) => number): number => seconds(median(all.map(pick)));
+    const since = (step: Step, { record, killed, total }: Round): number =>
+      killed + total - stepOf(record, step);
     return {
-      bench: 'failover',
-      vms: vmCount,
-      pairs,
-      vmcl_s: medianOf(({ vmcl }) => vmcl),
+      vmcl_s: medianOf(({ total }) => total),
       virtualdomain_s: medianOf(({ virtualDomain }) => virtualDomain),
-      ratio: Math.round(median(totals.map(({ vmcl, virtualDomain }) => vmcl / virtualDomain)) * 100) / 100,
+      ratio: Math.round(median(all.map(({ total, virtualDomain }) => total / virtualDomain)) * 100) / 100,
       detection_s: medianOf(({ record, killed }) => stepOf(record, 'detected') - killed),
       fencing_s: medianOf(({ record }) => stepOf(record, 'fenced') - stepOf(record, 'detected')),
-      overhead_s: medianOf(({ record, killed, vmcl }) => killed + vmcl - stepOf(record, 'fenced')),
+      overhead_s: medianOf((round) => since('fenced', round)),
       // The parts of the overhead.
       mounting_s: medianOf(({ record }) => stepOf(record, 'mounted') - stepOf(record, 'fenced')),
       beginning_s: medianOf(({ record }) => stepOf(record, 'begun') - stepOf(record, 'mounted')),
       planning_s: medianOf(({ record }) => stepOf(record, 'planned') - stepOf(record, 'begun')),
-      starting_s: medianOf(({ record, killed, vmcl }) => killed + vmcl - stepOf(record, 'planned')),
+      starting_s: medianOf((round) => since('planned', round)),
       // The lower bound for any failover on these hosts.
       bare_starts_s: medianOf(({ bare }) => bare),
-      beyond_virsh_s: medianOf(
-        ({ record, killed, vmcl, bare }) => killed + vmcl - stepOf(record, 'fenced') - bare,
-      ),
+      beyond_virsh_s: medianOf((round) => since('fenced', round) - round.bare),
     };
   });
+
+/** SBD's times stay for the life of a cluster, so this takes another one. The end of a lock does not depend on them. */
+const withShortestTimeouts = (): Promise<object> =>
+  withLabConsole({ name: 'bfail', hosts, deployed: false }, async (console_, lab) => {
+    await console_.deploy(await shortestSafe(console_));
+    const rounds = new Rounds(console_, lab);
+    await rounds.prepare();
+    const [fast, locked]: [Round[], Round[]] = [[], []];
+    for (let pair = 1; pair <= pairs; pair++) {
+      fast.push(await rounds.vmcl());
+      locked.push(await rounds.vmcl({ keepLocks: leaseS }));
+    }
+    const afterLock = (pick: (...times: number[]) => number): number =>
+      seconds(median(locked.map(({ record, killed }) => pick(...upTimes(record)) - killed - leaseS * 1000)));
+    return {
+      fast_s: seconds(median(fast.map(({ total }) => total))),
+      fast_until_starts_s: seconds(
+        median(fast.map(({ record, killed }) => stepOf(record, 'planned') - killed)),
+      ),
+      // From the end of the locks until the first VM runs, and the last.
+      after_lock_s: afterLock(Math.min),
+      after_lock_all_s: afterLock(Math.max),
+    };
+  });
+
+/** As after "Check only" and "Use the shortest safe timeouts". */
+async function shortestSafe(console_: LabConsole): Promise<DeploymentSpec> {
+  const spec = console_.spec();
+  const { findings } = await console_.finished((await console_.call('deploy.preflight', spec)).operationId);
+  const { tokenMs = spec.tokenMs, ...sbd }: NonNullable<Finding['offers']> = Object.assign(
+    {},
+    ...findings.map(({ offers }) => offers),
+  );
+  console.error(`shortest safe timeouts: ${JSON.stringify({ tokenMs, ...sbd })}`);
+  return { ...spec, tokenMs, fencing: { ...spec.fencing, ...sbd } };
 }
 
-function stepOf({ times }: FailoverRecord, step: keyof FailoverRecord['times']): number {
+const upTimes = ({ vms }: FailoverRecord): number[] =>
+  vms.map(({ name, attempts }) => {
+    const at = attempts.find(({ outcome }) => outcome === 'running')?.endedAt;
+    if (at === undefined) throw new Error(`The record does not tell when ${name} ran.`);
+    return at;
+  });
+
+type Step = keyof FailoverRecord['times'];
+
+function stepOf({ times }: FailoverRecord, step: Step): number {
   const at = times[step];
   if (at === undefined) throw new Error(`The record does not tell when it was ${step}.`);
   return at;
-}
-
-class Rounds {
-  readonly #console: LabConsole;
-  readonly #lab: Lab;
-  readonly #ours = namesOf('ours');
-  readonly #theirs: VirtualDomains;
-  /** Definitions with their UUIDs, by name: a VM that returns home must be the same one that left. */
-  readonly #definitions = new Map<string, string>();
-
-  constructor(console_: LabConsole, lab: Lab) {
-    this.#console = console_;
-    this.#lab = lab;
-    this.#theirs = new VirtualDomains(lab, home, namesOf('theirs'));
-  }
-
-  /**
-   * Defines the VMs but leaves them off. Sets thresholds that keep none of them down, because the lab's hosts
-   * are busy.
-   */
-  async prepare(): Promise<void> {
-    for (const name of this.#ours) {
-      await this.#lab.addVm(home, { name });
-      this.#definitions.set(name, await this.#lab.exec(home, ['virsh', 'dumpxml', '--inactive', name]));
-    }
-    await this.#theirs.prepare();
-    await this.#untilQuiet();
-    const { hosts: views } = await this.#console.snapshot();
-    const revision = Math.max(0, ...views.map(({ sections }) => sections.policy?.policy?.revision ?? 0));
-    const thresholds = {
-      cluster: { minFreeMemory: 64 * mebibyte, maxCpuPercent: 100 },
-      hosts: {},
-      overCpu: 'start' as const,
-    };
-    await this.#console.call('policy.set', {
-      clusterId: await this.#clusterId(),
-      policy: { ...initialPolicy, revision, thresholds },
-    });
-  }
-
-  async vmcl(): Promise<{ total: number; bare: number; record: FailoverRecord; killed: number }> {
-    for (const name of this.#ours) {
-      await this.#lab.run(home, ['virsh', '--quiet', 'define', '/dev/stdin'], {
-        stdin: this.#definitions.get(name) ?? '',
-      });
-      await this.#lab.startVm(home, name);
-    }
-    await this.#untilSaved();
-    await this.#untilTried();
-    const { killed, total } = await this.#killAndWait(this.#ours);
-    const record = await this.#recordSince(killed);
-    // Until they are handed over, their home host would start them again when it returns.
-    await this.#untilHandedOver();
-    const landed = await Promise.all(
-      survivors.map(async (host) => ({
-        host,
-        names: (await this.#lab.guests.list(host, 'all')).filter((name) => this.#ours.includes(name)),
-      })),
-    );
-    const bare = await this.#bareStarts(landed);
-    for (const { host, names } of landed) {
-      for (const name of names) {
-        await this.#lab.stopVm(host, name);
-        await this.#lab.guests.remove(host, name);
-      }
-    }
-    await this.#lab.boot(home);
-    await this.#untilQuiet();
-    return { total, bare, record, killed };
-  }
-
-  /**
-   * Starts the same VMs again on the hosts where the failover started them, equally many in parallel, using
-   * only `virsh start`. Resolves with milliseconds.
-   */
-  async #bareStarts(landed: readonly { host: string; names: readonly string[] }[]): Promise<number> {
-    for (const { host, names } of landed) for (const name of names) await this.#lab.stopVm(host, name);
-    await sleep(30_000);
-    const atATime = String(initialPolicy.failover.startsPerHost);
-    const began = Date.now();
-    const running = this.#untilRunning(this.#ours, survivors);
-    await Promise.all(
-      landed.map(({ host, names }) =>
-        this.#lab.exec(host, ['xargs', '-P', atATime, '-n', '1', 'virsh', '--quiet', 'start'], {
-          stdin: names.join('\n'),
-        }),
-      ),
-    );
-    return (await running) - began;
-  }
-
-  async virtualDomain(): Promise<number> {
-    await stopFailovers(this.#lab, home, true);
-    await this.#theirs.add();
-    await this.#untilRunning(this.#theirs.names, [home]);
-    const { total } = await this.#killAndWait(this.#theirs.names);
-    await this.#theirs.remove(survivors);
-    await this.#lab.boot(home);
-    // Not earlier: running agents would also have failed over the host's own VMs.
-    await stopFailovers(this.#lab, survivors[0] ?? home, false);
-    await this.#untilQuiet();
-    return total;
-  }
-
-  async #killAndWait(names: readonly string[]): Promise<{ killed: number; total: number }> {
-    // By then guests have booted, and hosts have finished what the last change triggered.
-    await sleep(30_000);
-    const killed = Date.now();
-    await this.#lab.kill(home);
-    return { killed, total: (await this.#untilRunning(names, survivors)) - killed };
-  }
-
-  /** Resolves with the time at which all were seen running. */
-  async #untilRunning(names: readonly string[], on: readonly string[]): Promise<number> {
-    const end = Date.now() + 600_000;
-    for (;;) {
-      const running = await Promise.all(on.map((host) => this.#running(host)));
-      const now = Date.now();
-      if (names.every((name) => running.some((there) => there.includes(name)))) return now;
-      if (now > end) throw new Error(`Of ${names.join(', ')} only ${running.flat().join(', ')} run.`);
-      await sleep(300);
-    }
-  }
-
-  /** Reads the status files of running domains, so that libvirt itself is not slowed down by queries. */
-  async #running(host: string): Promise<string[]> {
-    const argv = ['sh', '-c', `grep -ls "<domstatus state='running'" /run/libvirt/qemu/*.xml`];
-    const { stdout } = await this.#lab.run(host, argv);
-    return stdout.split('\n').map((path) => path.replace(/^.*\/|\.xml$/g, ''));
-  }
-
-  /**
-   * Waits until the quorum disk holds what a failover needs: every definition, and the list of running VMs.
-   */
-  async #untilSaved(): Promise<void> {
-    const uuids = [...this.#definitions.values()].map((xml) => /<uuid>(.*)<\/uuid>/.exec(xml)?.[1] ?? '');
-    const folder = `${hostPaths.quorumDisks}/${home}`;
-    const argv = ['sh', '-c', `cat "$1/running.json"; ls "$1/definitions"`, 'sh', folder];
-    const end = Date.now() + 300_000;
-    while (Date.now() < end) {
-      const text = await this.#lab.exec(home, argv);
-      if (uuids.every((uuid) => text.split(uuid).length > 2)) return;
-      await sleep(2000);
-    }
-    throw new Error('The VMs were not saved.');
-  }
-
-  /** Waits until each survivor has tried all VMs, as it normally has when a host fails. */
-  async #untilTried(): Promise<void> {
-    const uuids = [...this.#definitions.values()].map((xml) => /<uuid>(.*)<\/uuid>/.exec(xml)?.[1]);
-    await this.#console.until(
-      'the survivors have tried the VMs',
-      ({ hosts: views }) =>
-        survivors.every((name) => {
-          const { trials } = views.find(({ sections }) => sections.trials?.host === name)?.sections ?? {};
-          return uuids.every((uuid) => trials?.trials.some((trial) => trial.uuid === uuid));
-        }),
-      600_000,
-    );
-  }
-
-  /** Waits until the quorum disk of their home host no longer lists them. */
-  async #untilHandedOver(): Promise<void> {
-    const left = ['sh', '-c', 'ls "$1"', 'sh', `${hostPaths.quorumDisks}/${home}/definitions`];
-    const end = Date.now() + 300_000;
-    while (Date.now() < end) {
-      const asked = await Promise.all(survivors.map((host) => this.#lab.run(host, left)));
-      const mounted = asked.filter(({ exitCode }) => exitCode === 0);
-      if (mounted.length > 0 && mounted.every(({ stdout }) => !stdout.includes('.json'))) return;
-      await sleep(2000);
-    }
-    throw new Error('The VMs were not handed over.');
-  }
-
-  async #recordSince(killed: number): Promise<FailoverRecord> {
-    let id = '';
-    await this.#console.until(
-      'the record of the failover has ended',
-      ({ hosts: views }) => {
-        const found = views
-          .flatMap(({ sections }) => sections.history?.failovers ?? [])
-          .find(({ kind, begun, ended }) => kind === 'failover' && begun >= killed && ended !== undefined);
-        id = found?.id ?? '';
-        return found !== undefined;
-      },
-      300_000,
-    );
-    return (await this.#console.call('history.get', { clusterId: await this.#clusterId(), id })).record;
-  }
-
-  async #untilQuiet(): Promise<void> {
-    await this.#console.until(
-      'all hosts are in good order',
-      (snapshot) => isHealthy(snapshot, hosts),
-      400_000,
-    );
-  }
-
-  async #clusterId(): Promise<string> {
-    const { hosts: views } = await this.#console.snapshot();
-    const id = views.find(({ sections }) => sections.cluster?.quorate)?.sections.cluster?.id;
-    if (id === undefined) throw new Error('No host is in a cluster.');
-    return id;
-  }
 }
