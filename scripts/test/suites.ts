@@ -78,7 +78,7 @@ export const longSuites = (seed: number): LongSuite[] => [
         env: { MINIME_DISASTERS: '2000', MINIME_SEED: String(seed) },
       },
     ],
-    minutes: 5,
+    minutes: 6,
     guards: [...failingOver, 'src/planner', 'src/embedded', 'src/host/migration', 'test/scenarios'],
   },
   {
@@ -151,7 +151,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'deployment',
     needs: ['lab'],
     runs: [lab('deployment')],
-    minutes: 8,
+    minutes: 9,
     guards: [...deploying, 'test/lab/deployment'],
   },
   {
@@ -199,8 +199,21 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'outages',
     needs: ['lab'],
     runs: [lab('outages')],
-    minutes: 12,
+    minutes: 11,
     guards: [...failingOver, 'src/host/drill', 'src/host/quorum-disk', 'test/lab/failover'],
+  },
+  {
+    name: 'witnesses',
+    needs: ['lab'],
+    runs: [lab('witnesses')],
+    minutes: 15,
+    guards: [
+      ...failingOver,
+      'src/host/linux/heartbeats',
+      'src/host/linux/libvirt/needs',
+      'resources/host',
+      'test/lab/witnesses',
+    ],
   },
   {
     name: 'five-hosts',
@@ -227,14 +240,14 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'update',
     needs: ['lab', 'sshd'],
     runs: [lab('update')],
-    minutes: 7,
+    minutes: 6,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
     name: 'machines',
     needs: ['machines'],
     runs: [lab('machines')],
-    minutes: 7,
+    minutes: 28,
     guards: ['src/backup/boot', 'src/backup/served', 'src/backup/reader', 'test/lab/machines'],
   },
   {
