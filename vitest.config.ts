@@ -12,7 +12,7 @@ const expect = { poll: { timeout: 30_000 } };
 
 /** The host program runs only on Linux, and these tests of the console check the modes of files. */
 const needPosix = [
-  'src/{host,backup}/**',
+  'src/host/**',
   'test/released/**',
   'electron/**/{jsonFile,passphraseSecrets,resolve,knownHosts,secretStorage,addressFile}.test.ts',
 ];

@@ -58,13 +58,13 @@ export const targets: readonly Target[] = [
   {
     name: 'host',
     builder: 'hostProgram',
-    inputs: ['src/host', 'src/backup', ...common],
+    inputs: ['src/host', ...common],
     made: 'vmcl.cjs',
   },
   {
     name: 'embedded',
     builder: 'embeddedProgram',
-    inputs: ['src/embedded', 'src/host', 'src/backup', ...common],
+    inputs: ['src/embedded', 'src/host', ...common],
     made: 'embedded.cjs',
   },
 ];

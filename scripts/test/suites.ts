@@ -64,7 +64,7 @@ const failingOver = [
   'src/host/agent',
   'src/host/linux/pacemaker',
 ];
-const backingUp = ['src/backup', 'src/host/backups'];
+const backingUp = ['src/host/backup', 'src/host/api/cli/backup'];
 
 /** `seed`: of the random disasters. */
 export const longSuites = (seed: number): LongSuite[] => [
@@ -145,7 +145,12 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['lab'],
     runs: [{ argv: ['npm', 'run', 'demo'] }],
     minutes: 8,
-    guards: ['src/backup/boot', 'src/backup/restore', 'src/backup/served', 'test/demo'],
+    guards: [
+      'src/host/backup/restore/kvm/boot',
+      'src/host/backup/restore/kvm',
+      'src/host/backup/restore/kvm/served',
+      'test/demo',
+    ],
   },
   {
     name: 'deployment',
@@ -177,7 +182,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/host/trials',
       'src/host/quorum-disk',
       'src/host/linux',
-      'src/host/backups',
+      'src/host/backup/schedule',
       'electron/console/sessions',
       'test/lab/host-program',
     ],
@@ -234,7 +239,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['lab', 'guestfish'],
     runs: [lab('pointFiles')],
     minutes: 2,
-    guards: ['src/backup/files'],
+    guards: ['src/host/backup/restore/files'],
   },
   {
     name: 'update',
@@ -248,7 +253,12 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['machines'],
     runs: [lab('machines')],
     minutes: 28,
-    guards: ['src/backup/boot', 'src/backup/served', 'src/backup/reader', 'test/lab/machines'],
+    guards: [
+      'src/host/backup/restore/kvm/boot',
+      'src/host/backup/restore/kvm/served',
+      'src/host/backup/sources/libvirt',
+      'test/lab/machines',
+    ],
   },
   {
     name: 'debian-12',

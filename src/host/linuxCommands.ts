@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { BackupProgram } from '../backup/program.ts';
+import type { BackupProgram } from './api/cli/backup/program.ts';
 import type { Terminal } from './api/cli/program.ts';
 import type { Host } from './host.ts';
 import type { Runner } from './ports/runner.ts';
@@ -16,7 +16,7 @@ type Wanted = 'run' | 'own' | 'all';
 
 /** Loaded only if needed: this takes longer than all the rest, and Pacemaker waits for `vmcl disk`. */
 export const loadBackups = async (context: CommandContext): Promise<BackupProgram> =>
-  (await import('../backup/program.ts')).backupProgram(context);
+  (await import('./api/cli/backup/program.ts')).backupProgram(context);
 
 export async function addBackupCommands(
   program: Command,
@@ -26,9 +26,9 @@ export async function addBackupCommands(
   const { host, terminal, finish } = context;
   const backup = program.command('backup').description('backups of VMs, as plain disk images');
   if (wanted !== 'run') {
-    const { addBackupSettings } = await import('./api/cli/backupSettings.ts');
-    const { addBackupTasks } = await import('./api/cli/backupTasks.ts');
-    const { addBackupDiskCommands } = await import('./api/cli/backupDisks.ts');
+    const { addBackupSettings } = await import('./api/cli/backup/settingsCommand.ts');
+    const { addBackupTasks } = await import('./api/cli/backup/taskCommands.ts');
+    const { addBackupDiskCommands } = await import('./api/cli/backup/diskCommands.ts');
     addBackupSettings(backup, host, finish, terminal);
     addBackupTasks(backup, host, finish, terminal);
     addBackupDiskCommands(backup, context);

@@ -76,7 +76,7 @@ export function linuxHost(
 
 const backupWork: BackupWork = {
   do: async (name, params, options) => {
-    const { workProcesses } = await import('./linux/backup/workProcess.ts');
+    const { workProcesses } = await import('./backup/worker/workProcess.ts');
     const command = [process.execPath, process.argv[1] ?? '', 'backup', 'work'];
     return await workProcesses(command).do(name, params, options);
   },

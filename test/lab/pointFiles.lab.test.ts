@@ -3,12 +3,18 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { openGuestFiles } from '../../src/backup/files/openGuestFiles.ts';
-import type { Content, PointFiles } from '../../src/backup/files/pointFiles.ts';
-import type { Source } from '../../src/backup/repository/images/readChecked.ts';
-import { pointsOf } from '../../src/backup/repository/points/points.ts';
-import { images, runner, SampleRepository, signal, uuid } from '../../src/backup/testing/sampleRepository.ts';
-import { ServingProgram } from '../../src/backup/testing/servingProgram.ts';
+import { openGuestFiles } from '../../src/host/backup/restore/files/openGuestFiles.ts';
+import type { Content, PointFiles } from '../../src/host/backup/restore/files/pointFiles.ts';
+import type { Source } from '../../src/host/backup/targets/repository/images/readChecked.ts';
+import { pointsOf } from '../../src/host/backup/targets/repository/points/points.ts';
+import {
+  images,
+  runner,
+  SampleRepository,
+  signal,
+  uuid,
+} from '../../src/host/backup/testing/sampleRepository.ts';
+import { ServingProgram } from '../../src/host/backup/testing/servingProgram.ts';
 import { provideApplianceKernel } from '../support/applianceKernel.ts';
 import { waitUntil } from '../support/progress.ts';
 import { must } from './command.ts';

@@ -26,7 +26,7 @@ const nothing = z.object({});
 
 /**
  * File names in guests are bytes. Bytes that are not valid UTF-8 are represented by lone surrogates, U+DC80
- * to U+DCFF, so that every name can be converted back (`src/backup/files/byteNames.ts`).
+ * to U+DCFF, so that every name can be converted back (`src/host/backup/restore/files/byteNames.ts`).
  */
 const nameSchema = z
   .string()

@@ -1,6 +1,6 @@
-import type { Boots } from '../../backup/boot/boots.ts';
-import { isServed } from '../../backup/image/image.ts';
-import { RawImage } from '../../backup/image/rawImage.ts';
+import { isServed } from '../../host/backup/images/image.ts';
+import { RawImage } from '../../host/backup/images/rawImage.ts';
+import type { Boots } from '../../host/backup/restore/kvm/boot/boots.ts';
 import type { Host } from '../../host/host.ts';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import type { Guests } from '../world/guests.ts';

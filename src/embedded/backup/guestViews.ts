@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { blockBytes, blockCount } from '../../backup/blocks.ts';
-import type { Images } from '../../backup/image/images.ts';
-import { RawImage } from '../../backup/image/rawImage.ts';
-import { mustNotDelayFailover } from '../../backup/reader/guard.ts';
-import type { DiskView, VmDisks } from '../../backup/reader/vmDisks.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { blockBytes, blockCount } from '../../host/backup/images/blocks.ts';
+import type { Images } from '../../host/backup/images/images.ts';
+import { RawImage } from '../../host/backup/images/rawImage.ts';
+import { mustNotDelayFailover } from '../../host/backup/sources/libvirt/guard.ts';
+import type { DiskView, VmDisks } from '../../host/backup/sources/source.ts';
 import type { Host } from '../../host/host.ts';
 import type { Guests } from '../world/guests.ts';
 import { dataOf } from './plainImages.ts';

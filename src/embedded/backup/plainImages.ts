@@ -1,9 +1,9 @@
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { blockBytes, isZero } from '../../backup/blocks.ts';
-import type { Images } from '../../backup/image/images.ts';
-import { RawImage } from '../../backup/image/rawImage.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { blockBytes, isZero } from '../../host/backup/images/blocks.ts';
+import type { Images } from '../../host/backup/images/images.ts';
+import { RawImage } from '../../host/backup/images/rawImage.ts';
 
 /**
  * Images without QEMU, which the console's machine may not have. All are raw, and a clone copies the blocks

@@ -1,7 +1,7 @@
-import type { WorkOptions } from '../../backup/work.ts';
-import { workers } from '../../backup/work.ts';
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import type { WorkOptions } from '../../host/backup/worker/work.ts';
+import { workers } from '../../host/backup/worker/work.ts';
 import type { Host } from '../../host/host.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
 import { guestBoots } from '../backup/guestBoots.ts';

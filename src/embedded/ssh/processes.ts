@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
-import { addBrowseCommand } from '../../backup/cli/browseCommand.ts';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { hostPaths } from '../../contract/host-api/manifest.ts';
+import { addBrowseCommand } from '../../host/api/cli/backup/browseCommand.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
 import { openEmbeddedPoint } from '../backup/writtenFiles.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';

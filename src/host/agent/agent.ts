@@ -1,4 +1,4 @@
-import { BackupKeeper } from '../backups/keeper.ts';
+import { BackupKeeper } from '../backup/schedule/keeper.ts';
 import { failover } from '../failover/failover.ts';
 import { rejoin } from '../failover/rejoin.ts';
 import type { Host } from '../host.ts';

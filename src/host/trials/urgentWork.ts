@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { readShown } from '../backups/display.ts';
 import type { Host } from '../host.ts';
 import { readActivity } from '../state/activity.ts';
+import { readShown } from '../state/backupStatus.ts';
 import { expectsVm } from '../state/expect.ts';
 import { hasFlag } from '../state/flags.ts';
 import { startingVms } from '../state/starting.ts';

@@ -10,9 +10,9 @@ import {
   SERVE_PREAMBLE,
 } from '../../../contract/host-api/hostProtocol.ts';
 import { limits } from '../../../contract/limits.ts';
-import { addBackupDisk, removeBackupDisk } from '../../backups/backupDisks.ts';
-import { askForBackup } from '../../backups/requests.ts';
-import { setBackupSettings } from '../../backups/settings.ts';
+import { addBackupDisk, removeBackupDisk } from '../../backup/schedule/clusterDisks.ts';
+import { askForBackup } from '../../backup/schedule/requests.ts';
+import { setBackupSettings } from '../../backup/schedule/settings.ts';
 import { beginDrill } from '../../drill/begin.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
 import { rehearse } from '../../drill/rehearse.ts';

@@ -5,6 +5,7 @@ import {
   type DispatchCallParams,
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
+import { listDisks } from '../../backup/targets/cluster-disk/listDisks.ts';
 import { drillContents } from '../../drill/contents.ts';
 import { fateSeenHere } from '../../failover/read/fates.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';
@@ -17,7 +18,6 @@ import { noteMoved } from '../../migration/noteMoved.ts';
 import { decideVm, wantedVms } from '../../peer-calls/decideVm.ts';
 import { expectSnapshots } from '../../peer-calls/expectSnapshots.ts';
 import { forgetVm } from '../../peer-calls/forget.ts';
-import { listDisks } from '../../peer-calls/listDisks.ts';
 import { noteHomeEarly } from '../../peer-calls/noteHome.ts';
 import { secured } from '../../peer-calls/secured.ts';
 import { startVm } from '../../peer-calls/startVm.ts';

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { pipeline } from 'node:stream/promises';
 import { diskOfCommand } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { holdsBackupDisk } from '../../backup/targets/cluster-disk/holdsDisk.ts';
 import type { Host } from '../../host.ts';
 import { onlyMigration } from '../../linux/libvirt/migration/migrationGate.ts';
-import { holdsBackupDisk } from '../../state/backupDisks.ts';
 import { expectedFrom, takeExpected } from '../../state/expect.ts';
 
 /**

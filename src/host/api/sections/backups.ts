@@ -1,9 +1,9 @@
 import type { BackupsSection } from '../../../contract/backups/backup.ts';
 import { noBackups } from '../../../contract/backups/backup.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { readShown } from '../../backups/display.ts';
-import { readBackupSettings } from '../../backups/settings.ts';
+import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { configIfGood, type Host } from '../../host.ts';
+import { readShown } from '../../state/backupStatus.ts';
 
 const nothing = { repositories: [], vms: [], tasks: [], problems: [] };
 

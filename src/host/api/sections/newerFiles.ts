@@ -1,6 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
 import { newerRemedy } from '../../../contract/stored/stored.ts';
-import { newerBackupMemory } from '../../backups/memory.ts';
+import { newerBackupMemory } from '../../backup/schedule/memory.ts';
 import { newerJournal } from '../../history/journal.ts';
 import { newerRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';

@@ -1,0 +1,113 @@
+import type { Command } from 'commander';
+import type { FileEntry, FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { printableLine } from '../../../../contract/printable.ts';
+import { bytesOf } from '../../../backup/restore/files/byteNames.ts';
+import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
+import type { PointFiles } from '../../../backup/restore/files/pointFiles.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { untilStopped } from '../untilStopped.ts';
+import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import { type FindOptions, findPoint } from './findPoints.ts';
+import { size } from './words.ts';
+
+interface FilesFlags extends FindOptions {
+  get?: boolean;
+  json?: boolean;
+}
+
+/** `vmcl backup files`: lists and extracts files of a restore point, for an admin at a shell. */
+export function addFilesCommand(backup: Command, context: BackupContext): void {
+  const { platform, runner, terminal, finish } = context;
+  const open = openGuestFiles(runner, platform.host.machine);
+
+  backup
+    .command('files <vm> <point> [path]')
+    .description('list what is in a restore point: its file systems, or a folder such as /dev/vda1/etc')
+    .requiredOption(...repositoryOption)
+    .option('--get', 'write the file to standard output, or the folder as .tar.gz')
+    .option(...anyKeyOption)
+    .option(...jsonOption)
+    .action(async (vm: string, name: string, path: string | undefined, flags: FilesFlags) => {
+      const { point, points } = await findPoint(platform, flags, vm, name);
+      await untilStopped(async (signal) => {
+        const files = await open({ images: platform.images, point, points, signal });
+        try {
+          if (flags.get === true) await write(files, path, terminal.output, signal);
+          else await list(files, path, flags.json === true, (text) => print(context, text));
+        } finally {
+          await files.close();
+        }
+      });
+      finish(exitCodes.done);
+    });
+}
+
+async function list(
+  files: PointFiles,
+  path: string | undefined,
+  json: boolean,
+  say: (text: string) => void,
+): Promise<void> {
+  const { volumes } = files;
+  if (path === undefined) {
+    say(json ? JSON.stringify({ volumes }) : volumes.map(describeVolume).join('\n'));
+    return;
+  }
+  const { entries, left } = await files.list(placeOf(volumes, path));
+  say(json ? JSON.stringify({ entries, left }) : entries.map(describeEntry).join('\n'));
+  if (!json && left > 0) say(`and ${left} more`);
+}
+
+async function write(
+  files: PointFiles,
+  path: string | undefined,
+  output: NodeJS.WritableStream,
+  signal: AbortSignal,
+): Promise<void> {
+  const { volume, folders } = placeOf(files.volumes, path ?? '');
+  const name = folders.at(-1);
+  // A whole file system is extracted by naming everything in its top folder.
+  const names =
+    name === undefined ? (await files.list({ volume, folders })).entries.map((entry) => entry.name) : [name];
+  const { data } = await files.read({ volume, folders: folders.slice(0, -1), names });
+  for await (const chunk of data) {
+    signal.throwIfAborted();
+    if (!output.write(chunk)) await new Promise((resolve) => output.once('drain', resolve));
+  }
+}
+
+/** `path`: name of the file system in the VM, followed by the path inside it. */
+function placeOf(volumes: readonly Volume[], path: string): FilePlace {
+  const volume = volumes.find(({ name }) => `${path}/`.startsWith(`${name}/`));
+  if (volume !== undefined) {
+    const folders = path
+      .slice(volume.name.length)
+      .split('/')
+      .filter((part) => part !== '' && part !== '.');
+    return { volume: volume.name, folders };
+  }
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `${path === '' ? 'No path is given, which' : path} begins with no file system of this restore point.`,
+    remedy: `It has ${volumes.map(({ name }) => name).join(', ') || 'none'}. For example: ${volumes[0]?.name ?? '/dev/vda1'}/etc`,
+  });
+}
+
+const describeVolume = ({ name, type, label, size: bytes, canOpen }: Volume): string =>
+  [name, type, ...(bytes === undefined ? [] : [size(bytes)]), label, ...(canOpen ? [] : ['encrypted'])]
+    .filter((part) => part !== '')
+    .map(printableLine)
+    .join('  ');
+
+/** Always one line, whatever characters the name contains. */
+const describeEntry = ({ name, kind, size: bytes, changedAt }: FileEntry): string =>
+  [
+    changedAt === undefined
+      ? ''.padEnd(16)
+      : new Date(changedAt).toISOString().slice(0, 16).replace('T', ' '),
+    (kind === 'file' ? String(bytes) : kind).padStart(12),
+    bytesOf(name)
+      .toString()
+      .replace(/\p{Cc}/gu, '?') + (kind === 'folder' ? '/' : ''),
+  ].join('  ');

@@ -1,0 +1,108 @@
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
+import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { mustBeUnused } from '../../../../provision/unused.ts';
+import { leaveRepository, placeInSettings } from '../../../backup/schedule/leaveRepository.ts';
+import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
+import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
+import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
+import { sshKeyOf } from '../../../backup/targets/remote/sshKey.ts';
+import { openFolder } from '../../../backup/targets/repository/folder/folderRepository.ts';
+import { signingKeys } from '../../../backup/targets/repository/key.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { type BackupContext, jsonOption, print } from './context.ts';
+import { size } from './words.ts';
+
+/** Commands for repositories on machines outside the cluster: one runs on that machine, one on the hosts. */
+export function addRemoteCommands(backup: Command, context: BackupContext): void {
+  const { platform, runner, terminal, finish } = context;
+  backup
+    .command('serve <folder>')
+    .description('answer the hosts of a cluster about the repository in this folder; run by sshd')
+    .action(async (folder: string) => {
+      await serveRepository(
+        () => openFolder(platform.images, resolve(folder)),
+        terminal.input,
+        terminal.output,
+      );
+      finish(exitCodes.done);
+    });
+
+  backup
+    .command('add-machine <place>')
+    .description(
+      'make the repository ssh://USER@MACHINE/FOLDER, or renew its program and key: logs in there once, with your password or key',
+    )
+    .option(...jsonOption)
+    .action(async (text: string, { json }: { json?: boolean }) => {
+      const program = await readFile(process.argv[1] ?? '');
+      const folder = await addMachine({ host: platform.host, runner }, machineOf(text), program);
+      const repository = await openRepository(platform, folder);
+      const { free, clones } = await repository.room();
+      const lines = [
+        `${repository.name}: ${size(free)} free.`,
+        'This is its place for "vmcl backup settings", with the host key of that machine:',
+        folder,
+      ];
+      print(
+        context,
+        json === true ? JSON.stringify({ folder, id: repository.id, free, clones }) : lines.join('\n'),
+      );
+      finish(exitCodes.done);
+    });
+
+  backup
+    .command('remove-machine <place>')
+    .description(
+      'take the key and the program of this cluster away from that machine; the restore points stay',
+    )
+    .option('--yes', 'do it; without this it is only shown')
+    .option(...jsonOption)
+    .action(async (text: string, { yes, json }: { yes?: boolean; json?: boolean }) => {
+      const place = machineOf(text);
+      const done = yes === true;
+      const known = await placeInSettings(platform.host, formatMachinePlace(place));
+      const folder = known ?? formatMachinePlace(place);
+      await mustBeUnused(folder, async () => {
+        const repository = await openRepository(platform, folder);
+        return { users: await repository.uses() };
+      });
+      const remove = async (): Promise<void> => {
+        const hadKey = await removeMachine({ host: platform.host, runner }, place);
+        // If it is in the settings, an earlier attempt was cut short.
+        if (!hadKey && known === undefined) throw noKeyThere(place);
+      };
+      await leaveRepository(platform.host, folder, done ? remove : undefined);
+      const said = done
+        ? `The hosts of this cluster have no access to ${place.folder} on ${place.machine} any more.`
+        : `The hosts of this cluster would lose their access to ${place.folder} on ${place.machine}. Do it with --yes.`;
+      print(context, json === true ? JSON.stringify({ done }) : said);
+      finish(exitCodes.done);
+    });
+
+  backup
+    .command('ssh-key <place>')
+    .description(
+      'print the line for ~/.ssh/authorized_keys of ssh://USER@MACHINE/FOLDER that lets the hosts of this cluster use the repository there, and nothing else',
+    )
+    .option('--program <path>', 'where vmcl.cjs is on that machine', '.minime/vmcl.cjs')
+    .option(...jsonOption)
+    .action(async (text: string, { program, json }: { program: string; json?: boolean }) => {
+      const place = machineOf(text);
+      const { publicKey } = sshKeyOf((await signingKeys(platform.host))[0], place);
+      const line = authorizedLine({ node: 'node', program, folder: place.folder, publicKey });
+      print(context, json === true ? JSON.stringify({ publicKey, line }) : line);
+      finish(exitCodes.done);
+    });
+}
+
+const noKeyThere = (place: MachinePlace): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `${place.machine} has no key of this cluster for ${place.folder}, so none was revoked.`,
+    cause: 'Each name and address of a machine has its own key.',
+    remedy: 'Name the machine as it was added: see "vmcl backup settings".',
+  });

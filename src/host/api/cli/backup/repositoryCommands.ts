@@ -1,0 +1,65 @@
+import type { Command } from 'commander';
+import { timeOf } from '../../../../contract/backups/retention.ts';
+import { missing } from '../../../backup/targets/findPoints.ts';
+import { openRepository } from '../../../backup/targets/openRepository.ts';
+import { signingKeys } from '../../../backup/targets/repository/key.ts';
+import { deletePoint } from '../../../backup/targets/repository/prune.ts';
+import { survey } from '../../../backup/targets/repository/survey.ts';
+import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import { type FindOptions, findVm } from './findPoints.ts';
+import { size } from './words.ts';
+
+interface RepositoryFlags extends FindOptions {
+  json?: boolean;
+}
+
+/** Commands about a repository as a whole, and to delete single restore points. */
+export function addRepositoryCommands(backup: Command, context: BackupContext): void {
+  const { platform, finish } = context;
+  backup
+    .command('status')
+    .description('how full a repository is, how fast it grows, and the last restore point of each VM')
+    .requiredOption(...repositoryOption)
+    .option(...jsonOption)
+    .action(async ({ repository: place, json }: RepositoryFlags) => {
+      const repository = await openRepository(platform, place);
+      const found = await survey(repository, await signingKeys(platform.host));
+      const { size: all, free, perDay, vms } = found;
+      const lines = [
+        `${size(free)} of ${size(all)} free; backups add about ${size(perDay)} a day`,
+        ...vms.map(
+          ({ name, points, last }) =>
+            `${name}  ${points} restore points, the last one ${last === undefined ? 'unusable' : new Date(last.at).toISOString()}`,
+        ),
+      ];
+      print(context, json === true ? JSON.stringify(found) : lines.join('\n'));
+      finish(exitCodes.done);
+    });
+
+  backup
+    .command('delete <vm> <point>')
+    .description('delete one restore point, even a damaged one')
+    .requiredOption(...repositoryOption)
+    .option('--yes', 'delete it; without this it is only checked that it exists')
+    .option(...anyKeyOption)
+    .option(...jsonOption)
+    .action(async (vm: string, name: string, flags: RepositoryFlags & { yes?: boolean }) => {
+      const points = await findVm(platform, flags, vm);
+      const { good, bad } = points;
+      const uuid =
+        good.find(({ manifest }) => manifest.name === name)?.manifest.vm.uuid ??
+        bad.find((point) => point.name === name)?.uuid;
+      if (uuid === undefined) throw missing(name, undefined);
+      if (flags.yes === true) {
+        const repository = await openRepository(platform, flags.repository);
+        await withExplainedErrors(repository, () => deletePoint(repository, points, { uuid, name }));
+      }
+      const deleted = flags.yes === true;
+      const moment = new Date(timeOf(name)).toISOString();
+      const text = deleted ? `Deleted: ${moment}` : `Would be deleted (do it with --yes): ${moment}`;
+      print(context, flags.json === true ? JSON.stringify({ deleted, vm: uuid, name }) : text);
+      finish(exitCodes.done);
+    });
+}

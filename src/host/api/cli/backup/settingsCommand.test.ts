@@ -1,0 +1,56 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { beforeEach, expect, it } from 'vitest';
+import { readBackupSettings } from '../../../backup/schedule/settings.ts';
+import { FakeHost } from '../../../testing/fakeHost.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { runVmcl } from '../run.ts';
+import { addBackupSettings } from './settingsCommand.ts';
+
+let fake: FakeHost;
+beforeEach(async () => {
+  const folder = await mkdtemp(`${tmpdir()}/minime-settings-`);
+  fake = new FakeHost(folder);
+  return () => rm(folder, { recursive: true });
+});
+
+async function run(options: readonly string[], typed = ''): Promise<{ codes: number[]; said: string }> {
+  const output = new PassThrough();
+  const terminal = { input: Readable.from([typed]), output, error: output };
+  const codes: number[] = [];
+  const finish = (exitCode: number): void => void codes.push(exitCode);
+  await runVmcl(fake.host, ['backup', 'settings', ...options], terminal, finish, {
+    addMore: (program) => addBackupSettings(program.command('backup'), fake.host, finish, terminal),
+  });
+  output.end();
+  return { codes, said: await text(output) };
+}
+
+it('shows the backup settings, and replaces them with edited ones', async () => {
+  expect((await run([])).said).toBe('Backups are not set up.\n');
+  const edited = JSON.parse((await run(['--json'])).said);
+  edited.settings.repositories.push({ name: 'Main', folder: '/srv/backup' });
+  const { codes, said } = await run(['--set'], JSON.stringify(edited));
+  expect({ codes, said }).toEqual({ codes: [exitCodes.done], said: 'repository Main: /srv/backup\n' });
+  expect(await readBackupSettings(fake.host)).toMatchObject({
+    revision: 1,
+    editedBy: expect.stringMatching(/@n1$/),
+  });
+  // Another edit came first.
+  expect((await run(['--set'], JSON.stringify(edited))).codes).toEqual([exitCodes.refused]);
+});
+
+it('refuses what is no settings, and says what is wrong', async () => {
+  const { codes, said } = await run(['--set'], '{"revision":0,"settings":{"repositories":[],"jobs":[{}]}}');
+  expect(codes).toEqual([exitCodes.usage]);
+  expect(said).toContain('settings.jobs.0.name');
+  expect((await readBackupSettings(fake.host)).revision).toBe(0);
+});
+
+it('refuses input past its limit', async () => {
+  const { codes, said } = await run(['--set'], ' '.repeat(5 * 2 ** 20));
+  expect(codes).toEqual([exitCodes.usage]);
+  expect(said).toContain('more than 4 MiB');
+});

@@ -1,0 +1,49 @@
+import { createInterface } from 'node:readline';
+import type { Command } from 'commander';
+import { z } from 'zod';
+import { type BackupWorkName, backupWork } from '../../../../contract/backups/backupWork.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { type WorkOptions, workers } from '../../../backup/worker/work.ts';
+import { parseJson } from '../../../util/json.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { BackupContext } from './context.ts';
+
+const progressMs = 500;
+const requestSchema = z.object({
+  name: z.enum(Object.keys(backupWork) as [BackupWorkName, ...BackupWorkName[]]),
+  params: z.unknown(),
+});
+
+/**
+ * `vmcl backup work`: runs one task for the agent. The first line of standard input is the request; closing
+ * standard input cancels the task. Standard output gets lines with progress, and last the result or the error
+ * (`src/host/backup/worker/workProcess.ts`).
+ */
+export function addWorkCommand(backup: Command, { platform, terminal, finish }: BackupContext): void {
+  const command = backup
+    .command('work', { hidden: true })
+    .description('carry out one backup task; run by the agent');
+  command.action(async () => {
+    const say = (line: object): void => void terminal.output.write(`${JSON.stringify(line)}\n`);
+    const stop = new AbortController();
+    const lines = createInterface({ input: terminal.input });
+    const request = new Promise<string>((resolve) => lines.once('line', resolve));
+    lines.once('close', () => stop.abort());
+    let told = Number.NEGATIVE_INFINITY;
+    const onProgress: WorkOptions['onProgress'] = ({ share, read }) => {
+      if (performance.now() - told < progressMs) return;
+      told = performance.now();
+      say({ progress: { share, read } });
+    };
+    try {
+      const { name, params } = requestSchema.parse(parseJson(await request));
+      // Each worker takes what the schema of the same name returns.
+      const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<unknown>;
+      say({ result: await work(backupWork[name].params.parse(params), { signal: stop.signal, onProgress }) });
+    } catch (error) {
+      const isCancelled = stop.signal.aborted && !(error instanceof MinimeError);
+      say({ error: isCancelled ? { kind: 'cancelled', message: 'It was cancelled.' } : toErrorInfo(error) });
+    }
+    finish(exitCodes.done);
+  });
+}

@@ -1,0 +1,24 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { ExclusiveWork, Host } from '../host.ts';
+
+/**
+ * Like `Host.exclusively`, but rejects with `occupied` if other work with the same `what` does not end within `waitS`
+ * seconds.
+ */
+export async function exclusivelyOr<T>(
+  host: Pick<Host, 'exclusively'>,
+  what: ExclusiveWork,
+  { waitS, occupied }: { waitS: number; occupied: MinimeError },
+  work: () => Promise<T>,
+): Promise<T> {
+  let begun = false;
+  const noting = (): Promise<T> => {
+    begun = true;
+    return work();
+  };
+  try {
+    return await host.exclusively(what, noting, waitS);
+  } catch (error) {
+    throw !begun && error instanceof MinimeError && error.kind === 'busy' ? occupied : error;
+  }
+}

@@ -1,0 +1,166 @@
+import { randomBytes } from 'node:crypto';
+import { statfs } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { DiskFormat } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { diskSteps } from '../../util/atomicFile.ts';
+import { open, rename, rm } from '../../util/files.ts';
+import { namesIn } from '../../util/filesIfThere.ts';
+import { blockBytes, blockCount, hashBytes, isZero } from '../images/blocks.ts';
+import type { ServedImage } from '../images/image.ts';
+import type { Progress } from '../progress.ts';
+import { pageBlocks } from '../targets/repository/images/hashList.ts';
+import { copyChecked, type Source } from '../targets/repository/images/readChecked.ts';
+import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
+import { storedDisk } from '../targets/repository/points/points.ts';
+import type { Repository, StoredDisk } from '../targets/repository/repository.ts';
+import { explainError, withExplainedErrors } from '../targets/repository/trouble.ts';
+
+/** A disk of a point, and the file it is restored to. */
+export interface DiskFile {
+  disk: ManifestDisk;
+  path: string;
+  format: DiskFormat;
+  /**
+   * What the new disk reads from until it is copied. Undefined if all data is restored.
+   */
+  below?: ServedImage;
+}
+
+interface NewFile {
+  path: string;
+  /** Temporary path until all disks are complete. Unique to this restore, even across hosts. */
+  partial: string;
+}
+
+const partialEnd = '.partial';
+const newFile = (path: string): NewFile => {
+  const unique = randomBytes(4).toString('hex');
+  return { path, partial: join(dirname(path), `.${basename(path)}.${unique}${partialEnd}`) };
+};
+
+/**
+ * Removes what interrupted restores to the same file left. If such a restore is in fact still active on
+ * another host, it can no longer give its disks their final names.
+ */
+async function removeLeftovers(path: string): Promise<void> {
+  for (const name of await namesIn(dirname(path))) {
+    if (name.startsWith(`.${basename(path)}.`) && name.endsWith(partialEnd))
+      await rm(join(dirname(path), name), { force: true });
+  }
+}
+
+/**
+ * Restores disks to new files. Those with `below` start without data. All files get their final names
+ * together, once all are complete. Until then, and if it rejects, no file exists that could be mistaken for a
+ * disk.
+ */
+export async function restoreFiles(
+  source: Source,
+  wanted: readonly DiskFile[],
+  onProgress: (progress: Progress) => void,
+): Promise<void> {
+  const files = wanted.map((file) => ({ ...file, ...newFile(source.images.at(file.path)) }));
+  await mustHaveRoom(source, files);
+  const { images, points, point, signal } = source;
+  const total = files.reduce((sum, { disk }) => sum + disk.size, 0);
+  let read = 0;
+  try {
+    for (const { disk, path, partial, format, below } of files) {
+      await withExplainedErrors(dirname(path), async () => {
+        await removeLeftovers(path);
+        if (below !== undefined) {
+          await images.layer?.({ path: partial, format, backing: below }, disk.size);
+          return;
+        }
+        await images.create({ path: partial, format }, disk.size);
+        const from = { repository: point.repository, signal };
+        const to = { path: partial, format };
+        await copyChecked(from, storedDisk(points, point, disk), { images, to }, (bytes) => {
+          read += bytes;
+          onProgress({ disk: disk.target, share: read / total, read });
+        });
+      });
+    }
+    await giveNames(files);
+    for (const folder of new Set(files.map(({ path }) => dirname(path)))) await diskSteps.flushFolder(folder);
+  } finally {
+    for (const { partial } of files) await rm(partial, { force: true });
+  }
+}
+
+/**
+ * Renames all files or none. If another process has created such a file while the disks were copied, it
+ * stays: `rename` would have replaced it.
+ */
+async function giveNames(files: readonly NewFile[]): Promise<void> {
+  const taken: string[] = [];
+  try {
+    for (const { path } of files) {
+      const file = await open(path, 'wx', 0o600).catch((error: NodeJS.ErrnoException) => {
+        throw error.code === 'EEXIST' ? fileExists(path) : explainError(error, dirname(path));
+      });
+      taken.push(path);
+      await file.close();
+    }
+    for (const { path, partial } of files) {
+      await rename(partial, path).catch((error: NodeJS.ErrnoException) => {
+        throw error.code === 'ENOENT'
+          ? restoreConflict(`Another restore to ${path} has begun.`)
+          : explainError(error, dirname(path));
+      });
+    }
+  } catch (error) {
+    for (const path of taken) await rm(path, { force: true });
+    throw error;
+  }
+}
+
+export const restoreConflict = (message: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message,
+    remedy: 'Nothing was changed. Choose another name or folder.',
+  });
+
+export const fileExists = (path: string): MinimeError => restoreConflict(`There is a file ${path} already.`);
+
+/** Rejects with `storage` if the disks will not fit. Zeros take no space. */
+async function mustHaveRoom({ points, point }: Source, files: readonly DiskFile[]): Promise<void> {
+  const needed = new Map<string, number>();
+  for (const { disk, path } of files) {
+    const folder = dirname(path);
+    needed.set(
+      folder,
+      (needed.get(folder) ?? 0) + (await dataBytes(point.repository, storedDisk(points, point, disk))),
+    );
+  }
+  for (const [folder, bytes] of needed) {
+    const { bavail, bsize } = await statfs(folder);
+    if (bavail * bsize >= bytes) continue;
+    const mib = (value: number): number => Math.ceil(value / 2 ** 20);
+    throw new MinimeError({
+      kind: 'storage',
+      message: `${folder} has ${mib(bavail * bsize)} MiB free, and the restored disks need ${mib(bytes)} MiB.`,
+      remedy: 'Nothing was changed. Make room there, or choose another folder.',
+    });
+  }
+}
+
+/** How many bytes of a disk are not zeros, according to its hashes. */
+async function dataBytes(repository: Repository, disk: StoredDisk): Promise<number> {
+  const from = await repository.openDisk(disk);
+  const total = blockCount(disk.size);
+  let blocks = 0;
+  try {
+    for (let first = 0; first < total; first += pageBlocks) {
+      const hashes = await from.hashes(first, Math.min(pageBlocks, total - first));
+      for (let at = 0; at < hashes.length; at += hashBytes) {
+        if (!isZero(hashes.subarray(at, at + hashBytes))) blocks++;
+      }
+    }
+    return blocks * blockBytes;
+  } finally {
+    await from.close();
+  }
+}

@@ -1,0 +1,60 @@
+import { MinimeError } from '../../../../contract/errors.ts';
+import { reasonOf } from '../../targets/repository/points/points.ts';
+
+/**
+ * A list as one guestfish argument (`parse_string_list` in its fish.c): words separated by spaces, quoted
+ * with ', where \' is a quote. A backslash at the end of a word must stand outside the quotes, since it would
+ * escape the closing one.
+ */
+export const wordList = (words: readonly string[]): string => words.map(quoted).join(' ');
+
+function quoted(word: string): string {
+  const [end = ''] = /\\*$/.exec(word) ?? [];
+  const start = word.slice(0, word.length - end.length);
+  return `'${start.replaceAll("'", "\\'")}'${end}`;
+}
+
+/**
+ * A tar pattern that matches only this member of the packed folder. A pattern cannot contain a line break; "a
+ * control character" is the closest match.
+ */
+export const onlyMember = (name: string): string =>
+  `./${name.replace(/[\\*?[\]]/g, '\\$&').replaceAll('\n', '[[:cntrl:]]')}`;
+
+/** Parses the output of `lstatnslist`: the stat(2) fields of each name, in the order of the names. */
+export function readStats(text: string): Record<string, number>[] {
+  return text
+    .split(/^\[\d+\] = \{$/m)
+    .slice(1)
+    .map((block) =>
+      Object.fromEntries(
+        [...block.matchAll(/^ {2}(\w+): (-?\d+)$/gm)].map(([, name = '', value]) => [name, Number(value)]),
+      ),
+    );
+}
+
+/**
+ * Turns a failed command into an error for the admin. `diskError`: why a disk could not be read during the
+ * command, if known.
+ */
+export function failed(said: string, diskError?: unknown): MinimeError {
+  const details = said === '' ? {} : { details: said };
+  if (diskError instanceof MinimeError) return new MinimeError({ ...diskError.info, ...details });
+  if (diskError !== undefined) {
+    const message = `The restore point cannot be read: ${reasonOf(diskError)}.`;
+    return new MinimeError({
+      kind: 'storage',
+      message,
+      remedy: 'Verify it, or choose another one.',
+      ...details,
+    });
+  }
+  return new MinimeError({
+    kind: 'tool-failed',
+    message: 'libguestfs could not read the restore point.',
+    ...(said === '' ? {} : { cause: said.split('\n')[0] ?? '', ...details }),
+    ...(said.includes('Input/output error')
+      ? { remedy: 'It may have been deleted since, or its storage has errors.' }
+      : {}),
+  });
+}

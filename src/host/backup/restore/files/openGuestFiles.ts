@@ -1,0 +1,95 @@
+import type { Volume } from '../../../../contract/backups/pointFiles.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { lacksKvm } from '../../../linux/machine/kvm.ts';
+import type { Machine } from '../../../ports/machine.ts';
+import type { Runner } from '../../../ports/runner.ts';
+import { serveDisk } from '../../images/nbd/server.ts';
+import { checkHeaders, nodeGraph } from '../../images/nodeGraph.ts';
+import { type Served, serve } from '../../images/qemuImage.ts';
+import { storedDisk } from '../../targets/repository/points/points.ts';
+import type { Repository, StoredDisk } from '../../targets/repository/repository.ts';
+import { explainError } from '../../targets/repository/trouble.ts';
+import { GuestFiles } from './guestFiles.ts';
+import { Guestfish } from './guestfish.ts';
+import { launch } from './launch.ts';
+import type { OpenPointFiles } from './pointFiles.ts';
+import { type Mountable, readMountables } from './volumeNames.ts';
+
+/** The appliance needs 1.3 GB; the rest stays free for the VMs. */
+const neededMemory = 2 * 2 ** 30;
+/** Our own connection, which keeps the server alive, and those of libguestfs. */
+const connections = 8;
+
+/**
+ * Opens the disks of a restore point in libguestfs. Whatever a guest has written may be hostile, so only the
+ * appliance reads it, a virtual machine without a network. It gets the disks over NBD, from servers that open
+ * only the files that the manifest names.
+ */
+export const openGuestFiles =
+  (runner: Runner, machine: Pick<Machine, 'memory'>): OpenPointFiles =>
+  async ({ points, point, signal }) => {
+    const { free } = await machine.memory();
+    if (free < neededMemory) throw shortOfMemory(free);
+    const served: Pick<Served, 'socket' | 'close'>[] = [];
+    const release = async (): Promise<void> => {
+      await Promise.all(served.map(({ close }) => close()));
+    };
+    let guestfish: Guestfish | undefined;
+    const onError = (error: unknown): void => guestfish?.noteDiskError(explainError(error, point.repository));
+    const prepare = async (): Promise<Guestfish> => {
+      guestfish = await Guestfish.start(runner);
+      for (const { socket } of served) {
+        const server = ['protocol:nbd', `server:unix:${socket}`];
+        await guestfish.run(['add-drive', '', 'readonly:true', 'format:raw', ...server]);
+      }
+      return guestfish;
+    };
+    try {
+      for (const disk of point.manifest.disks) {
+        served.push(await showDisk(runner, point.repository, storedDisk(points, point, disk), onError));
+      }
+      guestfish = await launch(prepare, { mayUseKvm: !(await lacksKvm(runner)), signal });
+      const targets = point.manifest.disks.map(({ target }) => target);
+      const mountables = readMountables(await guestfish.run(['list-filesystems']), targets);
+      const volumes: Volume[] = [];
+      for (const each of mountables) volumes.push(await describe(guestfish, each));
+      return new GuestFiles(guestfish, { volumes, mountables }, release);
+    } catch (error) {
+      await guestfish?.close();
+      await release();
+      throw error;
+    }
+  };
+
+/**
+ * Serves a disk on a socket. QEMU cannot open files on another machine, so for those this program itself is
+ * the server.
+ */
+async function showDisk(
+  runner: Runner,
+  repository: Repository,
+  disk: StoredDisk,
+  onError: (error: unknown) => void,
+): Promise<Pick<Served, 'socket' | 'close'>> {
+  if (!repository.isHere) return await serveDisk(await repository.openDisk(disk), onError);
+  await checkHeaders(disk.image);
+  const options = ['--read-only', `--shared=${connections}`];
+  return await serve(runner, nodeGraph(disk.image), options, { what: disk.image.path });
+}
+
+async function describe(guestfish: Guestfish, { device, type, name }: Mountable): Promise<Volume> {
+  // A file system without a readable label is identified by its name.
+  const label = await guestfish.run(['vfs-label', device]).catch(() => '');
+  const size = device.startsWith('/')
+    ? { size: Number(await guestfish.run(['blockdev-getsize64', device])) }
+    : {};
+  return { name, type, label: label.trim(), ...size, canOpen: type !== 'crypto_LUKS' };
+}
+
+const shortOfMemory = (free: number): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `This host has only ${Math.floor(free / 2 ** 20)} MiB of memory free, too little to look into a restore point.`,
+    cause: 'The small virtual machine that reads its file systems needs 1.3 GB.',
+    remedy: 'Try again when the host is less busy, or migrate a VM away.',
+  });

@@ -1,0 +1,202 @@
+import { chown, mkdir, open, readFile, stat, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import type { Host } from '../../../../host.ts';
+import { parseDomain } from '../../../../linux/libvirt/definitions/domainXml.ts';
+import { libvirtPaths } from '../../../../linux/libvirt/paths.ts';
+import { writeNvram, writeTpm } from '../../../../linux/libvirt/state-files/stateFiles.ts';
+import { swtpmOwner } from '../../../../linux/libvirt/state-files/swtpmOwner.ts';
+import { bootVm, filesLeftBy } from '../../../../linux/libvirt/trial/mark.ts';
+import { Virsh } from '../../../../linux/libvirt/virsh.ts';
+import { withDocuments } from '../../../../linux/libvirt/virshDocuments.ts';
+import { lacksKvm } from '../../../../linux/machine/kvm.ts';
+import type { Runner } from '../../../../ports/runner.ts';
+import { withoutLinks } from '../../../../util/unfollowing.ts';
+import { isServed, type ServedImage } from '../../../images/image.ts';
+import type { Images } from '../../../images/images.ts';
+import { mustNotDelayFailover } from '../../../sources/libvirt/guard.ts';
+import { changeDefinition } from '../definition.ts';
+import { mustBeServed } from '../served/imageBelow.ts';
+import type { BootedVm, BootOptions, Boots } from './boots.ts';
+import { bootCleanup } from './endOfBoot.ts';
+import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
+import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
+
+const mib = 2 ** 20;
+/** Bytes of memory and disk that must stay free for the other VMs and the host itself. */
+const reserve = { memory: 1024 * mib, disk: 2048 * mib };
+const lookMs = 5000;
+/** A guest may write more after its login prompt, such as messages of its kernel. */
+const serialBytes = 64 * 1024;
+
+const serialPathIn = (folder: string): string => join(folder, 'serial.log');
+
+/**
+ * Runs test boots on a Linux host, as transient libvirt VMs. What they write goes to files that are deleted
+ * with them.
+ */
+export const libvirtBoots = (host: Host, runner: Runner, images: Images): Boots => ({
+  run: (vm, options) =>
+    host.exclusively('test-boot', async () => {
+      await mustHaveRoom(host, vm);
+      const { uuid, name } = bootVm;
+      const folder = join(dirname(libvirtPaths.state), name);
+      const leftoverPaths = [folder, join(libvirtPaths.tpm, uuid), ...filesLeftBy(bootVm)];
+      // Clean up after a test boot that was cut short by a power failure of the host.
+      await bootCleanup(uuid, leftoverPaths).run();
+      const end = bootCleanup(uuid, leftoverPaths);
+      const virsh = new Virsh(runner);
+      try {
+        const xml = await prepare(vm, { uuid, name, folder, runner, images });
+        const isEmulated = needsKvm(xml) && (await lacksKvm(runner));
+        await withDocuments(virsh, ['create', '--validate'], [isEmulated ? emulatedDomain(xml) : xml]);
+        const result = await watch({ host, virsh, uuid, folder }, vm, options);
+        return isEmulated ? { ...result, report: asEmulated(result.report) } : result;
+      } finally {
+        await end.run();
+      }
+    }),
+});
+
+interface Place {
+  uuid: string;
+  name: string;
+  folder: string;
+  runner: Runner;
+  images: Images;
+}
+
+/** Creates every file that the definition names, and resolves with the definition. */
+async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Place): Promise<string> {
+  const { content, disks: all } = vm;
+  // QEMU runs as its own user, the owner of this folder.
+  const { uid, gid } = await stat(libvirtPaths.state);
+  await mkdir(folder, { mode: 0o700 });
+  await chown(folder, uid, gid);
+  const disks = new Map<string, { path: string; format: 'qcow2'; below: ServedImage }>();
+  for (const [target, { below, size }] of all) {
+    if (!isServed(below)) throw new Error('QEMU gets no files of a repository');
+    const path = join(folder, `${target}.qcow2`);
+    await images.layer?.({ path, format: 'qcow2', backing: below }, size);
+    disks.set(target, { path, format: 'qcow2', below });
+  }
+  const isolated = isolatedDomain(content.xml, {
+    ...{ uuid, name, disks: new Set(disks.keys()) },
+    serialPath: serialPathIn(folder),
+  });
+  const nvramPath = join(folder, 'nvram.fd');
+  const xml = changeDefinition(isolated, { disks, nvramPath });
+  await mustBeServed(
+    images,
+    xml,
+    [...disks.values()].map(({ below }) => below),
+  );
+  for (const { path } of disks.values()) await images.forVms?.handOver(xml, path);
+  const { nvramPath: hasNvram, tpm } = parseDomain(xml);
+  if (hasNvram !== undefined) await writeNvram(nvramPath, content.nvram);
+  if (tpm === 'emulated') await writeTpm(uuid, content.tpm, await swtpmOwner(runner));
+  return xml;
+}
+
+interface Running {
+  host: Host;
+  virsh: Virsh;
+  uuid: string;
+  folder: string;
+}
+
+/** Checks the VM regularly until it is clear whether it boots, or until the longest duration has passed. */
+async function watch(
+  { host, virsh, uuid, folder }: Running,
+  { hadAgent }: BootedVm,
+  { signal, onProgress, seconds: longest }: BootOptions,
+): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer }> {
+  const { clock, hypervisor } = host;
+  const began = clock.elapsed();
+  let screen: Buffer | undefined;
+  let said = '';
+  let stillSince = 0;
+  for (;;) {
+    await clock.sleep(lookMs, signal);
+    await mustNotDelayFailover(host);
+    await mustHaveDisk(folder);
+    const isRunning = await runs(virsh, uuid);
+    const seconds = Math.round((clock.elapsed() - began) / 1000);
+    const now = isRunning ? await screenOf(virsh, uuid, folder) : undefined;
+    if (now !== undefined && screen?.equals(now) !== true) [screen, stillSince] = [now, seconds];
+    const saidNow = await lastSaid(serialPathIn(folder));
+    if (saidNow !== said) [said, stillSince] = [saidNow, seconds];
+    const agentAnswers = isRunning && (await hypervisor.agentAnswers(uuid)) === true;
+    const state = { seconds, isRunning, agentAnswers, hasPrompt: hasLoginPrompt(said), stillSince };
+    const { share, report } = verdictOf(state, hadAgent, longest);
+    onProgress(share);
+    if (report !== undefined) return { report, ...(screen === undefined ? {} : { screen }) };
+  }
+}
+
+/**
+ * libvirt forgets a transient VM when it stops. Rejects while libvirt does not answer, which says nothing
+ * about the VM.
+ */
+async function runs(virsh: Virsh, uuid: string): Promise<boolean> {
+  try {
+    return (await virsh.run(['domstate', uuid])).startsWith('running');
+  } catch (error) {
+    if (error instanceof MinimeError && error.kind === 'tool-failed') return false;
+    throw error;
+  }
+}
+
+/** Undefined if the VM has no screen, or none yet. */
+async function screenOf(virsh: Virsh, uuid: string, folder: string): Promise<Buffer | undefined> {
+  const path = join(folder, 'screen.png');
+  try {
+    await virsh.run(['screenshot', uuid, path]);
+    const picture = await readFile(path);
+    // QEMU before 7.1 writes only a format that browsers cannot show.
+    return picture.subarray(0, 4).equals(Buffer.from('\x89PNG', 'latin1')) ? picture : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The last text that the guest wrote to its serial port. Empty if it has none, or wrote nothing yet. */
+async function lastSaid(path: string): Promise<string> {
+  try {
+    const file = await open(path, withoutLinks('r'));
+    try {
+      const from = Math.max(0, (await file.stat()).size - serialBytes);
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(serialBytes), 0, serialBytes, from);
+      return buffer.toString('latin1', 0, bytesRead);
+    } finally {
+      await file.close();
+    }
+  } catch {
+    return '';
+  }
+}
+
+async function mustHaveRoom(host: Host, { content }: BootedVm): Promise<void> {
+  const { memory } = parseDomain(content.xml);
+  const { free } = await host.machine.memory();
+  if (free < memory + reserve.memory) {
+    throw new MinimeError({
+      kind: 'busy',
+      message: `This host has ${Math.floor(free / mib)} MiB of memory free, too little to start the VM for a test.`,
+      remedy: 'It is tried again later. Or test it on another host: move the VM there.',
+    });
+  }
+  await mustHaveDisk(dirname(libvirtPaths.state));
+}
+
+async function mustHaveDisk(folder: string): Promise<void> {
+  const { bavail, bsize } = await statfs(folder);
+  if (bavail * bsize >= reserve.disk) return;
+  throw new MinimeError({
+    kind: 'storage',
+    message: `${folder} has only ${Math.floor((bavail * bsize) / mib)} MiB free, too little for a test boot.`,
+    cause: 'What the VM writes meanwhile is kept there.',
+    remedy: 'Make room there.',
+  });
+}

@@ -1,0 +1,36 @@
+import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
+import type { LowerImage } from '../../../images/image.ts';
+import type { Source } from '../../../targets/repository/images/readChecked.ts';
+import { noteBoot } from '../../../targets/repository/points/bootNotes.ts';
+import { contentOf, imageOf } from '../../../targets/repository/points/points.ts';
+import type { Platform } from '../../../worker/platform.ts';
+import { imageBelow } from '../served/imageBelow.ts';
+import type { BootOptions } from './boots.ts';
+
+/** Starts a restore point to see whether it boots, and stores the result beside it. */
+export async function testBoot(
+  { host, boots, images }: Platform,
+  { points, point }: Omit<Source, 'signal'>,
+  options: BootOptions,
+): Promise<BootReport> {
+  const { disks, consistency, checkpoint } = point.manifest;
+  const booted = new Map<string, { below: LowerImage; size: number }>();
+  for (const disk of disks) {
+    const below =
+      images.layer === undefined
+        ? imageOf(points, point, disk)
+        : await imageBelow(host, { points, point }, disk);
+    booted.set(disk.target, { below, size: disk.size });
+  }
+  const vm = {
+    content: await contentOf(point),
+    disks: booted,
+    // A point of a VM that was off is also `clean`, but has no checkpoint.
+    hadAgent: consistency === 'clean' && checkpoint !== null,
+  };
+  const { report, screen } = await boots.run(vm, options);
+  const noted = { at: host.clock.now(), ...report };
+  // Read-only repositories can be tested too.
+  await noteBoot(point, noted, screen).catch(() => undefined);
+  return noted;
+}

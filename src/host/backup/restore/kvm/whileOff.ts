@@ -1,0 +1,91 @@
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { isOff } from '../../../../contract/vm/vm.ts';
+import type { Host } from '../../../host.ts';
+import type { Images } from '../../images/images.ts';
+
+/**
+ * If the guest has not shut down by then, its power is cut. That is safe: its old disks are left as they are,
+ * and it gets new ones.
+ */
+const shutdownMs = 60_000;
+const lookMs = 500;
+
+interface Vm {
+  uuid: string;
+  name: string;
+}
+
+/**
+ * Rejects with `conflict` if the VM runs, and is known not to start with this definition. `made`: files that will be
+ * there by then. A VM that is off is rolled back all the same: the admin can then change its definition.
+ */
+export async function mustStartAgain(
+  host: Host,
+  { forVms }: Images,
+  { uuid, name, xml, made }: Vm & { xml: string; made: readonly string[] },
+): Promise<void> {
+  if (await isDown(host, uuid)) return;
+  const lacking = (await forVms?.lacks(xml, made)) ?? [];
+  if (lacking.length === 0) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not rolled back, because it would not start again. It keeps running.`,
+    cause: `It would need what this host lacks: ${lacking.join(', ')}.`,
+    remedy: 'Provide that. Or shut the VM down, roll it back, and change its definition before you start it.',
+  });
+}
+
+/**
+ * Shuts a VM down if it runs here, then runs `work`. Resolves with what starts the VM again if it was running.
+ * If `work` fails, the VM is started before this rejects; if it stays off, the error says so.
+ */
+export async function whileOff(
+  host: Host,
+  { uuid, name }: Vm,
+  work: () => Promise<void>,
+): Promise<() => Promise<void>> {
+  const wasOff = await isDown(host, uuid);
+  const start = async (): Promise<void> => (wasOff ? undefined : await host.hypervisor.start(uuid));
+  try {
+    if (!wasOff) await turnOff(host, uuid);
+    await work();
+    return start;
+  } catch (error) {
+    await start().catch((failure: unknown) => {
+      throw leftOff(name, error, failure);
+    });
+    throw error;
+  }
+}
+
+async function turnOff(host: Host, uuid: string): Promise<void> {
+  const { hypervisor, clock } = host;
+  // If libvirt does not answer for a moment, the guest may shut down all the same, so only its state counts.
+  await hypervisor.shutdown(uuid).catch(() => undefined);
+  for (const deadline = clock.elapsed() + shutdownMs; clock.elapsed() < deadline; await clock.sleep(lookMs)) {
+    if (await isDown(host, uuid).catch(() => false)) return;
+  }
+  await hypervisor.destroy(uuid);
+}
+
+async function isDown({ hypervisor }: Host, uuid: string): Promise<boolean> {
+  const vm = (await hypervisor.vms()).find((each) => each.uuid === uuid);
+  return vm === undefined || isOff(vm.state);
+}
+
+const leftOff = (name: string, error: unknown, failure: unknown): MinimeError =>
+  new MinimeError({
+    kind: toErrorInfo(error).kind,
+    message: `The roll-back of ${name} failed, and it could not be started again. It is off.`,
+    cause: `The roll-back: ${toErrorInfo(error).message} The start: ${toErrorInfo(failure).message}`,
+    remedy: 'Fix the cause, then start it. Its former disks are still there.',
+  });
+
+/** `replaced`: files of its former disks. */
+export const notStarted = (name: string, replaced: readonly string[], error: unknown): MinimeError =>
+  new MinimeError({
+    kind: 'tool-failed',
+    message: `${name} has its restored disks, but does not start. It is off.`,
+    cause: error instanceof Error ? error.message : String(error),
+    remedy: `Fix the cause, then start it.${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
+  });

@@ -1,0 +1,183 @@
+import { timeOf } from '../../../contract/backups/retention.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { isPlausible } from '../../util/isPlausible.ts';
+import { blockBytes, blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
+import type { Progress } from '../progress.ts';
+import { mustNotDelayFailover } from '../sources/libvirt/guard.ts';
+import { openRepository } from '../targets/openRepository.ts';
+import { DamagedDisk, readChecked, type Source } from '../targets/repository/images/readChecked.ts';
+import { type SigningKeys, signingKeys } from '../targets/repository/key.ts';
+import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
+import {
+  contentOf,
+  type Point,
+  placeOfPoint,
+  pointsOf,
+  storedDisk,
+} from '../targets/repository/points/points.ts';
+import { PointWriter } from '../targets/repository/points/pointWriter.ts';
+import { noteVerified, readVerified } from '../targets/repository/points/verified.ts';
+import { whileKept } from '../targets/repository/prune.ts';
+import type { Repository } from '../targets/repository/repository.ts';
+import { withExplainedErrors } from '../targets/repository/trouble.ts';
+import type { Platform } from '../worker/platform.ts';
+import { inTurn, writerOf } from './inTurn.ts';
+import { Limiter } from './limiter.ts';
+
+export interface CopyOptions {
+  /** Places of the repositories. */
+  from: string;
+  to: string;
+  /** Maximum read rate in bytes per second; 0: no limit. */
+  limit: number;
+  /** See `inTurn`. */
+  atOnce?: number | undefined;
+  signal: AbortSignal;
+  onProgress: (progress: Progress) => void;
+}
+
+export interface CopyReport {
+  /** The latest point in `to`. */
+  point: Point;
+  read: number;
+  /** False if the point was already there. */
+  made: boolean;
+}
+
+/**
+ * Copies the latest restore point of a VM to another repository, which has its own sequence of points: only
+ * blocks that its last point lacks are read, and each is compared with what was backed up. If it rejects,
+ * both repositories still have the points they had.
+ */
+export async function copyLatest(
+  platform: Platform,
+  uuid: string,
+  options: CopyOptions,
+): Promise<CopyReport> {
+  const { host, images } = platform;
+  const from = await openRepository(platform, options.from);
+  const to = await openRepository(platform, options.to);
+  if (from.id === to.id) throw same(from, to);
+  const keys = await signingKeys(host);
+  const { good: points } = await pointsOf(from, uuid, keys);
+  const point = points.at(-1);
+  if (point === undefined) throw nothingThere(from);
+  return await host.exclusively(
+    `backup-copy-${uuid}`,
+    async () => {
+      await mustNotDelayFailover(host);
+      const before = await latestOf(to, uuid, keys);
+      if (before !== undefined && isCopied(point, before, host.clock.now()))
+        return { point: before, read: 0, made: false };
+      const write = async (): Promise<CopyReport> => {
+        const place = { repository: to, uuid, keys };
+        const writer = await PointWriter.begin(place, { full: false, signal: options.signal });
+        try {
+          // Another host may have copied it while this one waited.
+          if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))
+            return { point: writer.last, read: 0, made: false };
+          const limiter = new Limiter(options.limit, host.clock);
+          const source = { images, points, point, signal: options.signal };
+          const copying = copyInto(writer, source, limiter, options.onProgress);
+          return await notingDamage(point, host.clock, copying);
+        } finally {
+          await writer.abandon();
+        }
+      };
+      // The first copy may take longer than the source keeps its points. So may the start of a later one, which puts
+      // a whole image together once too many build on each other.
+      const writeKept = (): Promise<CopyReport> => whileKept(point, host.clock.now(), write);
+      const { atOnce, signal } = options;
+      const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), atOnce, signal };
+      return await withExplainedErrors(to, () => inTurn(to, uuid, turn, writeKept));
+    },
+    0,
+  );
+}
+
+/** `copy`: the latest one. If it is from the future, the clock was set back, and newer points look older. */
+function isCopied({ manifest: { name } }: Point, { manifest: copy }: Point, now: number): boolean {
+  const at = timeOf(copy.name);
+  return copy.name === name || (at >= timeOf(name) && isPlausible(at, now));
+}
+
+const latestOf = async (to: Repository, uuid: string, keys: SigningKeys): Promise<Point | undefined> =>
+  (await pointsOf(to, uuid, keys)).good.at(-1);
+
+/**
+ * Notes a damaged disk beside the point, as a verification would. Otherwise the next backup would build on it, and
+ * no later point could be copied either.
+ */
+async function notingDamage<T>(point: Point, clock: Clock, copying: Promise<T>): Promise<T> {
+  try {
+    return await copying;
+  } catch (error) {
+    if (error instanceof DamagedDisk) {
+      const { repository } = point;
+      const at = placeOfPoint(point);
+      // A verification may have found more: this copy has ended at the first damaged disk.
+      const before = await readVerified(repository, at).catch(() => undefined);
+      const verified = {
+        at: clock.now(),
+        problems: [...new Set([...(before?.problems ?? []), error.info.message])],
+        damaged: [...new Set([...(before?.damaged ?? []), error.target])],
+      };
+      await noteVerified(repository, at, verified).catch(() => undefined);
+    }
+    throw error;
+  }
+}
+
+async function copyInto(
+  writer: PointWriter,
+  source: Source,
+  limiter: Limiter,
+  onProgress: CopyOptions['onProgress'],
+): Promise<CopyReport> {
+  const { points, point, signal } = source;
+  const { name, vm, host, consistency, disks } = point.manifest;
+  const total = disks.reduce((sum, { size }) => sum + blockCount(size), 0);
+  const copied: ManifestDisk[] = [];
+  let read = 0;
+  let done = 0;
+  for (const disk of disks) {
+    const base = writer.base(disk.target);
+    const to = await writer.disk(disk.target, disk.size);
+    await readChecked(
+      { repository: point.repository, signal },
+      storedDisk(points, point, disk),
+      async (offset, data, hashes) => {
+        await to.sink.write(offset / blockBytes, hashes, data);
+        read += data.length;
+      },
+      async (first, hashes) => {
+        const count = hashes.length / hashBytes;
+        const missing = differentBlocks(await to.sink.hashes(first, count), hashes);
+        const blocks = missing.reduce((sum, { start, end }) => sum + end - start, 0);
+        await limiter.take(blocks * blockBytes, signal);
+        done += count;
+        onProgress({ disk: disk.target, share: done / total, read });
+        return missing;
+      },
+    );
+    const how = 'why' in base ? { what: 'all' as const, why: base.why } : { what: 'changes' as const };
+    copied.push({ ...(await to.finish()), read: how });
+  }
+  const facts = { vm, host, consistency, checkpoint: null, disks: copied, at: timeOf(name) };
+  return { point: await writer.publish(facts, await contentOf(point)), read, made: true };
+}
+
+const same = (from: Repository, to: Repository): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${from.name} and ${to.name} are the same repository.`,
+    remedy: 'Copy to one on other storage.',
+  });
+
+const nothingThere = ({ name }: Repository): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `There is no restore point of this VM in ${name} that could be copied.`,
+    remedy: 'Back it up first.',
+  });

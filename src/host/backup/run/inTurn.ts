@@ -1,0 +1,128 @@
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { within } from '../../util/within.ts';
+import { sha256 } from '../targets/repository/points/manifest.ts';
+import type { Repository } from '../targets/repository/repository.ts';
+
+const renewMs = 20_000;
+/** Much longer than that: NFS may show old times for a minute. A backup ends if its storage is silent for two. */
+const goneMs = 180_000;
+const settleMs = 10_000;
+/** Who joins at the same moment has its number by then. */
+const joinMs = 500;
+
+interface Options {
+  clock: Pick<Clock, 'sleep'>;
+  /** See `writerOf`. */
+  writer: string;
+  signal: AbortSignal;
+  /** How many backups may be written to the repository at a time, by all hosts. Default: any number. */
+  atOnce?: number | undefined;
+}
+
+/**
+ * Names a writer of restore points. For each VM, a host runs only one backup and one copy at a time (`exclusively`). So
+ * what a writer of the same name has left is from one that is dead.
+ */
+export async function writerOf(host: Host, work: 'backup' | 'copy'): Promise<string> {
+  const owner = (await host.config())?.clusterId ?? (await host.machine.identity()).machineId;
+  return sha256(Buffer.from([owner, await nodeNameOf(host), work].join('\n'))).slice(0, 32);
+}
+
+/**
+ * Runs `work`, which writes a restore point of this VM. Rejects with `busy` if enough others are being written, or
+ * another one of the same VM. The VM then keeps its place in the queue for some minutes.
+ */
+export async function inTurn<T>(
+  repository: Repository,
+  vm: string,
+  { atOnce = Number.POSITIVE_INFINITY, ...options }: Options,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { clock, writer } = options;
+  let { ahead } = await repository.takeTurn(vm);
+  if (ahead >= atOnce) {
+    await clock.sleep(joinMs);
+    ({ ahead } = await repository.takeTurn(vm));
+  }
+  if (ahead >= atOnce) throw queued(repository, ahead);
+  await untilAlone(repository, vm, options);
+  const over = new AbortController();
+  const renewing = (async () => {
+    while (!over.signal.aborted) {
+      await clock.sleep(renewMs, over.signal);
+      // If it fails, `work` reports what is wrong with the repository.
+      await repository.takeTurn(vm, writer).catch(() => undefined);
+    }
+  })().catch(() => undefined);
+  try {
+    return await work();
+  } finally {
+    over.abort();
+    // If the repository hangs, the place in the queue expires.
+    await within(
+      renewing.then(() => Promise.all([repository.endTurn(vm, writer), repository.endTurn(vm)])),
+      settleMs,
+      '',
+    ).catch(() => undefined);
+  }
+}
+
+/**
+ * Resolves when no one else writes a restore point of this VM to the repository, and rejects with `busy` if someone
+ * does: a new writer removes the unfinished points of others. Network file systems have no reliable locks, and clocks
+ * differ. So a writer counts as dead only if it gives no sign of life while we watch it. Whoever comes after us watches
+ * us.
+ */
+async function untilAlone(
+  repository: Repository,
+  vm: string,
+  { clock, writer, signal }: Omit<Options, 'atOnce'>,
+): Promise<void> {
+  try {
+    let { others = [] } = await repository.takeTurn(vm, writer);
+    for (let watched = 0; others.length > 0 && watched < goneMs; watched += renewMs) {
+      await clock.sleep(renewMs, signal);
+      const now = (await repository.takeTurn(vm, writer)).others ?? [];
+      const signs = new Map(now.map((other) => [other.writer, other.sign]));
+      others = others.filter((other) => signs.has(other.writer));
+      if (others.some((other) => signs.get(other.writer) !== other.sign)) throw occupied(repository);
+    }
+    for (const dead of others) await repository.endTurn(vm, dead.writer);
+  } catch (error) {
+    await within(repository.endTurn(vm, writer), settleMs, '').catch(() => undefined);
+    throw error;
+  }
+}
+
+/**
+ * Gives up the place of a backup that does not wait any more. If it has waited for another backup of the same VM on this
+ * host, the place belongs to that one.
+ */
+export async function leaveQueue(
+  host: Pick<Host, 'exclusively'>,
+  repository: Repository,
+  vm: string,
+): Promise<void> {
+  const end = (): Promise<void> => repository.endTurn(vm);
+  try {
+    await host.exclusively(`backup-${vm}`, () => host.exclusively(`backup-copy-${vm}`, end, 0), 0);
+  } catch (error) {
+    if (toErrorInfo(error).kind !== 'busy') throw error;
+  }
+}
+
+const occupied = ({ name }: Repository): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `Another backup or copy of this VM is being written to ${name}.`,
+    remedy: 'Wait until that has finished.',
+  });
+
+const queued = ({ name }: Repository, ahead: number): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `This backup waits: ${ahead} ${ahead === 1 ? 'other comes' : 'others come'} first in ${name}.`,
+    remedy: 'It begins when its turn comes.',
+  });

@@ -1,0 +1,23 @@
+import type { Clock } from '../../ports/clock.ts';
+
+/** Limits the read rate, so that backups do not slow down the guest's own disk access. */
+export class Limiter {
+  readonly #bytesPerSecond: number;
+  readonly #clock: Clock;
+  #free = 0;
+
+  /** 0: no limit. */
+  constructor(bytesPerSecond: number, clock: Clock) {
+    this.#bytesPerSecond = bytesPerSecond;
+    this.#clock = clock;
+  }
+
+  /** Resolves when this many bytes may be read. */
+  async take(bytes: number, signal: AbortSignal): Promise<void> {
+    if (this.#bytesPerSecond === 0) return;
+    const now = this.#clock.elapsed();
+    const start = Math.max(now, this.#free);
+    this.#free = start + (bytes / this.#bytesPerSecond) * 1000;
+    if (start > now) await this.#clock.sleep(start - now, signal);
+  }
+}

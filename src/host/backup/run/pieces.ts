@@ -1,0 +1,98 @@
+import { blockBytes, blockCount } from '../images/blocks.ts';
+import type { Extent } from '../images/nbd/client.ts';
+
+/** Consecutive blocks that must be read, or are known to be zeros. */
+export interface Piece {
+  first: number;
+  count: number;
+  zeros: boolean;
+}
+
+/** Which blocks of a disk must be read, according to its extents. */
+export interface Selection {
+  /** True for extents that must be read. */
+  wanted(flags: number): boolean;
+  /** What the other blocks are: the same as in the last point, or zeros. */
+  others: 'unchanged' | 'zeros';
+  /**
+   * Pieces in progress at a time, each with a buffer of up to 1 MiB. Changes are often scattered: small pieces, which
+   * mostly wait. QEMU reads 16 of them at a time; the others are compared and written meanwhile, or are next.
+   */
+  parallel: number;
+  /** How many of them are requested together: to wake QEMU for each small piece takes as long as reading it. */
+  together: number;
+}
+
+/** `qemu:dirty-bitmap:…`: bit 0 is set where something was written. */
+export const changedBlocks: Selection = {
+  wanted: (flags) => (flags & 1) !== 0,
+  others: 'unchanged',
+  parallel: 32,
+  together: 8,
+};
+/** `base:allocation`: bit 1 is set where zeros are read. */
+export const allBlocks: Selection = {
+  wanted: (flags) => (flags & 2) === 0,
+  others: 'zeros',
+  parallel: 4,
+  together: 1,
+};
+
+const windowBytes = 2 ** 30;
+const blocksOfData = 16; // 1 MiB: what one request reads
+const blocksOfZeros = 256;
+
+/** A disk as it was at one moment. */
+export interface BlockSource {
+  readonly size: number;
+  /** See `Image`. */
+  read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
+  status(offset: number, length: number): Promise<Extent[]>;
+}
+
+/**
+ * Yields the pieces of a disk in order. Works through the disk one window at a time, so that a large disk
+ * needs no more memory than a small one.
+ */
+export async function* piecesOf(
+  disk: Pick<BlockSource, 'size' | 'status'>,
+  selection: Selection,
+): AsyncGenerator<Piece, void> {
+  for (let start = 0; start < disk.size; start += windowBytes) {
+    const end = Math.min(start + windowBytes, disk.size);
+    const extents: Extent[] = [];
+    for (let at = start; at < end; ) {
+      for (const extent of await disk.status(at, end - at)) {
+        if (extent.length === 0) throw new Error('an extent of a disk has no length');
+        extents.push(extent);
+        at += extent.length;
+      }
+    }
+    for (const piece of divide(extents, end - start, selection))
+      yield { ...piece, first: piece.first + start / blockBytes };
+  }
+}
+
+/** A block is selected if any part of it is. `extents` begin at 0 and cover at least `length` bytes. */
+export function divide(extents: readonly Extent[], length: number, selection: Selection): Piece[] {
+  const wanted = new Uint8Array(blockCount(length));
+  let at = 0;
+  for (const extent of extents) {
+    const end = Math.min(at + extent.length, length);
+    if (selection.wanted(extent.flags)) wanted.fill(1, Math.floor(at / blockBytes), blockCount(end));
+    at = end;
+  }
+  const pieces: Piece[] = [];
+  wanted.forEach((each, block) => {
+    if (each === 0 && selection.others === 'unchanged') return;
+    const zeros = each === 0;
+    const last = pieces.at(-1);
+    const fits =
+      last?.zeros === zeros &&
+      last.first + last.count === block &&
+      last.count < (zeros ? blocksOfZeros : blocksOfData);
+    if (fits) last.count++;
+    else pieces.push({ first: block, count: 1, zeros });
+  });
+  return pieces;
+}

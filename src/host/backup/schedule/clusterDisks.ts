@@ -1,0 +1,98 @@
+import { formatDiskPlace } from '../../../contract/backups/backupDisk.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import type { HostCallParams } from '../../../contract/host-api/hostProtocol.ts';
+import { noteEvent } from '../../history/note.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { mustBeWithoutJobs } from './settings.ts';
+
+const surveyMs = 10_000;
+
+/** The caller has formatted the disk and checked that all hosts see it. */
+export async function addBackupDisk(
+  host: Host,
+  { spec, by }: HostCallParams<'backupDisk.add'>,
+): Promise<void> {
+  await requireQuorum(host);
+  const { backupDisks } = await host.engine.state();
+  const twin = backupDisks.find(({ name, uuid }) => uuid === spec.uuid && name !== spec.name);
+  if (twin !== undefined) {
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `This disk is already the backup disk ${twin.name}.`,
+      remedy: `Use disk://${twin.name}.`,
+    });
+  }
+  const isKnown = backupDisks.some(({ name }) => name === spec.name);
+  await host.engine.addBackupDisk(spec);
+  if (!isKnown) await note(host, by, `The backup disk ${spec.name} was added.`);
+}
+
+/**
+ * Keeps the data on the disk. Rejects with `conflict` if a backup job uses it. If a host has it mounted, the caller has
+ * checked that no VM runs from it.
+ */
+export async function removeBackupDisk(
+  host: Host,
+  { name, by }: HostCallParams<'backupDisk.remove'>,
+): Promise<void> {
+  await requireQuorum(host);
+  await mustBeWithoutJobs(host, formatDiskPlace(name));
+  const { backupDisks } = await host.engine.state({ fresh: true });
+  if (backupDisks.find((disk) => disk.name === name)?.on === null) await mustHaveNoReaders(host, name);
+  await host.engine.removeBackupDisk(name);
+  await note(host, by, `The backup disk ${name} was removed. Its restore points are still on it.`);
+}
+
+/**
+ * For a disk that no host has mounted, so that its repository cannot be asked. Rejects with `conflict` unless all hosts
+ * report that none of their VMs runs from a restore point on it: such a VM waits for the disk, and would hang for good.
+ */
+export async function mustHaveNoReaders(host: Host, name: string): Promise<void> {
+  const place = formatDiskPlace(name);
+  const { hosts } = (await clusterHosts(host)) ?? { hosts: [await nodeNameOf(host)] };
+  await Promise.all(
+    hosts.map(async (other) => {
+      const { onPoints } = await host.peers
+        .call(other, 'survey', {}, { timeoutMs: surveyMs })
+        .catch((error: unknown) => {
+          throw notKnown(place, other, toErrorInfo(error).message);
+        });
+      if (onPoints === undefined) throw notKnown(place, other, `${other} does not report its VMs.`);
+      const reader = onPoints.find(({ repository }) => repository === place);
+      if (reader !== undefined) throw isNeeded(place, other, reader.name);
+    }),
+  );
+}
+
+const notKnown = (place: string, host: string, cause: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `A VM on ${host} may still run from a restore point on ${place}.`,
+    cause,
+    remedy: `Fix that first. If ${host} is gone for good, remove it from the cluster. Then try again.`,
+  });
+
+const isNeeded = (place: string, host: string, vm: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${vm} on ${host} still runs from a restore point on ${place}, which no host has mounted.`,
+    remedy: `Have the disk mounted again: the disks of ${vm} are then copied. If it is lost, restore ${vm} from another repository or delete it, then try again.`,
+  });
+
+async function note(host: Host, by: string | undefined, text: string): Promise<void> {
+  await noteEvent(host, {
+    ...{ kind: 'backups-changed', severity: 'info', text },
+    ...(by === undefined ? {} : { by }),
+  });
+}
+
+/** Rejects with `conflict` unless this host may change backup repositories. */
+export async function requireQuorum(host: Host): Promise<void> {
+  const { engine, quorate } = await host.engine.state();
+  if (engine === 'running' && quorate) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: 'This host has no quorum, so it cannot change backup repositories.',
+    remedy: 'Ask a host of the part of the cluster that has quorum.',
+  });
+}

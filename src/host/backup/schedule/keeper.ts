@@ -1,0 +1,266 @@
+import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { backupsDisplay, type ShownBackups, tasksLeft } from '../../state/backupStatus.ts';
+import type { ShownFile } from '../../state/shownFile.ts';
+import { coalesce } from '../../util/nextTurn.ts';
+import { DeletedVms } from './deletedVms.ts';
+import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
+import { BackupMemory } from './memory.ts';
+import { BackupAlerts, type DamagedVm } from './news.ts';
+import { OpenRestores } from './openRestores.ts';
+import { type OwnVm, ownVms } from './ownVms.ts';
+import { backupProblems, runsDamaged } from './problems.ts';
+import { Repositories } from './repositories.ts';
+import { dropRequest, readRequests } from './requests.ts';
+import { readBackupSettings } from './settings.ts';
+import { Tasks, type TaskWork } from './tasks.ts';
+import { TaskFactory } from './taskWorks.ts';
+
+/** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
+const verifyAgainMs = 6 * 60 * 60_000;
+
+/** Backs up the VMs of this host according to the settings of the cluster, and does what admins request. */
+export class BackupKeeper {
+  readonly #host: Host;
+  readonly #memory: BackupMemory;
+  readonly #tasks: Tasks;
+  readonly #repositories: Repositories;
+  readonly #display: ShownFile<ShownBackups>;
+  readonly #news: BackupAlerts;
+  readonly #works: TaskFactory;
+  readonly #restores: OpenRestores;
+  readonly #deleted: DeletedVms;
+  /** When each verification last began, by `clock.elapsed`, and when the one before it was completed. */
+  readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
+  #self = '';
+  #settings: BackupSettings = { repositories: [], jobs: [] };
+  #vms: OwnVm[] = [];
+  /** When we began to read them, by `clock.elapsed`. */
+  #vmsAt = 0;
+  #stopped = false;
+
+  private constructor(host: Host, memory: BackupMemory, left: ShownBackups['tasks']) {
+    this.#host = host;
+    this.#memory = memory;
+    this.#repositories = new Repositories(host);
+    this.#display = backupsDisplay(host);
+    this.#news = new BackupAlerts(host, memory);
+    this.#restores = new OpenRestores(host.clock);
+    this.#deleted = new DeletedVms(host);
+    this.#works = new TaskFactory(host, memory, () => this.#settings);
+    const onChange = (what: 'tasks' | 'progress'): void =>
+      what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
+    this.#tasks = new Tasks({ clock: host.clock, onChange }, left);
+  }
+
+  static async begin(host: Host): Promise<BackupKeeper> {
+    return new BackupKeeper(host, await BackupMemory.read(host), await tasksLeft(host));
+  }
+
+  /** Starts what is due. Must be called every minute, and after each request. */
+  async look(): Promise<void> {
+    if (!(await this.#readSettings())) return;
+    await this.#takeRequests();
+    await this.#lookAtRestores();
+    const learn = this.#repositories.look.bind(this.#repositories);
+    const onSurvey: Parameters<typeof learn>[1] = (name, survey, since) =>
+      this.#memory.learn(
+        name,
+        survey,
+        this.#vms.map(({ uuid }) => uuid),
+        since,
+      );
+    const { repositories } = this.#settings;
+    await learn(repositories, onSurvey);
+    const doubtful = repositories.filter(({ name }) =>
+      this.#due().some(({ job }) => job.repository === name),
+    );
+    // Another host may have made the backup meanwhile, above all if the VM has just come from there.
+    await learn(doubtful, onSurvey, this.#vmsAt);
+    if (this.#stopped) return;
+    for (const due of this.#due()) {
+      const task = taskOf(due);
+      this.#begin(
+        task,
+        this.#works.of(task, () => dueNow(this.#situation()).some((each) => isSameTask(taskOf(each), task))),
+      );
+    }
+    this.#verifyIfIdle();
+    await this.#afterBackup();
+    await this.#deleted.look(
+      repositories.map(({ name, folder }) => ({ folder, users: this.#repositories.usersOf(name).uuids })),
+    );
+  }
+
+  /** Starts what admins request at once, even while `look` still waits for a repository that hangs. */
+  async takeRequests(): Promise<void> {
+    if (await this.#readSettings()) await this.#takeRequests();
+  }
+
+  cancel(id: string): void {
+    this.#tasks.cancel(id);
+  }
+
+  /** Resolves when this host runs no backup task any more. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    await this.#tasks.stop();
+  }
+
+  /**
+   * Copies the disks of VMs that still run from a restore point, whether they were started here or came from
+   * another host.
+   */
+  async #lookAtRestores(): Promise<void> {
+    const at = this.#host.clock.elapsed();
+    const vms = await ownVms(this.#host);
+    this.#vms = vms;
+    this.#vmsAt = at;
+    const { repositories } = this.#settings;
+    for (const open of this.#restores.due({ vms, at }, repositories, (name) =>
+      this.#repositories.usersOf(name),
+    )) {
+      const { vm, folder } = open;
+      const repository =
+        repositories.find((each) => folderOfPlace(each.folder) === folderOfPlace(folder))?.name ?? folder;
+      const task = { kind: 'finish-restore' as const, vm: { uuid: vm.uuid, name: vm.name }, repository };
+      if (this.#tasks.has(task)) continue;
+      this.#begin(task, this.#works.finishRestore(open, this.#restores));
+    }
+  }
+
+  #begin(task: Parameters<Tasks['add']>[0], work: TaskWork): void {
+    void this.#tasks.add(task, work).then(() => this.#afterBackup());
+  }
+
+  #verifyIfIdle(): void {
+    if (!this.#tasks.isIdle) return;
+    const now = this.#host.clock.elapsed();
+    const keyOf = ({ job, vm }: Due): string => `${job.repository}/${vm.uuid}`;
+    const knownOf = ({ job, vm }: Due): Known => this.#memory.known(job.repository, vm.uuid);
+    const due = verificationDue(this.#situation(), (each) => {
+      const tried = this.#verifications.get(keyOf(each));
+      const { last, verifiedAt } = knownOf(each);
+      const hasFailed = tried !== undefined && tried.before === verifiedAt && now - tried.at < verifyAgainMs;
+      return this.#repositories.isUsable(each.job.repository) && last !== undefined && !hasFailed;
+    });
+    const { last, verifiedAt: before } = due === undefined ? {} : knownOf(due);
+    if (due === undefined || last === undefined) return;
+    const { vm, job } = due;
+    this.#verifications.set(keyOf(due), { at: now, before });
+    const task = { kind: 'verify' as const, vm, repository: job.repository };
+    this.#begin(task, this.#works.verifyWeekly(vm, job.repository, last.name));
+    if (job.verify === 'boot')
+      this.#begin({ ...task, kind: 'test-boot' }, this.#works.testBoot(vm, job.repository, last.name));
+  }
+
+  #due(): ReturnType<typeof dueNow> {
+    const isUsable = (name: string): boolean => this.#repositories.isUsable(name);
+    return dueNow(this.#situation()).filter(
+      (due) =>
+        isUsable(due.job.repository) &&
+        isUsable(due.job.from ?? due.job.repository) &&
+        !this.#tasks.has(taskOf(due)),
+    );
+  }
+
+  #situation(): Parameters<typeof dueNow>[0] {
+    return {
+      settings: this.#settings,
+      vms: this.#vms,
+      known: (repository, uuid) => this.#memory.known(repository, uuid),
+      now: this.#host.clock.now(),
+    };
+  }
+
+  /** False while the cluster engine is down: we then cannot know which other host looks after these VMs. */
+  async #readSettings(): Promise<boolean> {
+    try {
+      this.#self = await nodeNameOf(this.#host);
+      this.#settings = (await readBackupSettings(this.#host)).settings;
+      return !this.#stopped;
+    } catch (error) {
+      if (toErrorInfo(error).kind !== 'unreachable') throw error;
+      return false;
+    }
+  }
+
+  /** Two calls at once would begin each request twice. */
+  readonly #takeRequests = coalesce(async () => {
+    const asked = await readRequests(this.#host);
+    await this.#learnRepositories(asked.map(({ request }) => request.repository));
+    // The next agent takes them.
+    if (this.#stopped) return;
+    const known = new Set(this.#tasks.all().map(({ id }) => id));
+    for (const { id, request, by } of asked.filter((each) => !known.has(each.id))) {
+      const { kind, vm, repository } = request;
+      const ended = this.#tasks.add({ kind, vm, repository, by }, this.#works.of(request), id);
+      void ended.then(async () => {
+        // If libvirt does not answer, the next `look` does it.
+        if (kind === 'restore' && !this.#stopped) await this.#lookAtRestores().catch(() => undefined);
+        await this.#afterBackup();
+      });
+    }
+    // From then on, the next agent knows these tasks. It must not begin a restore again.
+    await this.#show();
+    for (const { id } of asked) await dropRequest(this.#host, id);
+  });
+
+  /**
+   * An admin may have added a repository on another host just before the request. This host then learns of it a
+   * moment later.
+   */
+  async #learnRepositories(names: readonly string[]): Promise<void> {
+    const isKnown = (name: string): boolean =>
+      this.#settings.repositories.some((repository) => repository.name === name);
+    for (let attempt = 0; attempt < 5 && !this.#stopped && !names.every(isKnown); attempt++) {
+      if (attempt > 0) await this.#host.clock.sleep(1000);
+      await this.#readSettings();
+    }
+  }
+
+  /** Updates the consoles, and notifies admins if needed. */
+  async #afterBackup(): Promise<void> {
+    await this.#show();
+    const here = this.#vms.map(({ uuid }) => uuid);
+    await this.#news.tell(this.#self, { here, vms: this.#shown().vms, damaged: this.#damagedVms() });
+  }
+
+  #show(): Promise<void> {
+    return this.#display.show(this.#shown());
+  }
+
+  #shown(): ShownBackups {
+    const vms = backupStatuses(this.#situation()).map((vm) => this.#repositories.explained(vm));
+    const repositories = this.#repositories.views(this.#settings.repositories, (id) =>
+      this.#memory.usesOf(id),
+    );
+    return {
+      ...{ repositories, vms },
+      tasks: this.#tasks.all(),
+      problems: [
+        ...backupProblems(this.#self, vms, repositories),
+        ...this.#restores.problems(this.#self),
+        ...this.#damagedVms().map(({ name, damage }) => runsDamaged(this.#self, name, damage)),
+      ],
+    };
+  }
+
+  #damagedVms(): DamagedVm[] {
+    return this.#vms.flatMap(({ uuid, name, damage }) =>
+      damage === undefined ? [] : [{ uuid, name, damage }],
+    );
+  }
+}
+
+const taskOf = ({ job, vm }: Due): { kind: 'back-up' | 'copy'; vm: BackedUpVm; repository: string } => ({
+  kind: job.from === undefined ? 'back-up' : 'copy',
+  vm,
+  repository: job.repository,
+});
+
+type TaskOfVm = ReturnType<typeof taskOf>;
+const isSameTask = (one: TaskOfVm, other: TaskOfVm): boolean =>
+  one.kind === other.kind && one.vm.uuid === other.vm.uuid && one.repository === other.repository;

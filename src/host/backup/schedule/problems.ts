@@ -1,0 +1,147 @@
+import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.ts';
+import { shownPlace } from '../../../contract/backups/machinePlace.ts';
+import type { Finding } from '../../../contract/finding.ts';
+
+/** Failed backups are retried, so admins are notified only after this many failures. */
+const toleratedFailures = 3;
+const namedVms = 5;
+const shortDays = 7;
+
+const isMissing = ({ failures, late }: VmBackup): boolean => failures >= toleratedFailures || late;
+
+/** Why the backups of a VM need an admin's attention. Empty if they do not. */
+export const concernsOf = (vm: VmBackup): ('missing' | 'damaged' | 'does-not-boot')[] => [
+  ...(isMissing(vm) ? (['missing'] as const) : []),
+  ...(vm.damage === undefined ? [] : (['damaged'] as const)),
+  ...(vm.bootFailure === undefined ? [] : (['does-not-boot'] as const)),
+];
+
+/** What is wrong with the backups of one host. Pure. */
+export function backupProblems(
+  host: string,
+  vms: readonly VmBackup[],
+  repositories: readonly RepositoryView[],
+): Finding[] {
+  const missing = vms.filter((vm) => isMissing(vm) && vm.damage === undefined);
+  return [
+    ...notBackedUp(
+      host,
+      missing.filter(({ from }) => from === undefined),
+    ),
+    ...notCopied(
+      host,
+      missing.filter(({ from }) => from !== undefined),
+    ),
+    ...vms.flatMap(({ name, damage }) => (damage === undefined ? [] : [damaged(host, name, damage)])),
+    ...vms.flatMap(({ name, bootFailure }) =>
+      bootFailure === undefined ? [] : [doesNotBoot(host, name, bootFailure)],
+    ),
+    ...repositories.flatMap((repository) => [
+      ...unusable(host, repository),
+      ...(repository.error === undefined ? fullSoon(repository) : []),
+    ]),
+  ];
+}
+
+const errorOf = (vms: readonly VmBackup[]): VmBackup['error'] =>
+  vms.find((vm) => vm.error !== undefined)?.error;
+
+function namesOf(vms: readonly VmBackup[]): string {
+  const names = [...new Set(vms.map(({ name }) => name))];
+  const more = names.length > namedVms ? ` and ${names.length - namedVms} more` : '';
+  return `${names.slice(0, namedVms).join(', ')}${more}`;
+}
+
+function notBackedUp(host: string, vms: readonly VmBackup[]): Finding[] {
+  if (vms.length === 0) return [];
+  const error = errorOf(vms);
+  return [
+    {
+      id: 'vms-not-backed-up',
+      severity: 'error',
+      host,
+      title: `${namesOf(vms)}: there is no recent backup`,
+      cause: error === undefined ? 'Backups take longer than their schedule allows.' : error.message,
+      remedy: error?.remedy ?? 'Back up less often, or with a higher limit: see Backups.',
+    },
+  ];
+}
+
+function notCopied(host: string, vms: readonly VmBackup[]): Finding[] {
+  const [first] = vms;
+  if (first === undefined) return [];
+  const error = errorOf(vms);
+  return [
+    {
+      id: 'restore-points-not-copied',
+      severity: 'warning',
+      host,
+      title: `${namesOf(vms)}: restore points are not copied to ${first.repository}`,
+      cause: error?.message ?? 'Copies take longer than their schedule allows.',
+      remedy: error?.remedy ?? 'Copy less often, or with a higher limit: see Backups.',
+    },
+  ];
+}
+
+const damaged = (host: string, name: string, cause: string): Finding => ({
+  id: 'backup-damaged',
+  severity: 'error',
+  host,
+  subject: name,
+  title: `The latest restore point of ${name} is damaged`,
+  cause,
+  remedy: `Back up ${name} now: the new backup reuses nothing that is damaged. Then check the disks of the repository.`,
+});
+
+/** `cause`: what is wrong with the restore point that the VM was started from. */
+export const runsDamaged = (host: string, name: string, cause: string): Finding => ({
+  id: 'vm-runs-with-damaged-data',
+  severity: 'error',
+  host,
+  subject: name,
+  title: `${name} runs with damaged data`,
+  cause: `It was started directly from a restore point, which was damaged: ${cause}`,
+  remedy: `Roll ${name} back to another restore point. If you have repaired it yourself, acknowledge this problem.`,
+});
+
+const doesNotBoot = (host: string, name: string, cause: string): Finding => ({
+  id: 'backup-does-not-boot',
+  severity: 'warning',
+  host,
+  subject: name,
+  title: `${name} does not boot from its restore point`,
+  cause,
+  remedy:
+    'Look at its screen, beside the restore point. The VM itself may not boot any more: test an earlier one too.',
+});
+
+function unusable(host: string, { name, error }: RepositoryView): Finding[] {
+  if (error === undefined) return [];
+  return [
+    {
+      id: 'backup-repository-unusable',
+      severity: 'warning',
+      host,
+      subject: name,
+      title: `${host} cannot use the backup repository ${name}`,
+      cause: error.message,
+      remedy: error.remedy ?? 'Check that it is mounted on this host.',
+    },
+  ];
+}
+
+/** Has no `host`, so that all hosts that see the repository report one and the same problem. */
+function fullSoon({ name, folder, free = 0, perDay = 0 }: RepositoryView): Finding[] {
+  if (perDay === 0 || free > shortDays * perDay) return [];
+  const days = Math.floor(free / perDay);
+  return [
+    {
+      id: 'backup-repository-full-soon',
+      severity: 'warning',
+      subject: name,
+      title: `The backup repository ${name} will be full in ${days < 1 ? 'less than a day' : `about ${days} ${days === 1 ? 'day' : 'days'}`}`,
+      cause: `${shownPlace(folder)} has less free space than a week of backups needs.`,
+      remedy: 'Add space, or keep fewer restore points.',
+    },
+  ];
+}

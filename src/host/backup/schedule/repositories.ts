@@ -1,0 +1,114 @@
+import type {
+  BackupSettings,
+  RepositoryUse,
+  RepositoryView,
+  VmBackup,
+} from '../../../contract/backups/backup.ts';
+import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
+import type { Host } from '../../host.ts';
+import { growthPerDay } from './use.ts';
+
+/** How long the result of a look at a repository stays valid. */
+const surveyValidMs = 10 * 60_000;
+
+const movingMs = 60_000;
+/** A server may be off for a night's maintenance. */
+const toleratedMs = 6 * 60 * 60_000;
+
+interface Look {
+  folder: string;
+  /** By `clock.elapsed`, like `failingSince`. */
+  at: number;
+  survey?: RepositorySurvey;
+  error?: ErrorInfo;
+  failingSince?: number;
+}
+
+export interface UsersOfPoints {
+  uuids: readonly string[];
+  /** When the look began, by `clock.elapsed`. */
+  at: number;
+}
+
+/** The repositories of the settings, as this host sees them. */
+export class Repositories {
+  readonly #host: Host;
+  readonly #looks = new Map<string, Look>();
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /**
+   * Looks at repositories whose last result is missing or too old. Calls `onSurvey` for each that can be
+   * used. `since`: when this look began, by `clock.elapsed`. `newerThan`: looks that began before this are too old.
+   */
+  async look(
+    repositories: BackupSettings['repositories'],
+    onSurvey: (name: string, survey: RepositorySurvey, since: number) => Promise<void>,
+    newerThan = this.#host.clock.elapsed() - surveyValidMs,
+  ): Promise<void> {
+    const now = this.#host.clock.elapsed();
+    const old = repositories.filter(({ name, folder }) => {
+      const look = this.#looks.get(name);
+      // A backup disk that is moving to another host is back soon.
+      const isMoving = look?.error?.kind === 'unreachable';
+      const oldest = isMoving ? Math.max(newerThan, now - movingMs) : newerThan;
+      return look === undefined || look.folder !== folder || look.at < oldest;
+    });
+    await Promise.all(
+      old.map(async ({ name, folder }) => {
+        try {
+          const survey = await this.#host.backupWork.do('survey', { folder });
+          this.#looks.set(name, { folder, at: now, survey });
+          await onSurvey(name, survey, now);
+        } catch (error) {
+          const failingSince = this.#looks.get(name)?.failingSince ?? now;
+          this.#looks.set(name, { folder, at: now, error: toErrorInfo(error), failingSince });
+        }
+      }),
+    );
+  }
+
+  /** The VMs that ran from restore points in this repository when we last looked. */
+  usersOf(name: string): UsersOfPoints {
+    const look = this.#looks.get(name);
+    return { uuids: look?.survey?.users ?? [], at: look?.at ?? 0 };
+  }
+
+  isUsable(name: string): boolean {
+    return this.#looks.get(name)?.survey !== undefined;
+  }
+
+  /**
+   * Adds to a VM whose backup is late why it does not begin. After some hours the VM counts as late even if
+   * this host knows of no earlier backup: it may have taken the VM over.
+   */
+  explained(vm: VmBackup): VmBackup {
+    const { error, failingSince } =
+      [vm.repository, vm.from ?? vm.repository]
+        .map((name) => this.#looks.get(name))
+        .find((look) => look?.error !== undefined) ?? {};
+    if (vm.dueSince === undefined || error === undefined || failingSince === undefined) return vm;
+    const late = vm.late || this.#host.clock.elapsed() - failingSince > toleratedMs;
+    return late ? { ...vm, late, error } : vm;
+  }
+
+  /** `usesOf`: how full the repository with this ID was, day by day. */
+  views(
+    repositories: BackupSettings['repositories'],
+    usesOf: (id: string) => readonly RepositoryUse[],
+  ): RepositoryView[] {
+    return repositories.map(({ name, folder }) => {
+      const { survey, error } = this.#looks.get(name) ?? {};
+      if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
+      const { id, size, free, clones, perDay } = survey;
+      const use = usesOf(id);
+      return {
+        ...{ name, folder, id, size, free, clones },
+        ...{ perDay: growthPerDay(use) ?? perDay, use: [...use] },
+      };
+    });
+  }
+}

@@ -1,0 +1,289 @@
+import {
+  type BackupJob,
+  type BackupSettings,
+  defaultAtOnce,
+  type RepositorySettings,
+  type Retention,
+} from '../../../contract/backups/backup.ts';
+import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
+import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { widest } from '../../../contract/backups/retention.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { olderPointsDamagedMessage } from '../../notify/message.ts';
+import { notifyInBackground } from '../../notify/send.ts';
+import { type BackedUpVm, isChosen } from './due.ts';
+import type { BackupMemory } from './memory.ts';
+import type { OpenRestore, OpenRestores } from './openRestores.ts';
+import { type OwnVm, ownVms } from './ownVms.ts';
+import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
+import {
+  backedUpText,
+  copiedText,
+  doesNotBoot,
+  finishedText,
+  HasMoved,
+  IsRestored,
+  imagesText,
+  noCopies,
+  notDue,
+  restoredText,
+  verifiedText,
+} from './words.ts';
+
+const busyMs = 15_000;
+const busyTries = 20;
+/** Read limit in MiB per second, for a backup whose job sets none. */
+const defaultLimit = 100;
+
+interface Waiting {
+  vm: BackedUpVm;
+  /** Name of the repository to which the backup is written. */
+  repository: string;
+  signal: AbortSignal;
+  onProgress: (progress: TaskProgress) => void;
+  stepAside: StepAside;
+}
+
+/** The work of each kind of backup task. It uses the current settings, also after it has waited. */
+export class TaskFactory {
+  readonly #host: Host;
+  readonly #memory: BackupMemory;
+  readonly #settings: () => BackupSettings;
+
+  constructor(host: Host, memory: BackupMemory, settings: () => BackupSettings) {
+    this.#host = host;
+    this.#memory = memory;
+    this.#settings = settings;
+  }
+
+  /** `isDue`: for scheduled work, which may wait for hours until it begins. */
+  of(request: BackupRequest, isDue?: () => boolean): TaskWork {
+    const { vm, repository } = request;
+    switch (request.kind) {
+      case 'back-up':
+        return this.#backUp(vm, repository, isDue);
+      case 'copy':
+        return this.#copy(vm, repository, isDue);
+      case 'verify':
+        return this.#verify(vm, repository, request.point === undefined ? {} : { point: request.point });
+      case 'test-boot':
+        return this.testBoot(vm, repository, request.point);
+      case 'restore':
+        return async (signal, onProgress) => {
+          const { point, to } = request;
+          const params = { folder: this.#folderOf(repository), vm: vm.uuid, point, to };
+          const restored = await this.#host.backupWork.do('restore', params, { signal, onProgress });
+          const text = to.kind === 'images' ? imagesText : restoredText;
+          return text(restored, await nodeNameOf(this.#host));
+        };
+    }
+  }
+
+  /** Remembers whether the VM boots only if `point` is its latest one. */
+  testBoot(vm: BackedUpVm, repository: string, point: string): TaskWork {
+    return async (signal, onProgress) => {
+      const of = { folder: this.#folderOf(repository), vm: vm.uuid, point };
+      const { outcome, text } = await this.#host.backupWork.do('test-boot', of, { signal, onProgress });
+      const hasFailed = outcome === 'failed';
+      const isLast = point === this.#memory.known(repository, vm.uuid).last?.name;
+      if (isLast) await this.#memory.bootTested(repository, vm.uuid, hasFailed ? text : undefined);
+      if (!hasFailed) return text;
+      throw doesNotBoot(vm.name, text);
+    };
+  }
+
+  /** Verifies this point, the latest one, and the one whose last verification was longest ago. */
+  verifyWeekly(vm: BackedUpVm, repository: string, point: string): TaskWork {
+    return this.#verify(vm, repository, { point, andOldest: true });
+  }
+
+  finishRestore({ vm, folder }: OpenRestore, restores: OpenRestores): TaskWork {
+    return async (signal, onProgress) => {
+      const params = { folder, vm: vm.uuid };
+      const result = await restores.noting(vm, () =>
+        this.#host.backupWork.do('finish-restore', params, { signal, onProgress }),
+      );
+      return finishedText(vm.name, result);
+    };
+  }
+
+  /**
+   * `point`: undefined to verify all points of the VM. Remembers the result only of the latest one, even if there
+   * is a newer one at the end: a verification may take longer than the time between two backups.
+   */
+  #verify(
+    vm: BackedUpVm,
+    repository: string,
+    what: Pick<BackupWorkParams<'verify'>, 'point' | 'andOldest'>,
+  ): TaskWork {
+    const { point } = what;
+    const latest = (): string | undefined => this.#memory.known(repository, vm.uuid).last?.name;
+    return async (signal, onProgress) => {
+      const last = latest();
+      const params = { folder: this.#folderOf(repository), vm: vm.uuid, ...what };
+      const found = await this.#host.backupWork.do('verify', params, { signal, onProgress });
+      const damage = found.problems.find((each) => each.point === last)?.problem;
+      if (point === undefined || point === last)
+        await this.#memory.verified(repository, vm.uuid, { damage, isLatest: last === latest() });
+      const older = found.problems.filter((each) => each.point !== last).map(({ problem }) => problem);
+      // Damage of the latest point stays on the Overview. An admin may never look at the result of this task.
+      if (what.andOldest === true && older.length > 0)
+        notifyInBackground(this.#host, olderPointsDamagedMessage(vm.name, repository, older));
+      return verifiedText(found);
+    };
+  }
+
+  #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
+    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+      const waiting = { vm, repository, signal, onProgress, stepAside };
+      const result = await this.#onceNotBusy(waiting, async () => {
+        const { runsFrom } = await this.#mustBeDue(vm, isDue);
+        if (runsFrom !== undefined) throw new IsRestored(vm.name);
+        const jobs = this.#jobsOf(vm, repository);
+        const { limit } = jobs.find(({ from }) => from === undefined) ?? {};
+        const to = this.#repository(repository);
+        const params = {
+          ...{ folder: to.folder, vm: vm.uuid, ...limitsOf(to, limit) },
+          ...(jobs.length === 0 ? {} : { retention: retentionOf(jobs) }),
+        };
+        return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
+      });
+      await this.#memory.succeeded(repository, vm.uuid, { last: result.point, points: result.points });
+      return backedUpText(result);
+    });
+  }
+
+  /**
+   * The VM may have moved while its task waited, or the move may be why it was busy. What is here is then an old copy.
+   */
+  async #mustBeDue({ uuid, name }: BackedUpVm, isDue?: () => boolean): Promise<OwnVm> {
+    const vm = (await ownVms(this.#host)).find((each) => each.uuid === uuid);
+    if (vm === undefined) throw new HasMoved(name);
+    if (isDue?.() === false) throw notDue(name);
+    return vm;
+  }
+
+  #copy(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
+    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+      const waiting = { vm, repository, signal, onProgress, stepAside };
+      const result = await this.#onceNotBusy(waiting, async () => {
+        // Its new host makes the copy then, and may have begun.
+        if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
+        const jobs = this.#jobsOf(vm, repository);
+        const { from, limit } = jobs.find((job) => job.from !== undefined) ?? {};
+        if (from === undefined) throw noCopies(vm.name, repository);
+        const to = this.#repository(repository);
+        const params = {
+          ...{ folder: this.#folderOf(from), vm: vm.uuid, toFolder: to.folder, ...limitsOf(to, limit) },
+          retention: retentionOf(jobs),
+        };
+        return await this.#host.backupWork.do('copy', params, { signal, onProgress });
+      });
+      const { point: last, points } = result;
+      await this.#memory.succeeded(repository, vm.uuid, { last, points, copiedAt: this.#host.clock.now() });
+      return copiedText(result);
+    });
+  }
+
+  /** Wraps `work` so that a failure, and its reason, is remembered for this VM and repository. */
+  #noting({ uuid }: BackedUpVm, repository: string, work: TaskWork): TaskWork {
+    return async (...given) => {
+      try {
+        return await work(...given);
+      } catch (error) {
+        const info = toErrorInfo(error);
+        if (info.kind !== 'cancelled')
+          await this.#memory.failed(repository, uuid, info, info.kind !== 'busy');
+        throw error;
+      }
+    };
+  }
+
+  /**
+   * Retries `work` while a failover or a migration takes precedence, or while enough other backups are written to
+   * the repository. Rejects with `busy` if the former takes too long.
+   */
+  async #onceNotBusy<T>(waiting: Waiting, work: () => Promise<T>): Promise<T> {
+    let hasWaited = false;
+    try {
+      for (let tries = 1; ; tries++) {
+        try {
+          return await work();
+        } catch (error) {
+          const { kind, message } = toErrorInfo(error);
+          if (kind !== 'busy' || error instanceof IsRestored) throw error;
+          hasWaited = true;
+          if (tries === busyTries) throw error;
+          waiting.onProgress({ waitsFor: message });
+          await this.#untilItsTurn(waiting);
+        }
+      }
+    } catch (error) {
+      // Its place would hold up others for minutes. If the VM has moved, its new host has taken the place over.
+      if (hasWaited && !(error instanceof HasMoved)) await this.#leaveQueue(waiting);
+      throw error;
+    }
+  }
+
+  async #untilItsTurn(waiting: Waiting): Promise<void> {
+    const pause = (): Promise<void> => this.#host.clock.sleep(busyMs, waiting.signal);
+    await pause();
+    if (!(await this.#isQueued(waiting))) return;
+    await waiting.stepAside(async () => {
+      do await pause();
+      while (await this.#isQueued(waiting));
+    });
+  }
+
+  /** Never rejects: without it, the place expires. */
+  async #leaveQueue({ vm, repository }: Waiting): Promise<void> {
+    try {
+      const params = { folder: this.#folderOf(repository), vm: vm.uuid };
+      await this.#host.backupWork.do('leave-queue', params);
+    } catch (error) {
+      this.#host.log.info({ error, vm: vm.name }, 'a backup keeps its place in the queue for some minutes');
+    }
+  }
+
+  /** True while enough other backups to the repository come first. */
+  async #isQueued({ vm, repository }: Waiting): Promise<boolean> {
+    const { folder, atOnce = defaultAtOnce } = this.#repository(repository);
+    try {
+      return (await this.#host.backupWork.do('queue', { folder, vm: vm.uuid })).ahead >= atOnce;
+    } catch {
+      // The backups that come first may have slowed it down. If it is something else, the next attempt reports it.
+      return false;
+    }
+  }
+
+  #jobsOf(vm: BackedUpVm, repository: string): BackupJob[] {
+    return this.#settings().jobs.filter((job) => job.repository === repository && isChosen(job.vms, vm));
+  }
+
+  #folderOf(repository: string): string {
+    return this.#repository(repository).folder;
+  }
+
+  /** Throws `not-found` if it was removed from the settings. */
+  #repository(repository: string): RepositorySettings {
+    const found = this.#settings().repositories.find(({ name }) => name === repository);
+    if (found !== undefined) return found;
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `There is no backup repository ${repository} any more.`,
+      remedy: 'Look at the repositories under Backups.',
+    });
+  }
+}
+
+const retentionOf = (jobs: readonly BackupJob[]): Retention => widest(jobs.map(({ retention }) => retention));
+
+/** `limit`: that of the job. Each backup gets an equal share of the rate that the repository allows. */
+function limitsOf(
+  { atOnce = defaultAtOnce, limit: together = 0 }: RepositorySettings,
+  limit = defaultLimit,
+): { limit: number; atOnce: number } {
+  const limits = [limit, Math.ceil(together / atOnce)].filter((rate) => rate > 0);
+  return { limit: limits.length === 0 ? 0 : Math.min(...limits), atOnce };
+}

@@ -1,0 +1,205 @@
+import { randomUUID } from 'node:crypto';
+import type { BackupTask } from '../../../contract/backups/backup.ts';
+import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
+import type { Clock } from '../../ports/clock.ts';
+
+/** `waitsFor`: why the task does not make progress now. */
+export type TaskProgress = WorkProgress | { waitsFor: string };
+
+/**
+ * Lets tasks for other repositories run during `wait`. Resolves when none of them runs any more. Rejects if `wait`
+ * does, or if the task is cancelled.
+ */
+export type StepAside = (wait: () => Promise<void>) => Promise<void>;
+
+/** Does the work of a task. Resolves with its result as a sentence. */
+export type TaskWork = (
+  signal: AbortSignal,
+  onProgress: (progress: TaskProgress) => void,
+  stepAside: StepAside,
+) => Promise<string>;
+
+export interface TasksOptions {
+  clock: Clock;
+  /** Called on every change. `progress`: only the progress of a task has changed. */
+  onChange: (what: 'tasks' | 'progress') => void;
+}
+
+type NewTask = Pick<BackupTask, 'kind' | 'vm' | 'repository' | 'by'>;
+
+interface Entry {
+  task: BackupTask;
+  work: TaskWork;
+  stop: AbortController;
+  over: Promise<void>;
+  ended: () => void;
+  /** Present while it only waits and holds up no other repository. `goOn`: called when it may continue. */
+  aside?: { goOn?: () => void };
+}
+
+const lanes: readonly (readonly BackupTask['kind'][])[] = [
+  ['back-up'],
+  ['copy'],
+  ['verify', 'test-boot'],
+  ['restore'],
+  ['finish-restore'],
+];
+/** Number of ended tasks to keep. */
+const keptTasks = 30;
+const rateMs = 5000;
+
+/**
+ * The backup tasks of this host. Those of one kind run one at a time to spare the guests. While one waits for a busy
+ * repository, those for other repositories run. Verifications run beside backups, since an admin may wait for one,
+ * and so do copies, since other storage may be slow to reach. A restore waits for neither: a VM may be down until it
+ * is done. Copying the disks of a VM that runs from its restore point waits for nothing.
+ */
+export class Tasks {
+  readonly #options: TasksOptions;
+  readonly #entries: Entry[] = [];
+  /** Newest first. */
+  #ended: BackupTask[];
+
+  /** `before`: tasks of the previous agent. Those it did not finish count as interrupted. */
+  constructor(options: TasksOptions, before: readonly BackupTask[]) {
+    this.#options = options;
+    const now = options.clock.now();
+    this.#ended = before.map((task) => (task.endedAt === undefined ? interrupted(task, now) : task));
+  }
+
+  /** Waiting and running tasks, then the last that ended. Newest first. */
+  all(): BackupTask[] {
+    return [...this.#entries.map(({ task }) => task).reverse(), ...this.#ended];
+  }
+
+  get isIdle(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** True if such a task is waiting or running. */
+  has({ kind, vm, repository }: Pick<BackupTask, 'kind' | 'vm' | 'repository'>): boolean {
+    return this.#entries.some(
+      ({ task }) => task.kind === kind && task.vm.uuid === vm.uuid && task.repository === repository,
+    );
+  }
+
+  /** Resolves when the task has ended, whatever its outcome. Pass an `id` to be able to cancel it. */
+  add(task: NewTask, work: TaskWork, id: string = randomUUID()): Promise<void> {
+    const askedAt = this.#options.clock.now();
+    let ended = (): void => undefined;
+    const over = new Promise<void>((resolve) => {
+      ended = resolve;
+    });
+    const entry = { ...task, id, state: 'waiting' as const, askedAt };
+    this.#entries.push({ task: entry, work, stop: new AbortController(), over, ended });
+    this.#options.onChange('tasks');
+    this.#begin();
+    return over;
+  }
+
+  /** Does nothing if the task has ended. */
+  cancel(id: string): void {
+    const entry = this.#entries.find(({ task }) => task.id === id);
+    if (entry === undefined) return;
+    if (entry.task.state === 'waiting') this.#end(entry, { state: 'cancelled' });
+    else entry.stop.abort();
+  }
+
+  /** Resolves when no task is running any more. */
+  async stop(): Promise<void> {
+    const entries = [...this.#entries];
+    for (const { task } of [...entries].reverse()) this.cancel(task.id);
+    await Promise.all(entries.map(({ over }) => over));
+  }
+
+  #begin(): void {
+    for (const kinds of lanes) {
+      const lane = this.#entries.filter(({ task }) => kinds.includes(task.kind));
+      if (lane.some(({ task, aside }) => task.state === 'running' && aside === undefined)) continue;
+      const back = lane.find(({ aside }) => aside?.goOn !== undefined);
+      if (back !== undefined) {
+        const goOn = back.aside?.goOn;
+        delete back.aside;
+        goOn?.();
+        continue;
+      }
+      const busy = lane.flatMap(({ task, aside }) => (aside === undefined ? [] : [task.repository]));
+      const next = lane.find(({ task }) => task.state === 'waiting' && !busy.includes(task.repository));
+      if (next !== undefined) void this.#run(next);
+    }
+  }
+
+  async #stepAside(entry: Entry, wait: () => Promise<void>): Promise<void> {
+    const { signal } = entry.stop;
+    const aside: Entry['aside'] = {};
+    entry.aside = aside;
+    this.#begin();
+    await wait();
+    await new Promise<void>((resolve, reject) => {
+      aside.goOn = resolve;
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+      if (signal.aborted) reject(signal.reason as Error);
+      else this.#begin();
+    });
+  }
+
+  async #run(entry: Entry): Promise<void> {
+    const { clock, onChange } = this.#options;
+    Object.assign(entry.task, { state: 'running', startedAt: clock.now() });
+    onChange('tasks');
+    let counted = { at: clock.elapsed(), read: 0 };
+    const onProgress = (progress: TaskProgress): void => {
+      if ('waitsFor' in progress) {
+        entry.task.waitsFor = progress.waitsFor;
+        onChange('tasks');
+        return;
+      }
+      const { share, read } = progress;
+      delete entry.task.waitsFor;
+      entry.task.share = share;
+      const spent = clock.elapsed() - counted.at;
+      if (spent >= rateMs) {
+        entry.task.rate = Math.round(((read - counted.read) / spent) * 1000);
+        counted = { at: clock.elapsed(), read };
+      }
+      onChange('progress');
+    };
+    const stepAside: StepAside = (wait) => this.#stepAside(entry, wait);
+    try {
+      this.#end(entry, { state: 'done', result: await entry.work(entry.stop.signal, onProgress, stepAside) });
+    } catch (error) {
+      const info = toErrorInfo(error);
+      const isCancelled = entry.stop.signal.aborted || info.kind === 'cancelled';
+      const why = entry.stop.signal.aborted ? {} : { error: info };
+      this.#end(entry, { state: isCancelled ? 'cancelled' : 'failed', ...why });
+    }
+  }
+
+  #end(entry: Entry, outcome: Pick<BackupTask, 'state' | 'result' | 'error'>): void {
+    this.#entries.splice(this.#entries.indexOf(entry), 1);
+    const ended = { ...withoutProgress(entry.task), ...outcome, endedAt: this.#options.clock.now() };
+    this.#ended = [ended, ...this.#ended].slice(0, keptTasks);
+    this.#options.onChange('tasks');
+    entry.ended();
+    this.#begin();
+  }
+}
+
+const withoutProgress = ({
+  share: _share,
+  rate: _rate,
+  waitsFor: _waitsFor,
+  ...task
+}: BackupTask): BackupTask => task;
+
+const interrupted = (task: BackupTask, now: number): BackupTask => ({
+  ...withoutProgress(task),
+  state: 'failed',
+  endedAt: now,
+  error: {
+    kind: 'tool-failed',
+    message: 'It was interrupted: the agent of this host was restarted.',
+    remedy: 'Start it again. A backup that was due is repeated automatically.',
+  },
+});

@@ -1,0 +1,101 @@
+import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+
+const mib = 2 ** 20;
+const size = (bytes: number): string =>
+  bytes < 10_000 * mib ? `${(bytes / mib).toFixed(1)} MiB` : `${(bytes / 1024 / mib).toFixed(1)} GiB`;
+const points = (count: number): string => `${count} restore ${count === 1 ? 'point' : 'points'}`;
+
+/** The result of a task as text; the functions below do the same for other tasks. */
+export const backedUpText = ({
+  point,
+  read,
+  deleted,
+  notDeleted,
+}: Omit<BackupWorkResult<'back-up'>, 'points'>): string =>
+  [
+    `${size(read)} read, ${size(point.stored)} stored.`,
+    ...(deleted === 0 ? [] : [`${points(deleted)} deleted, as the job says.`]),
+    ...(notDeleted === undefined ? [] : [`Old restore points could not be deleted: ${notDeleted}`]),
+  ].join(' ');
+
+export const copiedText = ({ made, ...result }: BackupWorkResult<'copy'>): string =>
+  made ? backedUpText(result) : 'The latest restore point was there already.';
+
+/** Throws `storage` if a restore point is damaged. */
+export function verifiedText({ points: count, problems }: BackupWorkResult<'verify'>): string {
+  const [first] = problems;
+  if (first === undefined) return `All blocks of ${points(count)} are what was backed up.`;
+  throw new MinimeError({
+    kind: 'storage',
+    message: first.problem,
+    ...(problems.length === 1 ? {} : { details: problems.map(({ problem }) => problem).join('\n') }),
+    remedy: 'The other restore points can be used. The next backup reuses nothing that is damaged.',
+  });
+}
+
+/** Throws `storage` if the VM got data that differs from the backup. */
+export function finishedText(
+  name: string,
+  { points: verified, problems }: BackupWorkResult<'finish-restore'>,
+): string {
+  const [first] = problems;
+  // If an earlier attempt has verified the restore points, its result still counts.
+  if (first === undefined)
+    return `${name} has all its data on its own disks${verified === 0 ? '' : ', and they are what was backed up'}.`;
+  throw new MinimeError({
+    kind: 'storage',
+    message: `${name} runs with damaged data: ${first}`,
+    ...(problems.length === 1 ? {} : { details: problems.join('\n') }),
+    remedy: `Restore ${name} from another restore point.`,
+  });
+}
+
+export const restoredText = ({ vm, started, replaced }: BackupWorkResult<'restore'>, host: string): string =>
+  [
+    `${vm.name} is restored on ${host}${started ? ' and runs' : ''}.`,
+    ...(replaced.length === 0 ? [] : [`Its former disks are still there: ${replaced.join(', ')}.`]),
+  ].join(' ');
+
+export const imagesText = ({ vm, disks }: BackupWorkResult<'restore'>, host: string): string =>
+  `The disks of ${vm.name} are restored on ${host} as ${disks.join(', ')}.`;
+
+export const doesNotBoot = (name: string, text: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${name} does not boot from this restore point. ${text}`,
+    remedy:
+      'Look at its screen, beside the restore point. Test an earlier one too: the VM itself may not boot any more.',
+  });
+
+export const noCopies = (name: string, repository: string): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `No job copies restore points of ${name} to ${repository} any more.`,
+    remedy: 'Look at the jobs under Backups.',
+  });
+
+export const notDue = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'cancelled',
+    message: `${name} is not due any more: its job was changed, there is a newer restore point, or the latest start has passed.`,
+  });
+
+export class HasMoved extends MinimeError {
+  constructor(name: string) {
+    super({
+      kind: 'cancelled',
+      message: `${name} has moved to another host, which makes its scheduled backups.`,
+    });
+  }
+}
+
+/** That takes hours, in which the backups of other VMs must not wait. */
+export class IsRestored extends MinimeError {
+  constructor(name: string) {
+    super({
+      kind: 'busy',
+      message: `${name} still runs from its restore point. It is backed up once its disks are copied.`,
+    });
+  }
+}

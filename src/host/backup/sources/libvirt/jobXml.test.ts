@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { domain } from '../../testing/domain.ts';
+import { backupXml, checkpointXml, disksOf, withSameImage } from './jobXml.ts';
+
+describe('a backup job', () => {
+  it('covers the disks of a VM, and requests changes where they are tracked', () => {
+    const disks = disksOf(domain);
+    expect(disks).toEqual([
+      {
+        target: 'vda',
+        format: 'raw',
+        path: '',
+        device: '/dev/vg/web',
+        image: '/dev/vg/web',
+        canTrack: false,
+      },
+      {
+        target: 'vdb',
+        format: 'qcow2',
+        path: '/srv/a & b.qcow2',
+        device: '',
+        image: '/srv/a & b.qcow2',
+        canTrack: true,
+      },
+    ]);
+    const since = { checkpoint: 'c1', targets: new Set(['vdb']) };
+    const xml = backupXml({ socket: '/s', scratch: (target) => `/x&y/${target}`, disks, since });
+    expect(xml).toBe(
+      '<domainbackup mode="pull"><incremental>c1</incremental><server transport="unix" socket="/s"></server><disks>' +
+        '<disk name="vda" backup="yes" type="file" exportname="vda" backupmode="full"><scratch file="/x&amp;y/vda"></scratch></disk>' +
+        '<disk name="vdb" backup="yes" type="file" exportname="vdb" exportbitmap="changes-vdb"><scratch file="/x&amp;y/vdb"></scratch></disk>' +
+        '</disks></domainbackup>',
+    );
+    expect(checkpointXml('c2', disks)).toContain(
+      '<disk name="vda" checkpoint="no"></disk><disk name="vdb" checkpoint="bitmap">',
+    );
+  });
+
+  it('uses changes only of disks that have the same image as when the last point was made', () => {
+    const [vda, vdb] = disksOf(domain);
+    if (vda === undefined || vdb === undefined) throw new Error('there are no disks');
+    const before = new Map([vda, vdb].map(({ target, image }) => [target, image]));
+    expect(withSameImage([vda, vdb], before)).toEqual([vda, vdb]);
+    const exchanged = [
+      { ...vda, target: 'vdb' },
+      { ...vdb, target: 'vda' },
+    ];
+    expect(withSameImage(exchanged, before)).toEqual([]);
+  });
+});

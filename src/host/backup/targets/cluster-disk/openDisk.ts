@@ -1,0 +1,63 @@
+import { formatDiskPlace, serveDiskCommand } from '../../../../contract/backups/backupDisk.ts';
+import type { Host } from '../../../host.ts';
+import { type OpenTransport, openProcess, routesToPeer, sshToPeer } from '../../../linux/ssh/ssh.ts';
+import type { Images } from '../../images/images.ts';
+import { keepOpen } from '../remote/keepOpen.ts';
+import { openWithin } from '../remote/openWithin.ts';
+import type { Repository } from '../repository/repository.ts';
+import { engineDown, failuresWith, notHeld, unknownDisk } from './failures.ts';
+import { holdsBackupDisk } from './holdsDisk.ts';
+import { openHeld } from './openHeld.ts';
+
+/** Backups transfer much data: a busy host may take longer to answer than we allow during a failover. */
+const patient = { ServerAliveInterval: '10', ServerAliveCountMax: '3' };
+
+/**
+ * Opens repositories on disks of the cluster by the name of the disk: locally, or through the host that holds
+ * the disk.
+ */
+export function openDisks(
+  host: Host,
+  images: Images,
+  open: OpenTransport = openProcess,
+): (name: string) => Promise<Repository> {
+  const reach = keepOpen<string>(
+    (name, onBroken) => connect(host, name, { open, onBroken }),
+    (name) => name,
+  );
+  return async (name) =>
+    (await holdsBackupDisk(host, name))
+      ? { ...(await openHeld(host, images, name)), name: formatDiskPlace(name) }
+      : await reach(name);
+}
+
+async function connect(
+  host: Host,
+  name: string,
+  { open, onBroken }: { open: OpenTransport; onBroken: () => void },
+): Promise<Repository> {
+  const holder = await holderOf(host, name);
+  const failures = failuresWith(name, holder);
+  let failed: unknown = failures.refusal('');
+  for (const way of routesToPeer(await host.config(), holder)) {
+    const transport = open([...sshToPeer(way, patient), serveDiskCommand(name)]);
+    try {
+      const options = { name: formatDiskPlace(name), failures, onBroken };
+      return await openWithin(transport, options);
+    } catch (error) {
+      // Another heartbeat network may work.
+      failed = error;
+    }
+  }
+  throw failed;
+}
+
+/** Name of the other host that has the disk mounted, according to the cluster engine. */
+async function holderOf(host: Host, name: string): Promise<string> {
+  const { engine, localNode, backupDisks } = await host.engine.state();
+  if (engine !== 'running') throw engineDown(name);
+  const disk = backupDisks.find((each) => each.name === name);
+  if (disk === undefined) throw unknownDisk(name);
+  if (disk.on === null || disk.on === localNode) throw notHeld(disk);
+  return disk.on;
+}

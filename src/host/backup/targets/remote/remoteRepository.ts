@@ -1,0 +1,67 @@
+import { hashBytes, isZero } from '../../images/blocks.ts';
+import type { Draft, DraftDisk, Repository } from '../repository/repository.ts';
+import type { RepositoryConnection } from './repositoryConnection.ts';
+
+/** A repository on another machine. `name`: shown to admins. */
+export async function openRemote(connection: RepositoryConnection, name: string): Promise<Repository> {
+  const { id, folder } = await connection.hello();
+  const ask = connection.ask.bind(connection);
+  return {
+    ...{ id, folder, name, isHere: false },
+    room: () => ask('room', {}),
+    tryWriting: async (bytes) => void (await ask('tryWriting', { bytes })),
+    vms: async () => (await ask('vms', {})).vms,
+    pointNames: async (uuid) => (await ask('pointNames', { uuid })).names,
+    read: async (at, file) => (await ask('read', { ...at, file })).bytes,
+    note: async (at, note, bytes) => {
+      await ask('note', { ...at, note, ...(bytes === null ? {} : { bytes }) });
+    },
+    remove: async (at) => void (await ask('remove', at)),
+    uses: async () => (await ask('uses', {})).uses,
+    noteUse: async (at, user) => (await ask('noteUse', { ...at, user })).isNew,
+    endUse: async (at, user) => void (await ask('endUse', { ...at, user })),
+    takeTurn: (uuid, writer) => ask('takeTurn', { uuid, writer }),
+    endTurn: async (uuid, writer) => void (await ask('endTurn', { uuid, writer })),
+    changes: async (lists, part) => (await ask('changes', { lists: [...lists], part })).changed,
+    verify: async (disk, { signal, onRead }) =>
+      void (await ask('verify', { disk }, { signal, onProgress: onRead })),
+    openDisk: async (stored) => {
+      const { disk, size } = await ask('disk.open', { disk: stored });
+      return {
+        size,
+        read: async (offset, length) => {
+          const { bytes } = await ask('disk.read', { disk, offset, length });
+          return bytes.length === 0 ? Buffer.alloc(length) : bytes;
+        },
+        hashes: async (first, count) => (await ask('disk.hashes', { disk, first, count })).bytes,
+        close: async () => void (await ask('disk.close', { disk })),
+      };
+    },
+    begin: async (uuid, { last, longestChain, signal }) => {
+      const { draft, bases } = await ask('draft.begin', { uuid, last: [...last], longestChain }, { signal });
+      return draftOf(ask, draft, new Map(bases.map(({ target, base }) => [target, base])));
+    },
+  };
+}
+
+const draftOf = (ask: RepositoryConnection['ask'], draft: number, bases: Draft['bases']): Draft => ({
+  bases,
+  disk: async (target, size): Promise<DraftDisk> => {
+    await ask('draft.disk', { draft, target, size });
+    return {
+      sink: {
+        hashes: async (first, count) => (await ask('draft.hashes', { draft, target, first, count })).bytes,
+        write: async (first, hashes, data) => {
+          const bytes = isZero(data) ? hashes : Buffer.concat([hashes, data]);
+          const count = hashes.length / hashBytes;
+          await ask('draft.write', { draft, target, first, count, length: data.length, bytes });
+        },
+      },
+      finish: () => ask('draft.finish', { draft, target }),
+    };
+  },
+  freeName: async (at) => (await ask('draft.freeName', { draft, at })).name,
+  add: async (path, bytes) => void (await ask('draft.add', { draft, path, bytes })),
+  publish: async (name) => void (await ask('draft.publish', { draft, name })),
+  abandon: async () => void (await ask('draft.abandon', { draft })),
+});

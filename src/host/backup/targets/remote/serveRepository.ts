@@ -1,0 +1,240 @@
+import { setMaxListeners } from 'node:events';
+import type { Readable } from 'node:stream';
+import { type CancellationToken, ResponseError } from 'vscode-jsonrpc/node';
+import { z } from 'zod';
+import { pointOfFile } from '../../../../contract/backups/pointPlace.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { boundedConnection } from '../../../util/boundedConnection.ts';
+import { hashBytes, isZero } from '../../images/blocks.ts';
+import type { ImageFile } from '../../images/image.ts';
+import type { DiskReader, Draft, DraftDisk, Repository, StoredDisk } from '../repository/repository.ts';
+import {
+  type CallParams,
+  type CallResult,
+  type Failure,
+  progressType,
+  REPOSITORY_PREAMBLE,
+  REPOSITORY_PROTOCOL,
+  type RepositoryCall,
+  repositoryCalls,
+} from './protocol.ts';
+import { withBytes } from './withBytes.ts';
+
+interface Context {
+  signal: AbortSignal;
+  onProgress: (bytes: number) => void;
+}
+
+type Handlers = {
+  [K in RepositoryCall]: (params: CallParams<K>, context: Context) => Promise<CallResult<K>>;
+};
+
+/** In the range that JSON-RPC reserves for servers. `data` holds the actual error. */
+const errorCode = -32_000;
+const progressToken = z.object({ progressToken: z.string().optional() });
+
+/**
+ * Serves a repository of this machine to a host until the input ends. Then removes every restore point that
+ * is not finished.
+ */
+export async function serveRepository(
+  open: () => Promise<Repository>,
+  input: Readable,
+  output: NodeJS.WritableStream,
+): Promise<void> {
+  const connection = boundedConnection(input, output, { codec: withBytes });
+  const session = new Session(open);
+  const handlers = session.handlers;
+  const gone = new AbortController();
+  // Each request listens until it ends, and a host sends many at a time.
+  setMaxListeners(0, gone.signal);
+  for (const name of Object.keys(repositoryCalls) as RepositoryCall[]) {
+    // Each handler takes what the schema of the same name returns.
+    const handle = handlers[name] as (params: unknown, context: Context) => Promise<unknown>;
+    connection.onRequest(name, async (given: unknown, token: CancellationToken) => {
+      const stop = new AbortController();
+      const end = (): void => stop.abort();
+      const cancellation = token.onCancellationRequested(end);
+      gone.signal.addEventListener('abort', end, { once: true });
+      try {
+        const params = repositoryCalls[name].params.safeParse(given);
+        if (!params.success) throw unclear(name);
+        const wanted = progressToken.parse(given).progressToken;
+        const onProgress = (bytes: number): void => {
+          if (wanted === undefined) return;
+          // The host may have disconnected, which ends this program in a moment.
+          connection.sendProgress(progressType, wanted, bytes).catch(() => undefined);
+        };
+        return await handle(params.data, { signal: stop.signal, onProgress });
+      } catch (error) {
+        return new ResponseError(errorCode, 'failed', failureOf(error));
+      } finally {
+        cancellation.dispose();
+        gone.signal.removeEventListener('abort', end);
+      }
+    });
+  }
+  const closed = new Promise<void>((resolve) => connection.onClose(resolve));
+  // If an answer cannot be delivered, this program must still clean up before it exits.
+  connection.onError(() => undefined);
+  output.on('error', () => undefined);
+  output.write(`${REPOSITORY_PREAMBLE}\n`);
+  connection.listen();
+  await closed;
+  gone.abort();
+  await session.end();
+  connection.dispose();
+}
+
+function failureOf(error: unknown): Failure {
+  const { code, path, message } = error as NodeJS.ErrnoException;
+  if (error instanceof MinimeError || typeof code !== 'string') return { info: toErrorInfo(error) };
+  return { system: { code, message, ...(path === undefined ? {} : { path }) } };
+}
+
+/** What one host has open. */
+class Session {
+  readonly #open: () => Promise<Repository>;
+  #repository: Promise<Repository> | undefined;
+  readonly #disks = new Map<number, DiskReader>();
+  readonly #drafts = new Map<number, Draft>();
+  /** Disks of drafts, keyed by draft and target. */
+  readonly #making = new Map<string, DraftDisk>();
+  #last = 0;
+
+  constructor(open: () => Promise<Repository>) {
+    this.#open = open;
+  }
+
+  async end(): Promise<void> {
+    for (const disk of this.#disks.values()) await disk.close().catch(() => undefined);
+    for (const draft of this.#drafts.values()) await draft.abandon().catch(() => undefined);
+  }
+
+  /** Opened at the first call, so that the host receives the error if this fails. */
+  #there(): Promise<Repository> {
+    this.#repository ??= this.#open();
+    return this.#repository;
+  }
+
+  get handlers(): Handlers {
+    const there = (): Promise<Repository> => this.#there();
+    return {
+      hello: async () => {
+        const { id, folder } = await there();
+        return { protocol: REPOSITORY_PROTOCOL, id, folder };
+      },
+      room: async () => await (await there()).room(),
+      tryWriting: async ({ bytes }) => done((await there()).tryWriting(bytes)),
+      vms: async () => ({ vms: await (await there()).vms() }),
+      pointNames: async ({ uuid }) => ({ names: await (await there()).pointNames(uuid) }),
+      read: async ({ file, ...at }) => ({ bytes: await (await there()).read(at, file) }),
+      note: async ({ note, bytes, ...at }) => done((await there()).note(at, note, bytes ?? null)),
+      remove: async (at) => done((await there()).remove(at)),
+      uses: async () => ({ uses: await (await there()).uses() }),
+      noteUse: async ({ user, ...at }) => ({ isNew: await (await there()).noteUse(at, user) }),
+      endUse: async ({ user, ...at }) => done((await there()).endUse(at, user)),
+      takeTurn: async ({ uuid, writer }) => await (await there()).takeTurn(uuid, writer),
+      endTurn: async ({ uuid, writer }) => done((await there()).endTurn(uuid, writer)),
+      changes: async ({ lists, part }) => {
+        const repository = await there();
+        for (const list of lists) mustBeOfPoint(repository, list);
+        return { changed: await repository.changes(lists, part) };
+      },
+      verify: async ({ disk }, { signal, onProgress }) => {
+        const repository = await there();
+        mustBeWithin(repository, disk);
+        return await done(repository.verify(disk, { signal, onRead: onProgress }));
+      },
+      'disk.open': async ({ disk }) => {
+        const repository = await there();
+        mustBeWithin(repository, disk);
+        const reader = await repository.openDisk(disk);
+        this.#disks.set(++this.#last, reader);
+        return { disk: this.#last, size: reader.size };
+      },
+      'disk.read': async ({ disk, offset, length }) => {
+        const bytes = await this.#disk(disk).read(offset, length);
+        return { bytes: isZero(bytes) ? Buffer.alloc(0) : bytes };
+      },
+      'disk.hashes': async ({ disk, first, count }) => ({
+        bytes: await this.#disk(disk).hashes(first, count),
+      }),
+      'disk.close': async ({ disk }) => {
+        const reader = this.#disk(disk);
+        this.#disks.delete(disk);
+        return await done(reader.close());
+      },
+      'draft.begin': async ({ uuid, last, longestChain }, { signal }) => {
+        const repository = await there();
+        for (const disk of last) mustBeWithin(repository, disk);
+        const draft = await repository.begin(uuid, { last, longestChain, signal });
+        this.#drafts.set(++this.#last, draft);
+        return { draft: this.#last, bases: [...draft.bases].map(([target, base]) => ({ target, base })) };
+      },
+      'draft.disk': async ({ draft, target, size }) => {
+        this.#making.set(`${draft} ${target}`, await this.#draft(draft).disk(target, size));
+        return {};
+      },
+      'draft.hashes': async ({ first, count, ...disk }) => ({
+        bytes: await this.#made(disk).sink.hashes(first, count),
+      }),
+      'draft.write': async ({ first, count, length, bytes, ...disk }) => {
+        const [hashes, blocks] = [bytes.subarray(0, count * hashBytes), bytes.subarray(count * hashBytes)];
+        const data = blocks.length === 0 ? Buffer.alloc(length) : blocks;
+        return await done(this.#made(disk).sink.write(first, hashes, data));
+      },
+      'draft.finish': async (disk) => await this.#made(disk).finish(),
+      'draft.freeName': async ({ draft, at }) => ({ name: await this.#draft(draft).freeName(at) }),
+      'draft.add': ({ draft, path, bytes }) => done(this.#draft(draft).add(path, bytes)),
+      'draft.publish': ({ draft, name }) => done(this.#draft(draft).publish(name)),
+      'draft.abandon': async ({ draft }) => {
+        const given = this.#draft(draft);
+        this.#drafts.delete(draft);
+        return await done(given.abandon());
+      },
+    };
+  }
+
+  #disk(disk: number): DiskReader {
+    return this.#disks.get(disk) ?? notOpen();
+  }
+
+  #draft(draft: number): Draft {
+    return this.#drafts.get(draft) ?? notOpen();
+  }
+
+  #made({ draft, target }: { draft: number; target: string }): DraftDisk {
+    return this.#making.get(`${draft} ${target}`) ?? notOpen();
+  }
+}
+
+async function done(work: Promise<unknown> | undefined): Promise<Record<string, never>> {
+  await work;
+  return {};
+}
+
+/** A host's key gives access to the repository, and to nothing else on this machine. */
+function mustBeWithin(repository: Repository, { image, hashes }: StoredDisk): void {
+  mustBeOfPoint(repository, hashes.path);
+  for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing)
+    mustBeOfPoint(repository, each.path);
+}
+
+function mustBeOfPoint({ folder }: Repository, path: string): void {
+  if (pointOfFile(path)?.repository === folder && !/\/\.\.?$/.test(path)) return;
+  throw new MinimeError({
+    kind: 'not-permitted',
+    message: `${path} belongs to no restore point in ${folder}.`,
+  });
+}
+
+const unclear = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'invalid-input',
+    message: `The parameters of ${name} are not what they should be.`,
+  });
+
+function notOpen(): never {
+  throw new MinimeError({ kind: 'conflict', message: 'Nothing like that is open in this connection.' });
+}

@@ -1,0 +1,116 @@
+import { statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
+import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
+import { diskSteps, temporaryFor, writeAtomically } from '../../../../util/atomicFile.ts';
+import { readdir, rm } from '../../../../util/files.ts';
+import { namesIn } from '../../../../util/filesIfThere.ts';
+import { openRegular } from '../../../../util/unfollowing.ts';
+import type { Images } from '../../../images/images.ts';
+import { changesBetween } from '../images/changes.ts';
+import { readHashes } from '../images/hashList.ts';
+import { readChecked } from '../images/readChecked.ts';
+import type { PointPlace } from '../points/manifest.ts';
+import type { DiskReader, Repository, StoredDisk } from '../repository.ts';
+import { FolderDraft } from './folderDraft.ts';
+import { removeFolder } from './leftovers.ts';
+import { readMarker } from './place.ts';
+import { patience, readOrLost } from './readOrLost.ts';
+import { readSmall } from './readSmall.ts';
+import { endTurn, takeTurn } from './turns.ts';
+import { endUse, noteUse, usesIn } from './uses.ts';
+
+/**
+ * Opens the repository in a local folder. Rejects with `not-found` if there is none, for example because its
+ * file system is not mounted.
+ */
+export async function openFolder(images: Images, folder: string): Promise<Repository> {
+  const { id } = await readMarker(folder);
+  const pathOf = ({ uuid, name }: PointPlace, file = ''): string => join(folder, uuid, name, file);
+  const mustAnswer = async (): Promise<void> => {
+    await readMarker(folder);
+    // The marker may be in the cache of this host.
+    await statfs(folder);
+  };
+  const openDisk = async (disk: StoredDisk): Promise<DiskReader> => {
+    const patiently = <T>(read: () => Promise<T>): Promise<T> => readOrLost(read, mustAnswer, patience);
+    const reader = await patiently(() => openStored(images, disk));
+    return {
+      ...reader,
+      read: (offset, length) => patiently(() => reader.read(offset, length)),
+      hashes: (first, count) => patiently(() => reader.hashes(first, count)),
+    };
+  };
+  return {
+    ...{ id, folder, name: folder, isHere: true },
+    room: async () => {
+      await readMarker(folder);
+      const { blocks, bavail, bsize } = await statfs(folder);
+      return { size: blocks * bsize, free: bavail * bsize, clones: await images.clones(folder) };
+    },
+    tryWriting: async (bytes) => {
+      const path = temporaryFor(join(folder, 'write-test'));
+      try {
+        await diskSteps.writeAndFlush(path, bytes);
+      } finally {
+        await rm(path, { force: true });
+      }
+    },
+    vms: async () => (await readdir(folder)).filter((name) => vmUuidSchema.safeParse(name).success).sort(),
+    pointNames: async (uuid) =>
+      (await namesIn(join(folder, uuid))).filter((name) => pointNameSchema.safeParse(name).success).sort(),
+    // Without pauses: all points are read often, and a bad one must not delay the others.
+    read: (at, file) => readOrLost(() => readSmall(pathOf(at, file), file), mustAnswer, []),
+    note: async (at, note, bytes) => {
+      const path = pathOf(at, note);
+      if (bytes === null) await rm(path, { force: true });
+      else await writeAtomically(path, bytes);
+    },
+    remove: (at) => removeFolder(pathOf(at)),
+    uses: () => usesIn(folder),
+    noteUse: (at, user) => noteUse(folder, at, user),
+    endUse: (at, user) => endUse(folder, at, user),
+    takeTurn: async (vm, writer) => {
+      // Nothing is written to the folder that an unmounted disk leaves.
+      await readMarker(folder);
+      return await takeTurn(folder, vm, writer);
+    },
+    endTurn: (vm, writer) => endTurn(folder, vm, writer),
+    openDisk,
+    verify: (disk, { signal, onRead }) =>
+      readChecked({ repository: { openDisk }, signal }, disk, async (_offset, data) => onRead(data.length)),
+    changes: changesBetween,
+    begin: async (uuid, options) => {
+      await readMarker(folder);
+      const draft = await FolderDraft.begin({ images, openDisk, repository: folder, uuid }, options);
+      try {
+        // If the disk has been unmounted, the same path is a folder on the system disk, which a backup would
+        // fill. If the marker is still there, the draft is on the right disk.
+        await readMarker(folder);
+        return draft;
+      } catch (error) {
+        await draft.abandon();
+        throw error;
+      }
+    },
+  };
+}
+
+async function openStored(images: Images, { image: file, hashes }: StoredDisk): Promise<DiskReader> {
+  const list = await openRegular(hashes.path, 'r');
+  try {
+    const image = await images.open(file, 'r');
+    return {
+      size: image.size,
+      read: (offset, length) => image.read(offset, length),
+      hashes: (first, count) => readHashes(list, first, count),
+      close: async () => {
+        await list.close();
+        await image.close();
+      },
+    };
+  } catch (error) {
+    await list.close();
+    throw error;
+  }
+}

@@ -1,0 +1,128 @@
+import { randomBytes } from 'node:crypto';
+import { stat, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import type { Place } from '../../../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import { limits } from '../../../../../contract/limits.ts';
+import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
+import { writeAtomically } from '../../../../util/atomicFile.ts';
+import { readdir } from '../../../../util/files.ts';
+import { parseJson } from '../../../../util/json.ts';
+import { readWithin } from '../../../../util/readBounded.ts';
+import type { Images } from '../../../images/images.ts';
+import { explainError, withExplainedErrors } from '../trouble.ts';
+import { makeFolders } from './makeFolders.ts';
+import { readme } from './readme.ts';
+
+const markerName = 'repository.json';
+const markerSchema = z.object({ format: z.literal(1), id: z.string().regex(/^[0-9a-f]{8}$/) });
+
+/**
+ * Reads the file that marks a folder as a repository. Rejects with `not-found` if there is none, for example
+ * because its file system is not mounted.
+ */
+export async function readMarker(folder: string): Promise<{ id: string }> {
+  let text: string;
+  try {
+    text = (await readWithin(join(folder, markerName), limits.repositoryMark)).toString();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw explainError(error, folder);
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `There is no backup repository in ${folder}.`,
+      remedy: `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
+    });
+  }
+  const marker = readStored(parseJson(text), markerSchema);
+  if (marker.state === 'good') return { id: marker.value.id };
+  if (marker.state === 'newer') throw new NewerError(`The repository in ${folder}`, marker.cause, 'storage');
+  throw new MinimeError({
+    kind: 'storage',
+    message: `The repository in ${folder} is damaged: ${markerName} cannot be understood.`,
+  });
+}
+
+/**
+ * Checks whether a folder can hold backups. If it does not exist, its nearest parent is checked. Rejects with
+ * `storage` if it cannot be used.
+ */
+export async function placeOf(images: Images, folder: string): Promise<Place> {
+  return await withExplainedErrors(folder, async () => {
+    const names = await namesAt(folder);
+    const there = names === undefined ? await nearestParent(folder) : folder;
+    const [{ dev }, { dev: systemDisk }] = await Promise.all([stat(there), stat('/')]);
+    const { bavail, blocks, bsize } = await statfs(there);
+    const onSystemDisk = dev === systemDisk;
+    const hasMarker = names?.includes(markerName) === true;
+    return {
+      holds: hasMarker
+        ? 'repository'
+        : names === undefined
+          ? 'absent'
+          : names.some(isForeign)
+            ? 'other'
+            : 'nothing',
+      ...(hasMarker ? { id: (await readMarker(folder)).id } : {}),
+      size: blocks * bsize,
+      free: bavail * bsize,
+      // No test files are written to the system disk.
+      clones: names === undefined && onSystemDisk ? false : await images.clones(there),
+      onSystemDisk,
+    };
+  });
+}
+
+/**
+ * Creates a repository in an empty or new folder. An existing one is left unchanged. Rejects with `conflict`
+ * if the folder holds something else, or is on the system disk without `onSystemDisk`: that is also the case
+ * while its file system is not mounted.
+ */
+export async function makeRepository(images: Images, folder: string, onSystemDisk: boolean): Promise<Place> {
+  const place = await placeOf(images, folder);
+  if (place.holds === 'repository') return place;
+  if (place.holds === 'other') throw foreign(folder);
+  if (place.onSystemDisk && !onSystemDisk) throw notMounted(folder);
+  await withExplainedErrors(folder, async () => {
+    await makeFolders(await nearestParent(folder), folder);
+    const write = (name: string, text: string): Promise<void> => writeAtomically(join(folder, name), text);
+    await write('README.txt', readme);
+    await write(markerName, `${JSON.stringify({ format: 1, id: randomBytes(4).toString('hex') })}\n`);
+  });
+  return await placeOf(images, folder);
+}
+
+/** Undefined if the folder does not exist. */
+async function namesAt(folder: string): Promise<string[] | undefined> {
+  try {
+    return await readdir(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+async function nearestParent(folder: string): Promise<string> {
+  for (let parent = dirname(folder); ; parent = dirname(parent)) {
+    if ((await namesAt(parent)) !== undefined) return parent;
+  }
+}
+
+const isForeign = (name: string): boolean =>
+  name !== 'lost+found' && name !== 'README.txt' && !name.startsWith('.');
+
+const foreign = (folder: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${folder} holds something else, so no repository is made there.`,
+    remedy: 'Choose an empty folder, or a new one.',
+  });
+
+const notMounted = (folder: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${folder} is on the system disk of this host.`,
+    cause:
+      'Nothing is mounted there, or not yet. Backups would fill the disk that the host runs from, and be lost with it.',
+    remedy: 'Mount the file system for backups first.',
+  });

@@ -1,0 +1,32 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { blockBytes, hashBytes } from '../../../images/blocks.ts';
+import type { Image } from '../../../images/image.ts';
+import { DiskWriter } from './diskWriter.ts';
+
+const pageBytes = 4096;
+
+it('hashes that do not fit on the disk are an error', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'minime-full-'));
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=16k', 'tmpfs', folder]);
+  try {
+    const list = join(folder, 'vda.hashes');
+    const blocks = (2 * pageBytes) / hashBytes;
+    await writeFile(list, '');
+    await truncate(list, 2 * pageBytes);
+    // Room for one page, and the hashes of two blocks that are in two.
+    await writeFile(join(folder, 'other'), Buffer.alloc(3 * pageBytes));
+    const done = async () => undefined;
+    const image = { size: blocks * blockBytes, write: done, flush: done, close: done } as unknown as Image;
+    const writer = await DiskWriter.open(image, list, true);
+    await writer.write(blocks / 2 - 1, Buffer.alloc(2 * hashBytes, 1), Buffer.alloc(2 * blockBytes, 1));
+    await expect(writer.flush()).rejects.toMatchObject({ code: 'ENOSPC' });
+    await writer.close();
+  } finally {
+    execFileSync('umount', ['--lazy', folder]);
+    await rm(folder, { recursive: true });
+  }
+});

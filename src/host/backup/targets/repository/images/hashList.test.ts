@@ -1,0 +1,64 @@
+import { mkdtemp, open, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { blockBytes, hashBytes } from '../../../images/blocks.ts';
+import { sha256 } from '../points/manifest.ts';
+import { HashFile, HashList, pageBlocks } from './hashList.ts';
+
+it('a list of hashes holds what was written last, however the calls overlap and wherever they are', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'minime-hashes-'));
+  const blocks = 2 * pageBlocks + 100;
+  const path = join(folder, 'vda.hashes');
+  const call = fc.record({
+    first: fc.oneof(fc.nat(blocks - 1), fc.constantFrom(pageBlocks - 1, 2 * pageBlocks - 2)),
+    count: fc.integer({ min: 1, max: 20 }),
+    value: fc.integer({ min: 0, max: 255 }),
+    writes: fc.boolean(),
+  });
+  try {
+    await fc.assert(
+      fc.asyncProperty(fc.array(call, { maxLength: 30 }), async (calls) => {
+        await writeFile(path, '');
+        await truncate(path, blocks * hashBytes);
+        const expected = Buffer.alloc(blocks * hashBytes);
+        const isRight: boolean[] = [];
+        const file = new HashFile(await open(path, 'r+'), blocks);
+        await Promise.all(
+          calls.map(async ({ first, count: wanted, value, writes }) => {
+            const count = Math.min(wanted, blocks - first);
+            const place = expected.subarray(first * hashBytes, (first + count) * hashBytes);
+            if (writes) place.fill(value);
+            const now = Buffer.from(place);
+            if (writes) await file.write(first, now);
+            else isRight.push((await file.read(first, count)).equals(now));
+          }),
+        );
+        expect(isRight).not.toContain(false);
+        await file.flush();
+        await file.close();
+        expect((await readFile(path)).equals(expected)).toBe(true);
+      }),
+      { numRuns: 30 },
+    );
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
+
+it('a part of the list that could not be read once is read again', async () => {
+  const stored = Buffer.alloc(10 * hashBytes, 7);
+  let calls = 0;
+  const list = await HashList.open(
+    {
+      hashes: (first, count) =>
+        ++calls === 2
+          ? Promise.reject(new Error('EIO'))
+          : Promise.resolve(stored.subarray(first * hashBytes, (first + count) * hashBytes)),
+    },
+    { size: 10 * blockBytes, hashes: { path: '', sha256: sha256(stored) } },
+  );
+  await expect(list.at(3, 2)).rejects.toThrow('EIO');
+  expect((await list.at(3, 2)).equals(stored.subarray(0, 2 * hashBytes))).toBe(true);
+});

@@ -1,0 +1,134 @@
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { z } from 'zod';
+import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
+import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
+import { parseJson } from '../../../../util/json.ts';
+import type { SigningKeys } from '../key.ts';
+
+/** A path below the folder of a point. No part of it is `..` or hidden. */
+export const insideSchema = z.string().regex(/^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/);
+export const targetSchema = z.string().regex(/^[a-z0-9]{1,32}$/);
+export const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
+
+/** To show where a disk has changed, it is divided into at most this many parts. */
+export const changedParts = 512;
+
+/** A manifest consists mostly of these, and each backup reads all manifests of its VM: an array schema is much slower. */
+const isCounts = (value: unknown): boolean =>
+  Array.isArray(value) &&
+  value.length <= changedParts &&
+  value.every((count) => Number.isSafeInteger(count) && count >= 0);
+
+export const diskSchema = z.object({
+  /** Name of the disk in the VM: vda, sdb, … */
+  target: targetSchema,
+  /** Size of the disk as the guest sees it, in bytes. */
+  size: z.number().int().positive(),
+  /**
+   * Its file in the folder of the point. `parent`: the point whose image of the same disk holds the data
+   * missing in this one. Null if it is complete.
+   */
+  image: z.object({
+    file: insideSchema,
+    format: z.enum(['raw', 'qcow2']),
+    parent: pointNameSchema.nullable(),
+  }),
+  /** File with the SHA-256 of each 64 KiB, one after the other. A block of zeros has 32 zero bytes. */
+  hashes: z.object({ file: insideSchema, sha256: sha256Schema }),
+  /**
+   * `changes`: only what libvirt's dirty bitmap named was read. `all`: the whole disk was read, for the
+   * reason in `why`.
+   */
+  read: z.object({ what: z.enum(['changes', 'all']), why: z.string().optional() }),
+  /** Bytes written to the image because they differ from the last point. */
+  stored: z.number().int().nonnegative(),
+  /** How many blocks of 64 KiB differ from the last point, in each of up to 512 equal parts of the disk. */
+  changed: z.custom<number[]>(isCounts),
+  /**
+   * Number of the point in which the disk was last stored anew. If one since then has damaged data, so have the
+   * later ones. Absent in points of an earlier Minime.
+   */
+  origin: z.number().int().positive().optional(),
+  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. */
+  trackedImage: z.string().optional(),
+});
+
+export const manifestSchema = z.object({
+  /** Version of this format. */
+  format: z.literal(1),
+  /** Name of the folder of the point. A point that was moved is refused. */
+  name: pointNameSchema,
+  /** Increases with every point of a VM. Orders the points, since clocks may be set back. */
+  number: z.number().int().positive().max(1e9),
+  /** The VM. Its name is used for restored files. */
+  vm: z.object({ uuid: vmUuidSchema, name: z.string().regex(/^[^/\0\n]+$/) }),
+  /** The host that made the backup. */
+  host: z.string(),
+  /**
+   * `clean`: the guest agent froze the file systems, or the VM was shut down. `crash`: the disks are as after
+   * a power cut.
+   */
+  consistency: z.enum(['clean', 'crash']),
+  /** The libvirt checkpoint created at the same moment. */
+  checkpoint: z.string().nullable(),
+  /** One entry for each disk that was backed up. */
+  disks: z.array(diskSchema),
+  /** Definition, NVRAM and TPM state. */
+  files: z.array(z.object({ path: insideSchema, sha256: sha256Schema })),
+});
+
+export type Manifest = z.infer<typeof manifestSchema>;
+export type ManifestDisk = z.infer<typeof diskSchema>;
+
+export const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
+/** The prefix separates these signatures from other uses of the same key. */
+export const sign = (bytes: Buffer, key: Buffer): string =>
+  createHmac('sha256', key).update('minime backup\n').update(bytes).digest('hex');
+
+export const encodeManifest = (manifest: Manifest): Buffer =>
+  Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`);
+
+export interface PointPlace {
+  uuid: string;
+  name: string;
+}
+
+/**
+ * Parses the `manifest.json` of the point at `place`. Throws `storage` unless it holds exactly the bytes that
+ * were written there. Without keys the signature is not checked.
+ */
+export function readManifest(
+  bytes: Buffer,
+  signature: string,
+  keys: SigningKeys | undefined,
+  place: PointPlace,
+): Manifest {
+  const refuse = (why: string, remedy?: string): MinimeError =>
+    new MinimeError({
+      kind: 'storage',
+      message: `The restore point ${place.name} of ${place.uuid} cannot be trusted: ${why}.`,
+      ...(remedy === undefined ? {} : { remedy }),
+    });
+  if (keys !== undefined && !keys.some((key) => isSignature(signature.trim(), sign(bytes, key)))) {
+    throw refuse(
+      'its manifest was changed, or signed with the key of another cluster or host',
+      'If it comes from another cluster or host, and no one else can write to this repository, use --any-key.',
+    );
+  }
+  const manifest = readStored(parseJson(bytes.toString()), manifestSchema);
+  if (manifest.state === 'newer')
+    throw new NewerError(`The restore point ${place.name} of ${place.uuid}`, manifest.cause, 'storage');
+  if (manifest.state !== 'good') throw refuse('its manifest cannot be understood');
+  const { vm, name } = manifest.value;
+  // The signature is valid, but belongs to another point: someone has swapped folders.
+  if (vm.uuid !== place.uuid || name !== place.name)
+    throw refuse(`its manifest belongs to ${name} of ${vm.uuid}`);
+  return manifest.value;
+}
+
+function isSignature(given: string, right: string): boolean {
+  const [one, other] = [Buffer.from(given), Buffer.from(right)];
+  return one.length === other.length && timingSafeEqual(one, other);
+}

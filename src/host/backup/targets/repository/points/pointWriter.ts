@@ -1,0 +1,160 @@
+import { join } from 'node:path';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import type { VmContent } from '../../../../ports/hypervisor.ts';
+import type { SigningKeys } from '../key.ts';
+import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
+import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
+import { devicesFile, type Point, pointsOf, storedDisk } from './points.ts';
+
+export interface Place {
+  repository: Repository;
+  uuid: string;
+  keys: SigningKeys;
+}
+
+export interface PointOptions {
+  /** Reuse nothing from earlier points. */
+  full: boolean;
+  signal: AbortSignal;
+  longestChain?: number;
+}
+
+/** Longer chains are slower to read: with 61 images, two to four times. */
+const defaultChain = 30;
+
+/** Makes a restore point: decides which earlier points to trust, and signs the new one. */
+export class PointWriter {
+  readonly last: Point | undefined;
+  readonly #place: Place;
+  readonly #draft: Draft;
+  /** The highest number of all points, including those not trusted now: they may be trusted later. */
+  readonly #number: number;
+  /** Why a disk that is missing in `#bases` starts from scratch. */
+  readonly #why: string;
+  readonly #bases: ReadonlyMap<string, { size: number } | NoBase>;
+
+  private constructor(
+    place: Place,
+    draft: Draft,
+    {
+      last,
+      number,
+      why,
+      lost,
+    }: { last: Point | undefined; number: number; why: string; lost: [string, NoBase][] },
+  ) {
+    this.#place = place;
+    this.#draft = draft;
+    this.last = last;
+    this.#number = number;
+    this.#why = why;
+    this.#bases = new Map([...draft.bases, ...lost]);
+  }
+
+  static async begin(
+    place: Place,
+    { full, signal, longestChain = defaultChain }: PointOptions,
+  ): Promise<PointWriter> {
+    const { repository, uuid, keys } = place;
+    const { good, bad } = await pointsOf(repository, uuid, keys);
+    const last = good.at(-1);
+    const why = full
+      ? 'a full backup was asked for'
+      : good.length === 0 && bad.length > 0
+        ? 'no earlier restore point can be trusted'
+        : 'no earlier restore point has it';
+    const disks: StoredDisk[] = [];
+    const lost: [string, NoBase][] = [];
+    if (!full && last !== undefined) {
+      for (const disk of last.manifest.disks) {
+        if (isDamaged(good, disk)) {
+          lost.push([disk.target, { why: 'it is damaged in the last restore point' }]);
+          continue;
+        }
+        try {
+          disks.push(storedDisk(good, last, disk));
+        } catch (error) {
+          if (!(error instanceof MinimeError)) throw error;
+          lost.push([disk.target, { why: error.message }]);
+        }
+      }
+    }
+    // Ignore huge numbers: anyone who can write to the repository could set one so high that none can follow.
+    const untrusted = bad.map((each) => each.number).filter((each) => each < 1_000_000);
+    // A point that cannot be read now may have the next number: it must not count as newer than this one.
+    const unknown = bad.filter((each) => each.number === 0).length;
+    const number = Math.max(0, ...good.map(({ manifest }) => manifest.number), ...untrusted) + unknown;
+    const draft = await repository.begin(uuid, { last: disks, longestChain, signal });
+    return new PointWriter(place, draft, { last, number, why, lost });
+  }
+
+  /** The size of the disk in the last point, on which the new one builds, or why it cannot build on it. */
+  base(target: string): { size: number } | NoBase {
+    return this.#bases.get(target) ?? { why: this.#why };
+  }
+
+  /** Starts the image of a disk with its content in the last point, or with zeros. */
+  disk(target: string, size: number): Promise<DraftDisk> {
+    return this.#draft.disk(target, size);
+  }
+
+  async publish(
+    facts: Omit<Manifest, 'format' | 'name' | 'number' | 'files'> & { at: number },
+    content: VmContent,
+  ): Promise<Point> {
+    const { at, ...rest } = facts;
+    const number = this.#number + 1;
+    const disks = facts.disks.map((disk) => ({ ...disk, origin: this.#originOf(disk.target) ?? number }));
+    const { repository, uuid, keys } = this.#place;
+    const name = await this.#draft.freeName(at);
+    const files = filesOf(content);
+    const sums = files.map(({ path, bytes }) => ({ path, sha256: sha256(bytes) }));
+    const manifest: Manifest = { format: 1, name, number, ...rest, disks, files: sums };
+    const bytes = encodeManifest(manifest);
+    files.push(
+      { path: 'manifest.json', bytes },
+      { path: 'manifest.hmac', bytes: Buffer.from(`${sign(bytes, keys[0])}\n`) },
+    );
+    // Each waits for the disk, which flushes them together.
+    await Promise.all(files.map((file) => this.#draft.add(file.path, file.bytes)));
+    await this.#draft.publish(name);
+    return { repository, folder: join(repository.folder, uuid, name), manifest, kept: false };
+  }
+
+  /** Undefined if the new point stores the disk anew. */
+  #originOf(target: string): number | undefined {
+    if ('why' in this.base(target)) return undefined;
+    return originOf(this.last?.manifest.disks.find((disk) => disk.target === target));
+  }
+
+  /** Removes the unfinished point. Does nothing after `publish`. */
+  abandon(): Promise<void> {
+    return this.#draft.abandon();
+  }
+}
+
+const originOf = (disk: Pick<ManifestDisk, 'origin'> | undefined): number => disk?.origin ?? 1;
+
+/**
+ * True if a verification has found this disk of the last point damaged, there or in an earlier point from which it
+ * took that data: points may have been made while it ran. `points`: oldest first.
+ */
+function isDamaged(points: readonly Point[], disk: ManifestDisk): boolean {
+  const checked = points.filter(
+    ({ verified, manifest }) => verified !== undefined && manifest.number >= originOf(disk),
+  );
+  const bad = checked.findLast(({ verified }) => verified?.damaged.includes(disk.target));
+  if (bad === undefined) return false;
+  // A later point that was found good since then has other data there.
+  return !checked.some(
+    ({ manifest, verified }) =>
+      manifest.number > bad.manifest.number && (verified?.at ?? 0) > (bad.verified?.at ?? 0),
+  );
+}
+
+const filesOf = ({ xml, nvram, tpm, devices }: VmContent): { path: string; bytes: Buffer }[] => [
+  { path: 'domain.xml', bytes: Buffer.from(xml) },
+  ...(nvram === undefined ? [] : [{ path: 'nvram.fd', bytes: nvram }]),
+  ...(devices === undefined ? [] : [{ path: devicesFile, bytes: Buffer.from(JSON.stringify(devices)) }]),
+  ...tpm.map(({ path, bytes }) => ({ path: join('tpm', path), bytes })),
+];

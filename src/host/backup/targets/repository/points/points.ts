@@ -1,0 +1,212 @@
+import { join } from 'node:path';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import { limits } from '../../../../../contract/limits.ts';
+import { NewerError } from '../../../../../contract/stored/stored.ts';
+import { type PassedDevice, passedDeviceSchema } from '../../../../../contract/vm/passedDevice.ts';
+import type { VmContent } from '../../../../ports/hypervisor.ts';
+import { mapAtOnce } from '../../../../util/atOnce.ts';
+import { parseJson } from '../../../../util/json.ts';
+import type { ImageFile } from '../../../images/image.ts';
+import type { SigningKeys } from '../key.ts';
+import { type Note, type Repository, readNote, type StoredDisk } from '../repository.ts';
+import { isLost } from '../trouble.ts';
+import { type Manifest, type ManifestDisk, type PointPlace, readManifest, sha256 } from './manifest.ts';
+import { readVerified, type Verified } from './verified.ts';
+
+/**
+ * A restore point whose manifest is valid. Its images are checked against the manifest when they are read.
+ */
+export interface Point {
+  repository: Repository;
+  /** On the machine where the repository is. */
+  folder: string;
+  manifest: Manifest;
+  /** True if an admin wants to keep it, whatever the retention. */
+  kept: boolean;
+  /** The same, but only until this time (Unix milliseconds): someone is reading it. */
+  neededUntil?: number;
+  /** Absent if it was never verified. */
+  verified?: Verified;
+}
+
+/** A file with this name in the folder of a point marks it as kept: until the time that it names, if any. */
+export const keepMark = 'keep' satisfies Note;
+
+/** What the content of that file says. Undefined if there is none. */
+export function readKeepMark(mark: Buffer | undefined): Pick<Point, 'kept' | 'neededUntil'> {
+  const until = Number(mark?.toString()) || 0;
+  return until === 0 ? { kept: mark !== undefined } : { kept: false, neededUntil: until };
+}
+
+export interface BadPoint {
+  uuid: string;
+  name: string;
+  problem: string;
+  /** From its manifest, even though that is not trusted; 0 if it cannot be read. */
+  number: number;
+  /** Names of the points that it builds on, also from its manifest. Absent if that cannot be read. */
+  parents?: readonly string[];
+  /** Set if a newer release wrote it. */
+  isNewer?: true;
+}
+
+export interface Points {
+  /** Oldest first. */
+  good: Point[];
+  bad: BadPoint[];
+}
+
+export const placeOfPoint = ({ manifest: { vm, name } }: Point): PointPlace => ({ uuid: vm.uuid, name });
+
+/** Without `keys` any signature is accepted. Rejects if the point cannot be read or trusted. */
+export async function readPoint(
+  repository: Repository,
+  at: PointPlace,
+  keys: SigningKeys | undefined,
+): Promise<Point> {
+  const reads = [
+    repository.read(at, 'manifest.json'),
+    keys === undefined ? Promise.resolve('') : repository.read(at, 'manifest.hmac'),
+    readNote(repository, at, keepMark),
+    readVerified(repository, at),
+  ] as const;
+  // If one fails at once, the others must not go on beside those of the next points.
+  await Promise.allSettled(reads);
+  const [manifest, signature, mark, verified] = await Promise.all(reads);
+  return {
+    repository,
+    folder: join(repository.folder, at.uuid, at.name),
+    ...readKeepMark(mark),
+    manifest: readManifest(manifest, signature.toString(), keys, at),
+    ...(verified === undefined ? {} : { verified }),
+  };
+}
+
+/** All points of a VM; without `keys`, whoever signed them. A damaged point does not hide the others. */
+export async function pointsOf(
+  repository: Repository,
+  uuid: string,
+  keys: SigningKeys | undefined,
+): Promise<Points> {
+  const points: Points = { good: [], bad: [] };
+  const read = async (name: string): Promise<void> => {
+    try {
+      points.good.push(await readPoint(repository, { uuid, name }, keys));
+    } catch (error) {
+      if (isLost(error)) throw error;
+      const untrusted = await readPoint(repository, { uuid, name }, undefined).then(
+        ({ manifest }) => ({ number: manifest.number, parents: parentsOf(manifest) }),
+        () => ({ number: 0, ...(error instanceof NewerError ? { isNewer: true as const } : {}) }),
+      );
+      points.bad.push({ uuid, name, problem: reasonOf(error), ...untrusted });
+    }
+  };
+  await mapAtOnce(await repository.pointNames(uuid), limits.pointsAtOnce.value, read);
+  points.good.sort((one, other) => one.manifest.number - other.manifest.number);
+  points.bad.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return points;
+}
+
+/** Names of the points that a point builds on directly. */
+export const parentsOf = ({ disks }: Manifest): string[] =>
+  disks.flatMap(({ image }) => (image.parent === null ? [] : [image.parent]));
+
+/** Throws `storage` if a point that the disk builds on is missing or damaged. */
+export const storedDisk = (points: readonly Point[], point: Point, disk: ManifestDisk): StoredDisk => ({
+  point: point.manifest.name,
+  target: disk.target,
+  size: disk.size,
+  image: imageOf(points, point, disk),
+  hashes: { path: join(point.folder, disk.hashes.file), sha256: disk.hashes.sha256 },
+});
+
+/**
+ * The image of a disk, with those it builds on. Throws `storage` if one of their points is missing or
+ * damaged.
+ */
+export function imageOf(points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile {
+  const { file, format, parent } = disk.image;
+  const path = join(point.folder, file);
+  if (parent === null) return { path, format };
+  const below = points.find(({ manifest }) => manifest.name === parent);
+  const belowDisk = below?.manifest.disks.find(({ target }) => target === disk.target);
+  // Numbers must decrease from point to parent, so the recursion ends.
+  if (below === undefined || belowDisk === undefined || below.manifest.number >= point.manifest.number) {
+    throw new MinimeError({
+      kind: 'storage',
+      message: `The restore point ${point.manifest.name} builds on ${parent}, which is missing or damaged.`,
+      remedy: 'Restore an earlier point, or bring that folder back from a copy of the repository.',
+    });
+  }
+  return { path, format, backing: imageOf(points, below, belowDisk) };
+}
+
+export const depthOf = (image: ImageFile): number =>
+  image.backing === undefined ? 1 : 1 + depthOf(image.backing);
+
+/** Reads a small file of a point. Throws `storage` unless it is the one that was written. */
+export async function readPointFile(point: Point, path: string, expected: string): Promise<Buffer> {
+  const { name } = point.manifest;
+  const bytes = await point.repository.read(placeOfPoint(point), path).catch((error: unknown) => {
+    throw isLost(error) ? error : damaged(name, path, reasonOf(error));
+  });
+  if (sha256(bytes) !== expected) throw damaged(name, path, 'it is not what was written there');
+  return bytes;
+}
+
+const definitionFile = 'domain.xml';
+
+/** The definition of the VM. Throws `storage` unless it is what was written. */
+export async function definitionOf(point: Point): Promise<string> {
+  const { sha256: expected = '' } = point.manifest.files.find(({ path }) => path === definitionFile) ?? {};
+  return (await readPointFile(point, definitionFile, expected)).toString();
+}
+
+/** What the devices are that the definition names by their place on the host. Absent if there are none. */
+export const devicesFile = 'devices.json';
+
+/**
+ * Reads the definition of the VM, its devices, NVRAM and TPM state. Throws `storage` unless they are what was written.
+ */
+export async function contentOf(point: Point): Promise<VmContent> {
+  const files = new Map<string, Buffer>();
+  for (const { path, sha256: expected } of point.manifest.files)
+    files.set(path, await readPointFile(point, path, expected));
+  const nvram = files.get('nvram.fd');
+  const tpm = [...files]
+    .filter(([path]) => path.startsWith('tpm/'))
+    .map(([path, bytes]) => ({ path: path.slice('tpm/'.length), bytes }));
+  const devices = files.get(devicesFile);
+  return {
+    xml: files.get(definitionFile)?.toString() ?? '',
+    tpm,
+    ...(nvram === undefined ? {} : { nvram }),
+    ...(devices === undefined ? {} : { devices: readDevices(point, devices) }),
+  };
+}
+
+function readDevices(point: Point, bytes: Buffer): PassedDevice[] {
+  try {
+    return passedDeviceSchema.array().parse(parseJson(bytes.toString()));
+  } catch {
+    throw damaged(point.manifest.name, devicesFile, 'it is no list of devices');
+  }
+}
+
+/** `point`: its name. */
+export const damaged = (point: string, what: string, why: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${what} of the restore point ${point} is damaged: ${why}.`,
+    remedy:
+      'Restore another point. "vmcl backup verify" shows which are good, and a backup with --full reuses nothing of them.',
+  });
+
+/** Why a file of a point cannot be read. */
+export function reasonOf(error: unknown): string {
+  if (error instanceof MinimeError) return error.info.message;
+  const { code, path = 'a file', message } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return `${path} is missing`;
+  if (code === 'ELOOP') return `${path} is a link, which Minime never makes there`;
+  return message;
+}

@@ -1,0 +1,168 @@
+import { join } from 'node:path';
+import type { Retention } from '../../../../contract/backups/backup.ts';
+import { type ClusterHosts, pointOfFile } from '../../../../contract/backups/pointPlace.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import type { PointUse } from './folder/uses.ts';
+import type { PointPlace } from './points/manifest.ts';
+import {
+  type BadPoint,
+  keepMark,
+  type Point,
+  type Points,
+  parentsOf,
+  placeOfPoint,
+  readKeepMark,
+} from './points/points.ts';
+import { type Repository, readNote } from './repository.ts';
+import { expired } from './retention.ts';
+
+/**
+ * The points of one VM that the retention no longer requires (`expired`), from which no VM runs and no one
+ * restores, and on which no damaged point builds: it may only be unreadable for a moment, and later points may
+ * build on it. `now`: Unix milliseconds.
+ */
+export async function disposable({ good, bad }: Points, retention: Retention, now: number): Promise<Point[]> {
+  const uses = (await good[0]?.repository.uses()) ?? [];
+  const used = new Set(uses.map(({ point }) => point));
+  const below = new Set(bad.flatMap((point) => belowBad(good, point)));
+  const isNeeded = ({ kept, neededUntil = 0, folder, manifest }: Point): boolean =>
+    kept || now < neededUntil || used.has(folder) || below.has(manifest.name);
+  return expired(
+    good.map((point) => ({
+      ...point,
+      kept: isNeeded(point),
+      damaged: (point.verified?.problems.length ?? 0) > 0,
+    })),
+    retention,
+  );
+}
+
+/**
+ * Names of the points on which a damaged one builds. If it cannot tell, that is at most the latest good one
+ * before it. One of a newer release may build on any.
+ */
+function belowBad(good: readonly Point[], { name, parents, isNewer }: BadPoint): readonly string[] {
+  const names = good.map(({ manifest }) => manifest.name).sort();
+  const earlier = names.filter((each) => each < name);
+  return parents ?? (isNewer ? earlier : earlier.slice(-1));
+}
+
+/**
+ * Deletes the points of one VM that are no longer needed, and resolves with them. If cut short, it leaves
+ * only complete points, and the next run deletes the rest.
+ */
+export async function prune(points: Points, retention: Retention, now: number): Promise<Point[]> {
+  const deleted: Point[] = [];
+  for (const point of await disposable(points, retention, now)) {
+    // Deleting many points takes minutes, in which someone may begin to restore from one. It may build on the older
+    // ones, which come next.
+    const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));
+    if (kept || now < neededUntil) break;
+    await point.repository.remove(placeOfPoint(point));
+    deleted.push(point);
+  }
+  return deleted;
+}
+
+const markOf = (point: Point): Promise<Buffer | undefined> =>
+  readNote(point.repository, placeOfPoint(point), keepMark);
+
+/**
+ * Deletes a point of a VM, even a damaged one. Rejects with `conflict` if another point builds on it, or a VM
+ * runs from it.
+ */
+export async function deletePoint(
+  repository: Repository,
+  { good, bad }: Points,
+  at: PointPlace,
+): Promise<void> {
+  const { uuid, name } = at;
+  const above =
+    good.find(({ manifest }) => parentsOf(manifest).includes(name))?.manifest ??
+    bad.find((point) => belowBad(good, point).includes(name));
+  if (above !== undefined) throw needed(name, above.name);
+  const folder = join(repository.folder, uuid, name);
+  const use = (await repository.uses()).find(({ point }) => point === folder);
+  if (use !== undefined) throw inUse(name, use);
+  await repository.remove(at);
+}
+
+const needed = (name: string, above: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The restore point ${name} cannot be deleted: ${above} builds on it.`,
+    cause:
+      'The file system of this repository cannot share blocks between files, so later points hold only what changed.',
+    remedy: 'Delete the later ones first. On XFS or btrfs each point would be whole.',
+  });
+
+const inUse = (name: string, { user, mark }: PointUse): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The restore point ${name} cannot be deleted: ${user.name} still reads from it.`,
+    cause: 'The VM was started from it at once, and its disks are not copied yet.',
+    remedy: `Wait until they are copied, which happens while the VM runs. If the VM was deleted, the cluster notices that after a day; you can also delete ${mark}.`,
+  });
+
+/** See `end-uses` in `contract/backups/backupWork.ts`. */
+export async function endUsesOf(
+  repository: Pick<Repository, 'uses' | 'endUse'>,
+  vms: readonly string[],
+  searched: ClusterHosts,
+): Promise<void> {
+  for (const { user, point } of await repository.uses()) {
+    const { uuid, cluster } = user;
+    // A host that was removed from the cluster may still run it.
+    const wasSearched =
+      cluster?.id === searched.id && cluster.hosts.every((host) => searched.hosts.includes(host));
+    const at = pointOfFile(join(point, 'any'));
+    if (vms.includes(uuid) && wasSearched && at !== undefined)
+      await repository.endUse({ uuid: at.vm, name: at.point }, uuid);
+  }
+}
+
+/** Keeps a point whatever the retention, or stops keeping it. */
+export const keep = (point: Point, wanted: boolean): Promise<void> =>
+  point.repository.note(placeOfPoint(point), keepMark, wanted ? Buffer.alloc(0) : null);
+
+/** A restore or a copy reads a point for hours or days, and an admin may need a second attempt. */
+const neededMs = 7 * 86_400_000;
+
+/** Called before a restore, so that a backup in the meantime does not delete the point. */
+export async function keepForRestore(point: Point, now: number): Promise<void> {
+  await keepUntil(point, now + neededMs);
+}
+
+/**
+ * Runs `work`, which reads a point, and keeps backups from deleting it meanwhile. If this program dies, the point
+ * stays for a week.
+ */
+export async function whileKept<T>(point: Point, now: number, work: () => Promise<T>): Promise<T> {
+  const end = await keepUntil(point, now + neededMs);
+  try {
+    return await work();
+  } finally {
+    await end().catch(() => undefined);
+  }
+}
+
+/**
+ * Resolves with what puts the former mark back: others may read the point too, and for longer. The mark is read now,
+ * since an admin may have decided to keep the point after it was read. Read-only repositories can be read from too.
+ */
+async function keepUntil(point: Point, until: number): Promise<() => Promise<void>> {
+  const { repository } = point;
+  const at = placeOfPoint(point);
+  try {
+    const before = await markOf(point);
+    if (readKeepMark(before).kept) return async () => undefined;
+    const mark = Buffer.from(String(until));
+    await repository.note(at, keepMark, mark);
+    return async () => {
+      // Someone else may have made another mark meanwhile.
+      if ((await markOf(point))?.equals(mark) === true) await repository.note(at, keepMark, before ?? null);
+    };
+  } catch {
+    return async () => undefined;
+  }
+}

@@ -1,0 +1,145 @@
+import type { Image, ImageFile } from '../../images/image.ts';
+import type { Turn } from './folder/turns.ts';
+import type { PointUse } from './folder/uses.ts';
+import type { BlockSink } from './images/diskWriter.ts';
+import type { ManifestDisk, PointPlace } from './points/manifest.ts';
+
+/**
+ * Restore points in a folder, either on this host (`folder/folderRepository.ts`) or on another machine
+ * (`../remote`). The repository knows no keys: the host that uses it checks signatures and signs.
+ */
+export interface Repository {
+  /** Part of the names of checkpoints, since each repository has its own sequence of points. */
+  readonly id: string;
+  /** Path on the machine where the repository is. */
+  readonly folder: string;
+  /** Shown to admins: its folder, `ssh://USER@MACHINE/FOLDER` or `disk://NAME`. */
+  readonly name: string;
+  /** True if its images are files on this host, which QEMU can open. */
+  readonly isHere: boolean;
+  /**
+   * The place with which every host of the cluster can open it, for VMs that run from it. Undefined if it is a
+   * folder of this host, whose images VMs read as files.
+   */
+  readonly address?: string;
+  /** Rejects with `not-found` if the repository is not mounted any more. */
+  room(): Promise<Room>;
+  /** Writes these bytes to stable storage and removes them again, which shows whether and how fast that works. */
+  tryWriting(bytes: Buffer): Promise<void>;
+  /** UUIDs of the VMs that have a folder in the repository. */
+  vms(): Promise<string[]>;
+  /** Names of all points of a VM, good or not, oldest first. */
+  pointNames(uuid: string): Promise<string[]>;
+  /** Reads a small file of a point. Rejects with the error of the file system. */
+  read(at: PointPlace, file: string): Promise<Buffer>;
+  /** Writes one of the files beside a point that may change; null removes it. */
+  note(at: PointPlace, note: Note, bytes: Buffer | null): Promise<void>;
+  /** Removes a point. Does nothing if it is already gone. */
+  remove(at: PointPlace): Promise<void>;
+  uses(): Promise<PointUse[]>;
+  /**
+   * Protects a point from deletion while this VM reads from it. Resolves with false if it was protected
+   * already.
+   */
+  noteUse(at: PointPlace, user: PointUse['user']): Promise<boolean>;
+  /** `user`: UUID of the VM. */
+  endUse(at: PointPlace, user: string): Promise<void>;
+  /**
+   * Takes a place for a VM in the queue of the backups that are written here, or renews it: otherwise it is lost
+   * after some minutes. `writer`: who writes a restore point of the VM now, or is about to. Others see it until it ends.
+   */
+  takeTurn(vm: string, writer?: string): Promise<Turn>;
+  /** Gives up the place. With `writer`, only this writer ends, and the VM keeps its place. */
+  endTurn(vm: string, writer?: string): Promise<void>;
+  openDisk(disk: StoredDisk): Promise<DiskReader>;
+  /**
+   * Reads a whole disk on the machine where it is stored, and rejects unless every block is what was backed
+   * up. `onRead` gets the number of bytes just read.
+   */
+  verify(disk: StoredDisk, options: { signal: AbortSignal; onRead: (bytes: number) => void }): Promise<void>;
+  /**
+   * Counts how many blocks differ between each hash list and the one before it, in each of `parts` equal
+   * parts.
+   */
+  changes(
+    lists: readonly string[],
+    part: { first: number; blocks: number; parts: number },
+  ): Promise<number[][]>;
+  begin(uuid: string, options: DraftOptions): Promise<Draft>;
+}
+
+export interface Room {
+  size: number;
+  free: number;
+  /** True if files can share blocks, so that each point is complete by itself. */
+  clones: boolean;
+}
+
+/** Files of a point that may change. All others never do. */
+export const notes = ['manifest.hmac', 'keep', 'verified.json', 'boot.json', 'screen.png'] as const;
+export type Note = (typeof notes)[number];
+
+/** Undefined if the file does not exist. */
+export async function readNote(
+  repository: Pick<Repository, 'read'>,
+  at: PointPlace,
+  note: Note,
+): Promise<Buffer | undefined> {
+  try {
+    return await repository.read(at, note);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** A disk of a point with all its files, as named in a trusted manifest. */
+export interface StoredDisk {
+  /** Name of the point. */
+  point: string;
+  target: string;
+  size: number;
+  image: ImageFile;
+  hashes: { path: string; sha256: string };
+}
+
+export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {
+  /** Hashes as stored there, unchecked. Beyond the end of the list they are zeros. */
+  hashes(firstBlock: number, count: number): Promise<Buffer>;
+}
+
+export interface NoBase {
+  why: string;
+}
+
+export interface DraftOptions {
+  /** Disks of the last point, on which the new one builds. */
+  last: readonly StoredDisk[];
+  /** How many images may build on each other. */
+  longestChain: number;
+  signal: AbortSignal;
+}
+
+export interface DraftDisk {
+  sink: BlockSink;
+  /** Resolves when the disk is complete and on stable storage. */
+  finish(): Promise<Omit<ManifestDisk, 'read' | 'trackedImage'>>;
+}
+
+/**
+ * A restore point that is being made. It is in a hidden folder, and one rename publishes it when it is
+ * complete. So an interrupted run never affects existing points.
+ */
+export interface Draft {
+  /** For each disk of the last point, its size, or why the new point cannot build on it. */
+  readonly bases: ReadonlyMap<string, { size: number } | NoBase>;
+  /** Starts the image of a disk with its content in the last point, or with zeros. */
+  disk(target: string, size: number): Promise<DraftDisk>;
+  /** A free name for a point made at this time (Unix milliseconds). */
+  freeName(at: number): Promise<string>;
+  /** Adds a small file. */
+  add(path: string, bytes: Buffer): Promise<void>;
+  publish(name: string): Promise<void>;
+  /** Removes the unfinished point. Does nothing after `publish`. */
+  abandon(): Promise<void>;
+}

@@ -1,0 +1,36 @@
+import type { Retention } from '../../../../contract/backups/backup.ts';
+import { keptBy } from '../../../../contract/backups/retention.ts';
+import type { Manifest } from './points/manifest.ts';
+
+/**
+ * The points that the retention no longer requires, latest first: wherever their deletion is cut short, no
+ * point lacks one that it builds on. Rules count existing points, not elapsed time, so nothing is deleted
+ * while backups fail. The latest point always stays. Damaged points do not count: the rules also apply to the
+ * others alone, so that those are not deleted in favour of damaged ones.
+ */
+export function expired<T extends { manifest: Manifest; kept: boolean; damaged?: boolean }>(
+  points: readonly T[],
+  retention: Retention,
+): T[] {
+  const latestFirst = [...points].sort((one, other) => other.manifest.number - one.manifest.number);
+  const good = latestFirst.filter(({ damaged }) => damaged !== true);
+  const wanted = new Set([
+    ...latestFirst.filter(({ kept }) => kept).map(nameOf),
+    ...wantedOf(latestFirst.map(nameOf), retention),
+    ...wantedOf(good.map(nameOf), retention),
+  ]);
+  // A point has a higher number than those it builds on, so they come later in this loop.
+  for (const { manifest } of latestFirst) {
+    if (!wanted.has(manifest.name)) continue;
+    for (const { image } of manifest.disks) if (image.parent !== null) wanted.add(image.parent);
+  }
+  return latestFirst.filter((point) => !wanted.has(nameOf(point)));
+}
+
+/** What the rules keep of these points, latest first. The first one always stays. */
+const wantedOf = (names: readonly string[], retention: Retention): string[] => [
+  ...names.slice(0, 1),
+  ...keptBy(names, retention).keys(),
+];
+
+const nameOf = ({ manifest }: { manifest: Manifest }): string => manifest.name;

@@ -1,0 +1,83 @@
+import type { PointSummary } from '../../../../contract/backups/backup.ts';
+import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
+import { timeOf } from '../../../../contract/backups/retention.ts';
+import type { SigningKeys } from './key.ts';
+import { type Point, readPoint } from './points/points.ts';
+import type { Repository } from './repository.ts';
+import { isLost, withExplainedErrors } from './trouble.ts';
+
+/** Growth is estimated from this many of the latest points of each VM. */
+const sampledPoints = 4;
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+export const summaryOf = ({ manifest: { name, consistency, disks } }: Point): PointSummary => ({
+  name,
+  at: timeOf(name),
+  consistency,
+  stored: disks.reduce((sum, { stored }) => sum + stored, 0),
+});
+
+/**
+ * Summarises a repository from the latest points of each VM. Reading all points would take long. `recent`: for
+ * how many points of each VM to return what they stored; 0 for none.
+ */
+export async function survey(
+  repository: Repository,
+  keys: SigningKeys,
+  recent = 0,
+): Promise<RepositorySurvey> {
+  return await withExplainedErrors(repository, async () => {
+    const vms: RepositorySurvey['vms'] = [];
+    let perDay = 0;
+    for (const uuid of await repository.vms()) {
+      const names = await repository.pointNames(uuid);
+      const found = await lastGood(repository, { uuid, names }, keys, Math.max(sampledPoints, recent));
+      const last = found.map(summaryOf);
+      const [newest] = found;
+      const name = newest?.manifest.vm.name ?? uuid;
+      vms.push({
+        ...{ uuid, name, points: names.length },
+        ...(newest === undefined ? {} : { last: summaryOf(newest) }),
+        ...(recent === 0 ? {} : { recent: last.slice(0, recent).map(storedOf).reverse() }),
+      });
+      perDay += growthOf(last.slice(0, sampledPoints));
+    }
+    const users = [...new Set((await repository.uses()).map(({ user }) => user.uuid))];
+    // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
+    const room = await repository.room();
+    return { id: repository.id, ...room, perDay: Math.round(perDay), vms, users };
+  });
+}
+
+const storedOf = ({ stored }: PointSummary): number => stored;
+
+/** Up to `wanted` points of a VM, latest first, without those that cannot be trusted. */
+async function lastGood(
+  repository: Repository,
+  { uuid, names }: { uuid: string; names: readonly string[] },
+  keys: SigningKeys,
+  wanted: number,
+): Promise<Point[]> {
+  const found: Point[] = [];
+  const left = [...names].reverse();
+  while (found.length < wanted && left.length > 0) {
+    // All at once, since each read of a distant repository takes its time.
+    const reading = left.splice(0, wanted - found.length).map((name) =>
+      readPoint(repository, { uuid, name }, keys).catch((error: unknown) => {
+        if (isLost(error)) throw error;
+        return undefined;
+      }),
+    );
+    found.push(...(await Promise.all(reading)).filter((point) => point !== undefined));
+  }
+  return found;
+}
+
+/** Bytes per day. Excludes the size of the oldest of these points, since it may have been a full backup. */
+function growthOf(latestFirst: readonly PointSummary[]): number {
+  const [newest, oldest] = [latestFirst[0], latestFirst.at(-1)];
+  if (newest === undefined || oldest === undefined || newest === oldest) return 0;
+  const stored = latestFirst.slice(0, -1).reduce((sum, point) => sum + point.stored, 0);
+  return (stored / Math.max(newest.at - oldest.at, hourMs)) * dayMs;
+}

@@ -1,0 +1,253 @@
+import type { Retention } from '../../../contract/backups/backup.ts';
+import type {
+  BackupWorkName,
+  BackupWorkParams,
+  BackupWorkResult,
+  PointView,
+  WorkProgress,
+} from '../../../contract/backups/backupWork.ts';
+import type { InPoint } from '../../../contract/backups/pointFiles.ts';
+import { timeOf } from '../../../contract/backups/retention.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
+import { isActive } from '../../../contract/vm/vm.ts';
+import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import { mapAtOnce } from '../../util/atOnce.ts';
+import { testBoot } from '../restore/kvm/boot/testBoot.ts';
+import { finishRestore } from '../restore/kvm/finishRestore.ts';
+import { planReplacement, restoreAsNew, restoreDisks } from '../restore/kvm/restore.ts';
+import { backUp } from '../run/backUp.ts';
+import { copyLatest } from '../run/copy.ts';
+import { leaveQueue } from '../run/inTurn.ts';
+import { allPoints, findSource, missing } from '../targets/findPoints.ts';
+import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
+import { sshKeyOf } from '../targets/remote/sshKey.ts';
+import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
+import type { PointUse } from '../targets/repository/folder/uses.ts';
+import { changesIn } from '../targets/repository/images/changes.ts';
+import { signingKeys } from '../targets/repository/key.ts';
+import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
+import { definitionOf, type Point } from '../targets/repository/points/points.ts';
+import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
+import { deletePoint, endUsesOf, keep, keepForRestore, prune } from '../targets/repository/prune.ts';
+import type { Repository } from '../targets/repository/repository.ts';
+import { summaryOf, survey } from '../targets/repository/survey.ts';
+import { isLost, withExplainedErrors } from '../targets/repository/trouble.ts';
+import { leastVerified, verify } from '../targets/repository/verify.ts';
+import { writeRate } from '../targets/repository/writeRate.ts';
+import type { Platform } from './platform.ts';
+import { mayHaveChanged } from './retentionChanged.ts';
+
+export interface WorkOptions {
+  signal: AbortSignal;
+  onProgress: (progress: WorkProgress) => void;
+}
+
+type Workers = {
+  [K in BackupWorkName]: (params: BackupWorkParams<K>, options: WorkOptions) => Promise<BackupWorkResult<K>>;
+};
+
+const bytesPerMib = 2 ** 20;
+/** Short, since a console waits for the answer. */
+const trustMs = 10_000;
+/** Bytes that a running VM must be able to overwrite during its backup. */
+const reserve = 2048 * bytesPerMib;
+
+/** Implements the tasks listed in `contract/backups/backupWork.ts`. */
+export function workers(platform: Platform): Workers {
+  const { host, images } = platform;
+  const openAt = (folder: string): Promise<Repository> => openRepository(platform, folder);
+  const allOf = (folder: string, vm: string) => allPoints(platform, folder, vm);
+  const sourceOf = (at: InPoint) => findSource(platform, at);
+  /** Deletes what the retention no longer keeps. If that fails, the new restore point is good all the same. */
+  const tidied = async (folder: string, vm: string, retention: Retention | undefined, since: number) => {
+    const { repository, ...points } = await allOf(folder, vm);
+    const count = points.good.length;
+    if (retention === undefined) return { points: count, deleted: 0 };
+    try {
+      // The next backup deletes them.
+      if (await mayHaveChanged(host, since)) return { points: count, deleted: 0 };
+      const pruning = (): Promise<Point[]> => prune(points, retention, host.clock.now());
+      const { length: deleted } = await withExplainedErrors(repository, pruning);
+      return { points: count - deleted, deleted };
+    } catch (error) {
+      return { points: count, deleted: 0, notDeleted: toErrorInfo(error).message };
+    }
+  };
+  return {
+    look: async ({ folder, make, onSystemDisk }) => {
+      // A repository on another machine is created when that machine is set up, and one on a disk of the cluster
+      // by the host that holds the disk.
+      const here = await folderHere(host, folder);
+      const place =
+        here === undefined
+          ? undefined
+          : await (make ? makeRepository(images, here, onSystemDisk) : placeOf(images, here));
+      if (place !== undefined && place.holds !== 'repository') return place;
+      const repository = await openAt(folder);
+      return {
+        ...(place ?? {
+          holds: 'repository',
+          id: repository.id,
+          onSystemDisk: false,
+          ...(await repository.room()),
+        }),
+        foreignVms: await foreignVms(repository, await signingKeys(host)),
+        rate: await withExplainedErrors(repository, () => writeRate(repository)),
+      };
+    },
+    trust: async ({ folder, after }) => {
+      const repository = await openAt(folder);
+      const end = host.clock.elapsed() + trustMs;
+      const shouldContinue = (): boolean => host.clock.elapsed() < end;
+      const keys = await signingKeys(host);
+      return await withExplainedErrors(
+        repository,
+        async () => await trustAll(repository, keys, { after, shouldContinue }),
+      );
+    },
+    'ssh-key': async ({ folder }) => ({
+      publicKey: sshKeyOf((await signingKeys(host))[0], machineOf(folder)).publicKey,
+    }),
+    survey: async ({ folder, recent }) => await survey(await openAt(folder), await signingKeys(host), recent),
+    queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
+    'leave-queue': async ({ folder, vm }) => {
+      await leaveQueue(host, await openAt(folder), vm);
+      return {};
+    },
+    'back-up': async ({ folder, vm, limit, atOnce, retention }, options) => {
+      const since = host.clock.now();
+      const rate = { limit: limit * bytesPerMib, atOnce };
+      const wanted = { repository: folder, full: false, freeze: true, reserve, ...rate };
+      const making = backUp(platform, vm, { ...wanted, ...options });
+      const { point, read } = await making.catch(async (error: unknown) => {
+        // If the repository is full, an admin may have chosen to keep fewer points.
+        if (toErrorInfo(error).kind === 'storage')
+          await tidied(folder, vm, retention, since).catch(() => undefined);
+        throw error;
+      });
+      return { point: summaryOf(point), read, ...(await tidied(folder, vm, retention, since)) };
+    },
+    copy: async ({ folder, vm, toFolder: to, limit, atOnce, retention }, options) => {
+      const since = host.clock.now();
+      const wanted = { from: folder, to, limit: limit * bytesPerMib, atOnce };
+      const copying = copyLatest(platform, vm, { ...wanted, ...options });
+      const { point, read, made } = await copying.catch(async (error: unknown) => {
+        if (toErrorInfo(error).kind === 'storage')
+          await tidied(to, vm, retention, since).catch(() => undefined);
+        throw error;
+      });
+      return { point: summaryOf(point), read, made, ...(await tidied(to, vm, retention, since)) };
+    },
+    points: async ({ folder, vm }) => {
+      const { repository, good, bad } = await allOf(folder, vm);
+      const uses = await repository.uses();
+      const last = good.at(-1);
+      return {
+        ...(last === undefined ? {} : { name: last.manifest.vm.name }),
+        points: await mapAtOnce(good, limits.pointsAtOnce.value, (point) => viewOf(point, uses)),
+        damaged: bad.map(({ name, problem }) => ({ name, at: timeOf(name), problem })),
+      };
+    },
+    changes: async ({ folder, vm, ...part }) => {
+      const { repository, good } = await allOf(folder, vm);
+      return { points: await withExplainedErrors(repository, () => changesIn(repository, good, part)) };
+    },
+    verify: async ({ folder, vm, point, andOldest = false }, options) => {
+      const points = await allOf(folder, vm);
+      const oldest = andOldest ? leastVerified(points, point) : undefined;
+      const isWanted = (name: string): boolean => point === undefined || name === point || name === oldest;
+      const verdicts = await verify(host.clock, points, isWanted, options);
+      if (verdicts.length === 0) throw missing(point ?? '', undefined);
+      const problems = verdicts.flatMap(({ name, problems: found }) =>
+        found.map((problem) => ({ point: name, problem })),
+      );
+      return { points: verdicts.length, problems };
+    },
+    'test-boot': async (at, { signal, onProgress }) => {
+      const onShare = (share: number): void => onProgress({ share, read: 0 });
+      return await testBoot(platform, await sourceOf(at), { signal, onProgress: onShare });
+    },
+    screen: async (at) => {
+      const { point } = await sourceOf(at);
+      return {
+        png: (await withExplainedErrors(point.repository, () => readScreen(point))).toString('base64'),
+      };
+    },
+    restore: async ({ to, ...at }, { signal, onProgress }) => {
+      const source = { ...(await sourceOf(at)), signal };
+      await keepForRestore(source.point, host.clock.now());
+      const only = 'disks' in to && to.disks !== undefined ? { disks: to.disks } : {};
+      if (to.kind === 'images') {
+        const { disks } = await restoreDisks(source, to.folder, { format: to.format, ...only, onProgress });
+        const paths = disks.map(({ path }) => path);
+        return { vm: source.point.manifest.vm, disks: paths, replaced: [], started: false };
+      }
+      const atOnce = to.start === 'at-once' && images.layer !== undefined;
+      const options = { format: images.vmFormat, onProgress, atOnce };
+      if (to.kind === 'in-place') {
+        const replacing = { ...options, ...only, turnOff: true };
+        const { result, carryOut } = await planReplacement(host, source, to.folder, replacing);
+        await carryOut();
+        const isOn = async (): Promise<boolean> =>
+          (await host.hypervisor.vms()).some(({ uuid, state }) => uuid === at.vm && isActive(state));
+        if (to.start !== 'no' && !(await isOn())) await host.hypervisor.start(at.vm);
+        return {
+          vm: source.point.manifest.vm,
+          disks: result.disks.map(({ path }) => path),
+          replaced: result.replaced,
+          started: await isOn(),
+        };
+      }
+      const into = to.folder === undefined ? {} : { into: to.folder };
+      const { vm, disks } = await restoreAsNew(host, source, { ...into, name: to.name }, options);
+      if (to.start !== 'no') await host.hypervisor.start(vm.uuid);
+      return { vm, disks: disks.map(({ path }) => path), replaced: [], started: to.start !== 'no' };
+    },
+    'finish-restore': ({ folder: repository, vm }, options) =>
+      finishRestore(platform, { repository, vm }, options),
+    'end-uses': async ({ folder, vms, searched }) => {
+      const repository = await openAt(folder);
+      await withExplainedErrors(repository, () => endUsesOf(repository, vms, searched));
+      return {};
+    },
+    keep: async (params) => {
+      const { point } = await sourceOf(params);
+      await withExplainedErrors(point.repository, () => keep(point, params.keep));
+      return {};
+    },
+    delete: async ({ folder, vm, point }) => {
+      const { repository, ...points } = await allOf(folder, vm);
+      const at = { uuid: vm, name: point };
+      await withExplainedErrors(repository, () => deletePoint(repository, points, at));
+      return {};
+    },
+  };
+}
+
+/** Undefined if the definition cannot be read. A restore reports why. */
+async function needsOf(point: Point): Promise<PointView['needs']> {
+  try {
+    const { memory, vcpus } = parseDomain(await definitionOf(point));
+    return { memory, vcpus };
+  } catch (error) {
+    if (isLost(error)) throw error;
+    return undefined;
+  }
+}
+
+async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointView> {
+  const { manifest, kept, folder, verified } = point;
+  const [boot, needs] = await Promise.all([readBoot(point), needsOf(point)]);
+  return {
+    ...summaryOf(point),
+    ...{ host: manifest.host, kept, ...(needs === undefined ? {} : { needs }) },
+    usedBy: uses.filter((use) => use.point === folder).map(({ user }) => user.name),
+    ...(verified === undefined ? {} : { verified }),
+    ...(boot === undefined ? {} : { boot }),
+    disks: manifest.disks.map(({ target, size, stored, read, changed }) => ({
+      ...{ target, size, stored, changed },
+      ...(read.what === 'all' ? { readAll: read.why ?? 'its changes are not known' } : {}),
+    })),
+  };
+}
