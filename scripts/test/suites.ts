@@ -58,12 +58,7 @@ export const timedSteps: readonly Suite[] = [
 export const labImage: Run = npx('tsx', 'test/lab/cli.ts', 'image');
 
 const deploying = ['electron/console/deploy', 'src/provision', 'resources/host'];
-const failingOver = [
-  'src/host/failover',
-  'src/host/peer-calls',
-  'src/host/agent',
-  'src/host/linux/pacemaker',
-];
+const failingOver = ['src/host/failover', 'src/host/vm-start', 'src/host/agent', 'src/host/linux/pacemaker'];
 const backingUp = ['src/host/backup', 'src/host/api/cli/backup'];
 
 /** `seed`: of the random disasters. */
@@ -179,7 +174,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [
       'src/host/api',
       'src/host/sync',
-      'src/host/trials',
+      'src/host/protection/trials',
       'src/host/quorum-disk',
       'src/host/linux',
       'src/host/backup/schedule',

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resumeVms } from '../host/api/consoles/resumeVms.ts';
 import { sectionReaders } from '../host/api/sectionReaders.ts';
 import { readStatus } from '../host/api/status.ts';
-import { movesDisplay } from '../host/state/state.ts';
+import { movesDisplay } from '../host/run-files/moves.ts';
 import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../host/virtual-ips/virtualIps.ts';
 import { setVmStorage } from './breakage.ts';
 import { clusterDescriptionSchema, uuidOf } from './description.ts';

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { MigrationOptions } from '../../host/ports/hypervisor.ts';
-import { takeExpected } from '../../host/state/expect.ts';
+import { takeExpected } from '../../host/run-files/expectedVms.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import type { Boot } from './boot.ts';

@@ -3,9 +3,9 @@ import type { SurveyedVm } from '../../contract/host-api/survey.ts';
 import { runsTwice } from '../failover/model/problems.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
-import { activityWriter } from '../state/activity.ts';
-import { onlineMembers } from '../state/members.ts';
-import { readMoves } from '../state/state.ts';
+import { activityWriter } from '../run-files/activity.ts';
+import { readMoves } from '../run-files/moves.ts';
+import { onlineMembers } from '../survey/members.ts';
 import { vmMark } from '../util/vmMark.ts';
 
 const answerMs = 4000;

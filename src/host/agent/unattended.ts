@@ -7,7 +7,7 @@ import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { copyChannels } from '../notify/settings.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
-import { hasFlag } from '../state/flags.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import { unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */

@@ -1,5 +1,5 @@
 import type { Host } from '../host.ts';
-import { LockTest } from '../portability/lockTest.ts';
+import { LockTest } from '../protection/portability/lockTest.ts';
 import { RepeatedJob } from './repeatedJob.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { writeRunRecord } from '../quorum-disk/runRecord.ts';
-import { pendingRetries } from '../state/retries.ts';
+import { pendingRetries } from '../run-files/retries.ts';
 import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { decideVmAnywhere } from './decideVm.ts';

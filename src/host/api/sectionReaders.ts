@@ -1,7 +1,7 @@
 import type { SectionName, Sections } from '../../contract/host-api/hostState.ts';
 import type { Host } from '../host.ts';
-import { PortabilityReader } from '../portability/reader.ts';
-import { LoadReader } from '../state/load/load.ts';
+import { LoadReader } from '../load/load.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
 import { readBackupsSection } from './sections/backups.ts';
 import { readCluster } from './sections/cluster.ts';
 import { readFailoverSection } from './sections/failover.ts';

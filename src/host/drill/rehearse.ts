@@ -5,11 +5,11 @@ import type { Finding } from '../../contract/finding.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { peerSilent } from '../failover/model/problems.ts';
 import { placeByPlan } from '../failover/plan/placeByPlan.ts';
-import { survey } from '../failover/plan/survey.ts';
 import type { Host } from '../host.ts';
 import { readFenceTested } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { survey } from '../survey/survey.ts';
 import { boardOf } from './board.ts';
 import { requireTarget } from './target.ts';
 

@@ -15,7 +15,7 @@ import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/remembered.ts';
+import { Remembered } from '../util/parseCache.ts';
 import { newerFile, nextText } from '../util/storedFile.ts';
 
 const journalSchema = z.object({

@@ -6,8 +6,8 @@ import { maxEvents } from '../../contract/cluster/events.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
+import { collectEvents } from '../sync/collectEvents.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
-import { collectEvents } from './collect.ts';
 import { keepEvents, readJournal } from './journal.ts';
 import { noteEvent, noteOutage } from './note.ts';
 

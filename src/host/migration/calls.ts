@@ -1,12 +1,12 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isActive } from '../../contract/vm/vm.ts';
-import { survey } from '../failover/plan/survey.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { enterMaintenance, leaveMaintenance } from '../policy/notes.ts';
 import { movedOrNone, ownOnly } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
-import { addRequest, readRequests } from '../state/requests.ts';
+import { addRequest, readRequests } from '../run-files/moveRequests.ts';
+import { survey } from '../survey/survey.ts';
 
 const moveToTimeoutMs = 45_000;
 

@@ -1,6 +1,6 @@
-import { judgePortability, type PortabilityView } from '../portability/findings.ts';
-import { sharing } from '../portability/storage.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { judgePortability, type PortabilityView } from '../protection/portability/findings.ts';
+import { sharing } from '../protection/portability/storage.ts';
 
 export interface LiveFitness {
   /** Why it cannot be moved anywhere. */

@@ -2,8 +2,8 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type MovedVm, movedOrNone, withMoved } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
-import { forgetHome } from '../state/guestHome.ts';
-import { onlineMembers } from '../state/members.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { forgetHome } from '../sync/guestHome.ts';
 import { changeOwnMoved } from '../sync/lateMoves.ts';
 import { sync } from '../sync/sync.ts';
 

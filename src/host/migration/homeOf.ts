@@ -5,7 +5,7 @@ import { readGuests } from '../quorum-disk/guests.ts';
 import { movedOrNone, ownOnly } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
-import { rememberedHome } from '../state/guestHome.ts';
+import { rememberedHome } from '../sync/guestHome.ts';
 import { withTimeout } from '../util/patience.ts';
 
 type Claim = DispatchCallResult<'vm.home'>['home'];

@@ -1,5 +1,5 @@
 import type { Host } from '../host.ts';
-import { readMoves } from '../state/state.ts';
+import { readMoves } from '../run-files/moves.ts';
 
 /** True if the VM runs here and this host is migrating it to `to` right now. */
 export async function isLeaving(host: Host, uuid: string, to: string): Promise<boolean> {

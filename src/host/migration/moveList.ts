@@ -1,7 +1,7 @@
 import { isActive } from '../../contract/vm/vm.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import type { MoveRequest, VmRequest } from '../state/requests.ts';
-import type { Moves, MovingVm } from '../state/state.ts';
+import type { MoveRequest, VmRequest } from '../run-files/moveRequests.ts';
+import type { Moves, MovingVm } from '../run-files/moves.ts';
 import type { Candidate } from './decide.ts';
 
 /** A VM that has to move, and its progress. */

@@ -1,9 +1,9 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { dropRequest, readRequests } from '../state/requests.ts';
-import type { ShownFile } from '../state/shownFile.ts';
-import { type Moves, movesDisplay, readMoves } from '../state/state.ts';
+import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
+import { type Moves, movesDisplay, readMoves } from '../run-files/moves.ts';
+import type { ShownFile } from '../run-files/statusFile.ts';
 import { restoreSnapshots } from '../sync/snapshots.ts';
 import { decideMoves, type Stay } from './decide.ts';
 import { finishOld } from './finishOld.ts';

@@ -5,7 +5,7 @@ import { restartOrder } from '../../planner/restartOrder.ts';
 import type { Host } from '../host.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { addRequest } from '../state/requests.ts';
+import { addRequest } from '../run-files/moveRequests.ts';
 import { freezeRunRecord, noteAllStopped } from '../sync/run-record/freeze.ts';
 import { runMoves } from './mover.ts';
 

@@ -1,11 +1,11 @@
 import type { Policy } from '../../contract/cluster/policy.ts';
 import { type HostSurvey, memoryNeeded } from '../../contract/host-api/survey.ts';
 import { isActive } from '../../contract/vm/vm.ts';
-import { survey } from '../failover/plan/survey.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
-import { PortabilityReader } from '../portability/reader.ts';
 import { ordinaryMemory } from '../ports/hypervisor.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
+import { survey } from '../survey/survey.ts';
 import { disksAreShared, liveFitness } from './fitness.ts';
 import type { VmsHere } from './moveList.ts';
 

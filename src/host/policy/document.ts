@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Policy, policySchema } from '../../contract/cluster/policy.ts';
 import { readStored } from '../../contract/stored/stored.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/remembered.ts';
+import { Remembered } from '../util/parseCache.ts';
 import { nextText } from '../util/storedFile.ts';
 
 /**

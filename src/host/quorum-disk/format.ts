@@ -6,7 +6,7 @@ import { passedDeviceSchema } from '../../contract/vm/passedDevice.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { VmContent } from '../ports/hypervisor.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/remembered.ts';
+import { Remembered } from '../util/parseCache.ts';
 
 /**
  * A definition as stored on a quorum disk: one JSON document with an HMAC-SHA256 over everything else in it.

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/remembered.ts';
+import { Remembered } from '../util/parseCache.ts';
 import { canonical } from './format.ts';
 
 /** The kind of a signed text. The signature covers it, so one kind cannot be passed off as another. */

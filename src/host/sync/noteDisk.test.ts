@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
 import { worldOf } from '../failover/world.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
-import { setFlag } from '../state/flags.ts';
+import { setFlag } from '../run-files/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { acceptDisk } from './noteDisk.ts';
 import { leaveOff } from './run-record/changeWanted.ts';

@@ -13,7 +13,7 @@ import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { type RunRecord, writeRunRecord } from '../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
-import { hasFlag } from '../state/flags.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import { trustedRunRecord } from './run-record/noteRunning.ts';
 
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */

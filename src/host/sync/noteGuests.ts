@@ -2,7 +2,7 @@ import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { readGuests, writeGuest } from '../quorum-disk/guests.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
-import { rememberedHomes } from '../state/guestHome.ts';
+import { rememberedHomes } from './guestHome.ts';
 
 /**
  * Completes the list of guests on this host's quorum disk. A VM can come while that disk is away or read-only. Call this

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSystem } from '../api/sections/system.ts';
-import { collectEvents } from '../history/collect.ts';
 import { readJournal } from '../history/journal.ts';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { fullFolder } from '../testing/fullFolder.ts';
+import { collectEvents } from './collectEvents.ts';
 import { noteSystemDisk } from './noteSystemDisk.ts';
 import { notePaused } from './paused.ts';
 

@@ -2,7 +2,7 @@ import { noteOutage } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { systemDiskMessage } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
-import { diskTroubles, systemDiskFinding, systemDiskTrouble } from '../state/systemDisk.ts';
+import { diskTroubles, systemDiskFinding, systemDiskTrouble } from './systemDisk.ts';
 
 /**
  * Records an event when the system disk of this host fills up or becomes read-only, and when that is over.

@@ -3,7 +3,7 @@ import { isActive, type VmState } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import type { Definition } from '../quorum-disk/format.ts';
-import { rememberedAutostart } from '../state/autostart.ts';
+import { rememberedAutostart } from './autostart.ts';
 
 /**
  * The current definition of a VM of this host (`nodeName`), from its hypervisor. Rejects if the hypervisor

@@ -1,11 +1,11 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
-import { collectEvents } from '../history/collect.ts';
 import { noteOutage } from '../history/note.ts';
 import type { NewEvent } from '../history/outages.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { releaseBlockedDisks } from './blockedDisks.ts';
+import { collectEvents } from './collectEvents.ts';
 import { noteSystemDisk } from './noteSystemDisk.ts';
 import { notePaused } from './paused.ts';
 import { restoreSnapshots } from './snapshots.ts';

@@ -1,5 +1,5 @@
 import { type Host, nodeNameOf } from '../host.ts';
-import { onlineMembers } from '../state/members.ts';
+import { onlineMembers } from '../survey/members.ts';
 
 const answerMs = 10_000;
 

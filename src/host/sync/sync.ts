@@ -4,17 +4,17 @@ import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import type { HostConfig } from '../../contract/host-api/manifest.ts';
 import { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
-import { judgePortability } from '../portability/findings.ts';
-import { PortabilityReader, publishFacts } from '../portability/reader.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { judgePortability } from '../protection/portability/findings.ts';
+import { PortabilityReader, publishFacts } from '../protection/portability/reader.ts';
 import type { Definition } from '../quorum-disk/format.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../quorum-disk/syncMark.ts';
-import { replaceAutostart } from '../state/autostart.ts';
-import { withSyncShown } from '../state/progress.ts';
+import { withSyncShown } from '../run-files/syncProgress.ts';
 import { findingOf } from '../util/findingOf.ts';
+import { replaceAutostart } from './autostart.ts';
 import { decideSync, type SyncDecision } from './decide.ts';
 import {
   autostartNotTakenOver,

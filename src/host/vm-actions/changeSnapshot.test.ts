@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { changeMoved } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
-import { setFlag } from '../state/flags.ts';
+import { setFlag } from '../run-files/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { changeSnapshot } from './changeSnapshot.ts';
 

@@ -1,13 +1,13 @@
-import { survey } from '../failover/plan/survey.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { surveyThroughEngine } from '../peer-calls/throughEngine.ts';
 import { readMaintenance } from '../policy/notes.ts';
 import { movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
-import { readAnnounced } from '../state/announced.ts';
-import { hasFlag } from '../state/flags.ts';
-import { onlineMembers } from '../state/members.ts';
-import { readMoves } from '../state/state.ts';
+import { readAnnounced } from '../run-files/announced.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import { readMoves } from '../run-files/moves.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { survey } from '../survey/survey.ts';
+import { surveyThroughEngine } from '../survey/throughEngine.ts';
 import type { Circumstances, StartCircumstances } from './obstacles.ts';
 
 const answerMs = 10_000;

@@ -3,8 +3,8 @@ import { isActive } from '../../contract/vm/vm.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { addRequest, dropRequest, readRequests, type VmRequest } from '../state/requests.ts';
-import { readMoves } from '../state/state.ts';
+import { addRequest, dropRequest, readRequests, type VmRequest } from '../run-files/moveRequests.ts';
+import { readMoves } from '../run-files/moves.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { beingMigrated } from './obstacles.ts';
 

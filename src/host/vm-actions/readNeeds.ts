@@ -1,8 +1,8 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { VmNeed } from '../../contract/vm/vmNeeds.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { needsOf } from '../portability/needs.ts';
-import { PortabilityReader } from '../portability/reader.ts';
+import { needsOf } from '../protection/portability/needs.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
 import { notHere } from './obstacles.ts';
 
 /** What a VM of this host needs from any host. Rejects with `not-found` if it is not here. */

@@ -1,10 +1,10 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { configOf, type Host } from '../host.ts';
-import { startVm } from '../peer-calls/startVm.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { encodeDefinition } from '../quorum-disk/format.ts';
 import { ownDefinition } from '../sync/ownDefinition.ts';
+import { startVm } from '../vm-start/startVm.ts';
 import { each, type Problems } from './each.ts';
 
 /**

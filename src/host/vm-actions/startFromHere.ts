@@ -1,12 +1,12 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { isOff } from '../../contract/vm/vm.ts';
-import { survey } from '../failover/plan/survey.ts';
 import { startOn } from '../failover/start/starter.ts';
 import { configOf, type Host } from '../host.ts';
 import { handOver, type MovedFrom, noteLeaving, noteStayed } from '../migration/handover.ts';
 import { homeElsewhere } from '../migration/homeOf.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import { encodeDefinition } from '../quorum-disk/format.ts';
+import { survey } from '../survey/survey.ts';
 import { ownDefinition } from '../sync/ownDefinition.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { obstacleTo } from './obstacles.ts';

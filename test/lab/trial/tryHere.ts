@@ -7,7 +7,7 @@ import { Virsh } from '../../../src/host/linux/libvirt/virsh.ts';
 import { ChildRunner } from '../../../src/host/linux/runner/childRunner.ts';
 import { startInOpenVirsh } from '../../../src/host/linux/runner/openVirsh.ts';
 import { linuxHost } from '../../../src/host/linuxHost.ts';
-import { isSameFile } from '../../../src/host/portability/sameFile.ts';
+import { isSameFile } from '../../../src/host/protection/portability/sameFile.ts';
 
 /**
  * Runs on a host of the lab. Tries the domains from standard input, and prints the result and the duration in

@@ -1,13 +1,13 @@
 import type { Readable } from 'node:stream';
 import type { Command } from 'commander';
+import { regularSync } from '../../agent/regularSync.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { orderAgent } from '../../linux/machine/agentSocket.ts';
-import { regularSync } from '../../migration/regular.ts';
 import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { forgetAutostart, giveBackAutostart, rememberedAutostart } from '../../state/autostart.ts';
+import { forgetAutostart, giveBackAutostart, rememberedAutostart } from '../../sync/autostart.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';

@@ -1,10 +1,10 @@
 import type { HostStatus, SectionName, Sections } from '../../../contract/host-api/hostState.ts';
-import { collectEvents } from '../../history/collect.ts';
 import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
-import { folderLocksFile } from '../../state/folderLocks.ts';
-import { isStartingVms } from '../../state/starting.ts';
+import { folderLocksFile } from '../../run-files/folderLocks.ts';
+import { isStartingVms } from '../../run-files/starting.ts';
+import { collectEvents } from '../../sync/collectEvents.ts';
 import { mkdir, watchFolder } from '../../util/files.ts';
 import { pause } from '../../util/patience.ts';
 import type { SectionReaders } from '../sectionReaders.ts';

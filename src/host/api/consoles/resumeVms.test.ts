@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Pause } from '../../../contract/vm/vm.ts';
-import { PortabilityReader } from '../../portability/reader.ts';
+import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { notePaused } from '../../sync/paused.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';

@@ -15,17 +15,17 @@ import { moveTo } from '../../migration/calls.ts';
 import { homeListedHere } from '../../migration/homeOf.ts';
 import { isLeaving } from '../../migration/leaving.ts';
 import { noteMoved } from '../../migration/noteMoved.ts';
-import { decideVm, wantedVms } from '../../peer-calls/decideVm.ts';
-import { expectSnapshots } from '../../peer-calls/expectSnapshots.ts';
-import { forgetVm } from '../../peer-calls/forget.ts';
-import { noteHomeEarly } from '../../peer-calls/noteHome.ts';
-import { secured } from '../../peer-calls/secured.ts';
-import { startVm } from '../../peer-calls/startVm.ts';
-import { surveyHost } from '../../peer-calls/survey.ts';
-import { mustHaveFilesOf } from '../../portability/sameFile.ts';
-import { expectVm } from '../../state/expect.ts';
-import { drillCheck } from '../../trials/drillCheck.ts';
-import { vmsToTry, vmToTry } from '../../trials/offer.ts';
+import { mustHaveFilesOf } from '../../protection/portability/sameFile.ts';
+import { drillCheck } from '../../protection/trials/drillCheck.ts';
+import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
+import { expectVm } from '../../run-files/expectedVms.ts';
+import { forgetVm } from '../../stale-copies/forgetVm.ts';
+import { surveyHost } from '../../survey/ownSurvey.ts';
+import { decideVm, wantedVms } from '../../vm-start/decideVm.ts';
+import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
+import { noteHomeEarly } from '../../vm-start/noteHome.ts';
+import { secured } from '../../vm-start/secured.ts';
+import { startVm } from '../../vm-start/startVm.ts';
 
 type Handlers = {
   [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;

@@ -5,7 +5,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { holdsBackupDisk } from '../../backup/targets/cluster-disk/holdsDisk.ts';
 import type { Host } from '../../host.ts';
 import { onlyMigration } from '../../linux/libvirt/migration/migrationGate.ts';
-import { expectedFrom, takeExpected } from '../../state/expect.ts';
+import { expectedFrom, takeExpected } from '../../run-files/expectedVms.ts';
 
 /**
  * The exact command that libvirt sends to an SSH server with `proxy=native` for `qemu:///system` (seen with

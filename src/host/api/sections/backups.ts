@@ -3,7 +3,7 @@ import { noBackups } from '../../../contract/backups/backup.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { configIfGood, type Host } from '../../host.ts';
-import { readShown } from '../../state/backupStatus.ts';
+import { readShown } from '../../run-files/backupStatus.ts';
 
 const nothing = { repositories: [], vms: [], tasks: [], problems: [] };
 

@@ -1,7 +1,7 @@
 import type { ClusterSection, Member } from '../../../contract/cluster/clusterState.ts';
 import { heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
 import { configIfGood, type Host } from '../../host.ts';
-import { readFolderLocks } from '../../state/folderLocks.ts';
+import { readFolderLocks } from '../../run-files/folderLocks.ts';
 import { clusterProblems } from './clusterProblems.ts';
 import { heartbeatProblems } from './heartbeatProblems.ts';
 

@@ -4,9 +4,9 @@ import { newerRemedy } from '../../../contract/stored/stored.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { ownOnly, readMoved } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { readActivity } from '../../state/activity.ts';
-import { hasFlag } from '../../state/flags.ts';
-import { readMoves } from '../../state/state.ts';
+import { readActivity } from '../../run-files/activity.ts';
+import { hasFlag } from '../../run-files/flags.ts';
+import { readMoves } from '../../run-files/moves.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { withTimeout } from '../../util/patience.ts';
 

@@ -3,7 +3,7 @@ import type { HistorySection } from '../../../contract/host-api/hostState.ts';
 import { readJournal } from '../../history/journal.ts';
 import { listRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
-import { readActivity } from '../../state/activity.ts';
+import { readActivity } from '../../run-files/activity.ts';
 
 /** Number of failovers pushed with details. Hosts push this whole section with each change. */
 const mostDetailed = 6;

@@ -5,7 +5,7 @@ import { newerJournal } from '../../history/journal.ts';
 import { newerRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
 import { newerPolicyCopy } from '../../policy/policyInForce.ts';
-import { newerTrials } from '../../state/trials.ts';
+import { newerTrials } from '../../run-files/trials.ts';
 import { newerLateMoves } from '../../sync/lateMoves.ts';
 
 const mostNamed = 5;

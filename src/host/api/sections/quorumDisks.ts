@@ -6,7 +6,7 @@ import { configIfGood, type Host } from '../../host.ts';
 import type { MountedDisk } from '../../ports/quorumDisks.ts';
 import { DefinitionStore, type Stored } from '../../quorum-disk/store.ts';
 import { readLastSync } from '../../quorum-disk/syncMark.ts';
-import { readSyncState } from '../../state/progress.ts';
+import { readSyncState } from '../../run-files/syncProgress.ts';
 import { readdir, stat } from '../../util/files.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { within } from '../../util/within.ts';

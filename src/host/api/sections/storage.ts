@@ -1,9 +1,9 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { VmStorage } from '../../../contract/host-api/storage.ts';
 import type { Host } from '../../host.ts';
-import { isSharedPath, type StorageView } from '../../portability/storage.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import type { ThinPool } from '../../ports/machine.ts';
+import { isSharedPath, type StorageView } from '../../protection/portability/storage.ts';
 import { mountOf } from '../../util/proc.ts';
 
 /** VMs change far more often than admins need to know how full their storage is. */

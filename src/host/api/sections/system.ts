@@ -2,10 +2,10 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { SystemSection } from '../../../contract/host-api/hostState.ts';
 import { judgeLocks } from '../../../provision/nfs.ts';
 import type { Host } from '../../host.ts';
-import { PortabilityReader } from '../../portability/reader.ts';
-import { folderProblems } from '../../portability/sharedFolders.ts';
-import { readFolderLocks } from '../../state/folderLocks.ts';
-import { systemDiskFinding, systemDiskTrouble } from '../../state/systemDisk.ts';
+import { PortabilityReader } from '../../protection/portability/reader.ts';
+import { folderProblems } from '../../protection/portability/sharedFolders.ts';
+import { readFolderLocks } from '../../run-files/folderLocks.ts';
+import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { newerFileProblems } from './newerFiles.ts';
 

@@ -2,11 +2,11 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Vm, VmsSection } from '../../../contract/host-api/hostState.ts';
 import type { VmStorage } from '../../../contract/host-api/storage.ts';
 import type { Host } from '../../host.ts';
-import { judgePortability, type PortabilityView } from '../../portability/findings.ts';
-import type { PortabilityReader } from '../../portability/reader.ts';
-import { describeSource, sharing } from '../../portability/storage.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { rememberedAutostart } from '../../state/autostart.ts';
+import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
+import type { PortabilityReader } from '../../protection/portability/reader.ts';
+import { describeSource, sharing } from '../../protection/portability/storage.ts';
+import { rememberedAutostart } from '../../sync/autostart.ts';
 import { StorageReader } from './storage.ts';
 
 /** Remembers the last state: when each VM changed, and which VMs existed when the hypervisor went away. */

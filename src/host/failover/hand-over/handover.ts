@@ -1,10 +1,10 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { clearStrays, type HeldVm } from '../../stale-copies/otherCopies.ts';
 import { pause } from '../../util/patience.ts';
 import { type BoardVm, homeOf, homesToHandOver, isToStart, runsSomewhere } from '../model/board.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { changed, clear, type RoundState, report } from '../model/roundState.ts';
-import { clearStrays, type HeldVm } from './strays.ts';
 import { tellHomes } from './tellHomes.ts';
 
 /** The other host syncs first, and may have to finish another sync before that. */

@@ -1,6 +1,6 @@
+import type { HeldVm } from '../../stale-copies/otherCopies.ts';
 import { pause } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
-import type { HeldVm } from './strays.ts';
 
 const tellMs = 10_000;
 const againMs = 10_000;

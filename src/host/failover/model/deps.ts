@@ -9,7 +9,7 @@ import type { ClusterEngine } from '../../ports/clusterEngine.ts';
 import type { Heartbeats } from '../../ports/heartbeats.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
-import type { Announcement } from '../../state/announced.ts';
+import type { Announcement } from '../../run-files/announced.ts';
 import type { Fates } from '../read/fates.ts';
 
 /** Everything a failover or a rejoin needs from the outside. */

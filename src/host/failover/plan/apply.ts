@@ -1,11 +1,11 @@
 import type { Log } from '../../host.ts';
+import type { Surveyed } from '../../survey/survey.ts';
 import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
 import { mayRunOn } from '../model/why.ts';
 import { check } from './check.ts';
-import type { Surveyed } from './survey.ts';
 
 /** How often to check a VM when it is not known whether it runs. */
 const recheckMs = 5000;

@@ -1,6 +1,6 @@
 import type { Announced } from '../../../contract/host-api/survey.ts';
+import type { Surveyed } from '../../survey/survey.ts';
 import type { BoardVm } from '../model/board.ts';
-import type { Surveyed } from './survey.ts';
 
 /** What a survey shows about a VM of the board. */
 export type Verdict =

@@ -1,10 +1,10 @@
+import { survey } from '../../survey/survey.ts';
 import { pause } from '../../util/patience.ts';
 import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
 import { apply } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
 import { surveyBooted } from './planning.ts';
-import { survey } from './survey.ts';
 
 /**
  * VMs may start on the basis of survey answers up to this age. In older ones, a VM that an admin has started

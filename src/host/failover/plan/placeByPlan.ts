@@ -5,8 +5,8 @@ import type { Policy } from '../../../contract/cluster/policy.ts';
 import { fromSurveys, type TrialsOfVm, trialsOf } from '../../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../../planner/input.ts';
 import { plan } from '../../../planner/plan.ts';
+import type { Surveyed } from '../../survey/survey.ts';
 import { type BoardVm, runsSomewhere } from '../model/board.ts';
-import type { Surveyed } from './survey.ts';
 
 /** Longer than hosts take to report what they run. */
 const surveyMs = 30_000;

@@ -1,5 +1,6 @@
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { Log } from '../../host.ts';
+import { excludingRejoining, type Surveyed, survey } from '../../survey/survey.ts';
 import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
@@ -15,7 +16,6 @@ import { holdBack } from './holdBack.ts';
 import { place } from './place.ts';
 import type { Placed, PlaceView } from './placeByPlan.ts';
 import { reportSilentHosts } from './silentHosts.ts';
-import { excludingRejoining, type Surveyed, survey } from './survey.ts';
 
 /** A host that was fenced is not up again before that. */
 const bootMs = 30_000;

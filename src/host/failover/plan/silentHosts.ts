@@ -1,6 +1,6 @@
+import type { Surveyed } from '../../survey/survey.ts';
 import { silentHostMayRunVms } from '../model/problems.ts';
 import { clear, type RoundState, report } from '../model/roundState.ts';
-import type { Surveyed } from './survey.ts';
 
 /**
  * Reports members that do not answer, and may be running VMs that therefore start nowhere else. Only an admin can end that:

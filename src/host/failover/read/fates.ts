@@ -3,7 +3,7 @@ import type { HostFate, HostLoss, HostSurvey } from '../../../contract/host-api/
 import type { Host } from '../../host.ts';
 import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { onlineMembers } from '../../state/members.ts';
+import { onlineMembers } from '../../survey/members.ts';
 import { trustedRunRecord } from '../../sync/run-record/noteRunning.ts';
 import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';

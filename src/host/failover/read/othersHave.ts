@@ -1,9 +1,9 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
+import { survey } from '../../survey/survey.ts';
 import { pause } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { waitingForOthers } from '../model/problems.ts';
-import { survey } from '../plan/survey.ts';
 
 const retryMs = 2000;
 const answerMs = 10_000;

@@ -3,7 +3,7 @@ import type { Host } from '../../host.ts';
 import { encodeDefinition } from '../../quorum-disk/format.ts';
 import { goodDefinition } from '../../quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../quorum-disk/homeDisk.ts';
-import { rememberedAutostart } from '../../state/autostart.ts';
+import { rememberedAutostart } from '../../sync/autostart.ts';
 import { ownDefinition } from '../../sync/ownDefinition.ts';
 import { downButWanted } from '../../sync/run-record/wantedDown.ts';
 import { findingOf } from '../../util/findingOf.ts';

@@ -2,7 +2,7 @@ import { type FailoverRecord, nextStamp, type StartAttempt } from '../../../cont
 import type { Finding } from '../../../contract/finding.ts';
 import { compareVersions, versionOf } from '../../history/store.ts';
 import type { JournalState } from '../../quorum-disk/replay.ts';
-import { onlineMembers } from '../../state/members.ts';
+import { onlineMembers } from '../../survey/members.ts';
 import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import type { ReadReady } from './join.ts';

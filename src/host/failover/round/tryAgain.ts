@@ -1,5 +1,6 @@
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { JournalEvent } from '../../quorum-disk/journalEvents.ts';
+import { excludingRejoining, survey } from '../../survey/survey.ts';
 import { isWaiting, tryLater } from '../model/again.ts';
 import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
 import { diedOf } from '../model/deaths.ts';
@@ -11,7 +12,6 @@ import { throughEngine } from '../plan/askSilent.ts';
 import { place } from '../plan/place.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
-import { excludingRejoining, survey } from '../plan/survey.ts';
 import { runsNothing } from '../read/fates.ts';
 import { dropGoneDisks } from './losses.ts';
 import { takeAdminRequests } from './wishes.ts';

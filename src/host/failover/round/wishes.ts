@@ -1,4 +1,4 @@
-import { recheckOnly } from '../../state/retries.ts';
+import { recheckOnly } from '../../run-files/retries.ts';
 import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import type { RoundState } from '../model/roundState.ts';

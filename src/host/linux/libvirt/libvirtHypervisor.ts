@@ -15,7 +15,7 @@ import {
 } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
-import { Part } from '../../util/part.ts';
+import { Part } from '../../util/cachedValue.ts';
 import { parseCapabilities } from './capabilities.ts';
 import { noteDamage } from './definitions/damageNote.ts';
 import { hasDefinitionFile } from './definitions/definitions.ts';

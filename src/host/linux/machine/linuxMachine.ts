@@ -9,7 +9,7 @@ import { blockDevices } from '../../../provision/blockDevices.ts';
 import { nfsMountOf } from '../../../provision/nfs.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../ports/machine.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { Part } from '../../util/part.ts';
+import { Part } from '../../util/cachedValue.ts';
 import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';

@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { EngineTrouble } from '../../ports/clusterEngine.ts';
-import type { Part } from '../../util/part.ts';
+import type { Part } from '../../util/cachedValue.ts';
 import { CorosyncConfError, parseCorosyncConf } from './corosync/corosyncConf.ts';
 
 /** Undefined if the file is invalid. The error is added to `trouble`. */

@@ -13,7 +13,7 @@ import type {
 } from '../../ports/clusterEngine.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
-import type { Part } from '../../util/part.ts';
+import type { Part } from '../../util/cachedValue.ts';
 import { answer, hasAnswer, optional, parseConf } from './answers.ts';
 import { composeState, noEngine } from './compose.ts';
 import { factsAttribute, parseConfiguration } from './configuration.ts';

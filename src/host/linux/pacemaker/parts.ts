@@ -1,5 +1,5 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
-import { Part } from '../../util/part.ts';
+import { Part } from '../../util/cachedValue.ts';
 import { type Configuration, parseConfiguration } from './configuration.ts';
 import type { PacemakerState } from './crmMon.ts';
 import type { Documents } from './documents.ts';

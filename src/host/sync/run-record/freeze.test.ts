@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
-import { setFlag } from '../../state/flags.ts';
+import { setFlag } from '../../run-files/flags.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { sync } from '../sync.ts';
 import { freezeRunRecord, noteAllStopped } from './freeze.ts';

@@ -3,7 +3,7 @@ import type { Host } from '../../host.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
 import { type RunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
-import { hasFlag, setFlag } from '../../state/flags.ts';
+import { hasFlag, setFlag } from '../../run-files/flags.ts';
 import { presentRecord, trustedRunRecord } from './noteRunning.ts';
 
 /**

@@ -1,13 +1,13 @@
 import type { Host } from '../../host.ts';
-import { PortabilityReader } from '../../portability/reader.ts';
+import { noteCpu } from '../../load/cpuSamples.ts';
+import { nextSample, readSample, writeSample } from '../../load/usage.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
+import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { type RunRecord, readRunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
-import { hasFlag } from '../../state/flags.ts';
-import { noteCpu } from '../../state/load/cpuSamples.ts';
-import { nextSample, readSample, writeSample } from '../../state/load/usage.ts';
-import { unfinishedStarts } from '../../state/starting.ts';
+import { hasFlag } from '../../run-files/flags.ts';
+import { unfinishedStarts } from '../../run-files/starting.ts';
 import { splitMoved } from '../moved.ts';
 import { hasChanged, wantedOf } from './running.ts';
 

@@ -1,9 +1,9 @@
 import { memoryNeeded, type WantedVm } from '../../../contract/host-api/survey.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
-import { judgePortability, type PortabilityView } from '../../portability/findings.ts';
+import type { UsageSample } from '../../load/usage.ts';
 import { ordinaryMemory, type VmRecord } from '../../ports/hypervisor.ts';
+import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
 import type { RunRecord } from '../../quorum-disk/runRecord.ts';
-import type { UsageSample } from '../../state/load/usage.ts';
 
 export interface RunningView {
   vms: readonly VmRecord[];

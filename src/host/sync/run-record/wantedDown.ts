@@ -3,9 +3,9 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { Host } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
-import { hasFlag } from '../../state/flags.ts';
-import { shutDownVms } from '../../state/starting.ts';
-import { readMoves } from '../../state/state.ts';
+import { hasFlag } from '../../run-files/flags.ts';
+import { readMoves } from '../../run-files/moves.ts';
+import { shutDownVms } from '../../run-files/starting.ts';
 import { trustedRunRecord } from './noteRunning.ts';
 
 /**

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import type { BackupTask } from '../../../../contract/backups/backup.ts';
 import { Tasks, type TaskWork } from '../../../backup/schedule/tasks.ts';
-import { backupsDisplay } from '../../../state/backupStatus.ts';
+import { backupsDisplay } from '../../../run-files/backupStatus.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { runVmcl } from '../run.ts';

@@ -21,7 +21,7 @@ export function addBackupTasks(
   const print = (text: string): void => void output.write(`${text}\n`);
   const tasksHere = async (): Promise<readonly BackupTask[]> => {
     // Other backup commands do not need this, and should not wait for it.
-    const { readShown } = await import('../../../state/backupStatus.ts');
+    const { readShown } = await import('../../../run-files/backupStatus.ts');
     return (await readShown(host))?.tasks ?? [];
   };
 

@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { noteStarting } from '../../../state/starting.ts';
+import { noteStarting } from '../../../run-files/starting.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { mib, uuid } from '../../testing/sampleRepository.ts';
 import { explainLoss, type Guarded, mustHaveRoom, watchGuest } from './guard.ts';

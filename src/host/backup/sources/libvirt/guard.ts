@@ -5,7 +5,7 @@ import { backupJobOf } from '../../../linux/libvirt/backupJob.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { startingVms } from '../../../state/starting.ts';
+import { startingVms } from '../../../run-files/starting.ts';
 
 const lookMs = 250;
 const useAnother = `mount a larger local disk at ${libvirtPaths.backupScratch} on this host`;

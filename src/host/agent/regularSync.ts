@@ -1,0 +1,34 @@
+import type { SyncReport } from '../../contract/host-api/hostState.ts';
+import type { Host } from '../host.ts';
+import { tendMoves } from '../migration/automatic.ts';
+import { noteRealFencing } from '../policy/notes.ts';
+import { policyForFailover } from '../policy/policyInForce.ts';
+import { syncRoutine } from '../sync/routine.ts';
+import { downButWanted } from '../sync/run-record/wantedDown.ts';
+
+/**
+ * Runs on a timer and after every change of a VM. Syncs, starts VMs that should run and do not, finishes
+ * interrupted moves and brings VMs home if the policy says so. Also notes that fencing works once a host has
+ * really been fenced. Rejects like `syncRoutine`.
+ */
+export async function regularSync(host: Host): Promise<SyncReport> {
+  const report = await syncRoutine(host);
+  try {
+    if (await isAnyToStart(host)) await host.agent.startOwnVms();
+  } catch (error) {
+    host.log.warn({ error }, 'whether all VMs run that should is not known');
+  }
+  await noteRealFencing(host).catch((error: unknown) =>
+    host.log.warn({ error }, 'that fencing worked could not be noted'),
+  );
+  await tendMoves(host).catch((error: unknown) => host.log.warn({ error }, 'VMs cannot be brought home'));
+  return report;
+}
+
+/** False if only VMs are down that a rule leaves down: these wait for an admin. */
+async function isAnyToStart(host: Host): Promise<boolean> {
+  const down = await downButWanted(host);
+  if (down.length === 0) return false;
+  const { policy } = await policyForFailover(host);
+  return down.some(({ uuid }) => policy.rules.vms[uuid]?.restart !== 'leave-down');
+}

@@ -1,0 +1,49 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
+import type { Trial } from '../../../contract/vm/trial.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { fingerprint } from '../../quorum-disk/format.ts';
+import { keepTrial, readTrials } from '../../run-files/trials.ts';
+import { withinClock } from '../../util/withinClock.ts';
+import { verifyDefinition } from '../../vm-start/startVm.ts';
+import { hostFingerprintOf } from './hostFingerprint.ts';
+import { tryVm } from './tryVm.ts';
+import { vmWork } from './urgentWork.ts';
+
+const checkMs = 15_000;
+const askMs = 4000;
+
+/**
+ * What prevents a VM of `home` from starting here, according to the last trial of this definition. If there
+ * was none, runs one now, and keeps the result for a failover.
+ */
+export async function drillCheck(
+  host: Host,
+  { home, definition }: DispatchCallParams<'drill.check'>,
+): Promise<DispatchCallResult<'drill.check'>> {
+  const verdict = await verifyDefinition(host, home, Buffer.from(definition, 'base64'));
+  if (typeof verdict === 'string') return { problems: [verdict] };
+  const self = await nodeNameOf(host);
+  const problemsOf = ({ obstacles }: Pick<Trial, 'obstacles'>): { problems: string[] } => ({
+    problems: obstacles.map(({ title }) => `${self}: ${title}.`),
+  });
+  const last = (await readTrials(host)).find(({ uuid }) => uuid === verdict.uuid);
+  if (last?.definition === fingerprint(verdict)) return problemsOf(last);
+  const busy = await vmWork(host);
+  if (busy !== undefined) return { problems: [`${self} has not tried it yet: ${busy}.`] };
+  const tooLong = new AbortController();
+  try {
+    const [{ addresses }, hostFingerprint] = await Promise.all([
+      host.peers.call(home, 'trial.vms', {}, { timeoutMs: askMs }),
+      hostFingerprintOf(host),
+    ]);
+    const vm = { home, addresses, definition: verdict, hostFingerprint };
+    const trial = tryVm(host, vm, tooLong.signal, vmWork);
+    const done = await withinClock(host.clock, trial, checkMs, 'libvirt does not answer.');
+    await keepTrial(host, done);
+    return problemsOf(done);
+  } catch (error) {
+    tooLong.abort();
+    return { problems: [toErrorInfo(error).message] };
+  }
+}

@@ -1,0 +1,134 @@
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { policyForFailover } from '../../policy/policyInForce.ts';
+import { type KeptTrial, keepTrial, keepTrials, readTrials } from '../../run-files/trials.ts';
+import { pause } from '../../util/patience.ts';
+import { verifyDefinition } from '../../vm-start/startVm.ts';
+import { isFileRepaired } from '../portability/sameFile.ts';
+import { dropOutdatedTrials, dueTrials, type TrialCandidate } from './due.ts';
+import { hostFingerprintOf } from './hostFingerprint.ts';
+import { likelyHere } from './likely.ts';
+import { tryVm } from './tryVm.ts';
+import { urgentWork } from './urgentWork.ts';
+
+const answerMs = 15_000;
+/** How often we ask the other hosts which VMs they have. */
+const askEveryMs = 3 * 60_000;
+/**
+ * After each trial we rest this many times as long as it took, so that the guests of this host notice
+ * nothing.
+ */
+const restFactor = 3;
+/** After this time, the remaining VMs wait for the next `look`, which asks the other hosts again. */
+const longestLookMs = 5 * 60_000;
+
+/** Tries the VMs that a failover could start here, one at a time. This host's survey reports the results. */
+export class TrialKeeper {
+  readonly #host: Host;
+  readonly #end = new AbortController();
+  #trial: Promise<unknown> = Promise.resolve();
+  /** False if an agent that died, or a trial that failed, may have left something behind. */
+  #isClear = false;
+  /** When to ask the other hosts again. Stays in the past if more urgent work has interrupted the trials. */
+  #askAt = Number.NEGATIVE_INFINITY;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Must be called every minute. */
+  async look(): Promise<void> {
+    const host = this.#host;
+    const { signal } = this.#end;
+    if (signal.aborted) return;
+    if (!this.#isClear) {
+      await host.exclusively('trial', () => host.hypervisor.trials.clear());
+      this.#isClear = true;
+    }
+    if (host.clock.elapsed() < this.#askAt || (await urgentWork(host)) !== undefined) return;
+    const { candidates, silent } = await this.#candidates();
+    const before = await readTrials(host);
+    const known = dropOutdatedTrials(before, { candidates, silent, now: host.clock.now() });
+    const repaired = await Promise.all(
+      known.map(async (trial) => !silent.has(trial.home) && (await isFileRepaired(host, trial))),
+    );
+    // Tried again now: until then, a failover would not use this host.
+    const trials = known.filter((_, index) => repaired[index] !== true);
+    const view = { candidates, hostFingerprint: await hostFingerprintOf(host), now: host.clock.now() };
+    const askAt = host.clock.elapsed() + askEveryMs;
+    const isAnyDue = dueTrials({ ...view, trials, likely: new Set() }).length > 0;
+    // Also before the first trial: while no result can be kept, the same VM would be tried every minute.
+    if (isAnyDue || trials.length < before.length) await keepTrials(host, trials);
+    if (!isAnyDue) {
+      this.#askAt = askAt;
+      return;
+    }
+    const until = host.clock.elapsed() + longestLookMs;
+    for (const vm of dueTrials({ ...view, trials, likely: await likelyHere(host) })) {
+      if (host.clock.elapsed() > until || signal.aborted || (await urgentWork(host)) !== undefined) return;
+      const began = host.clock.elapsed();
+      const trial = await this.#try(vm, view.hostFingerprint);
+      if (trial !== undefined) await keepTrial(host, trial);
+      await pause(host.clock, restFactor * (host.clock.elapsed() - began), { signal });
+    }
+    this.#askAt = askAt;
+  }
+
+  /**
+   * Resolves when no trial is running. Does not wait for calls to other hosts, because this host may be
+   * shutting down.
+   */
+  async stop(): Promise<void> {
+    this.#end.abort();
+    await this.#trial.catch(() => undefined);
+  }
+
+  /** VMs of all other members. `silent`: hosts whose VMs are unknown. */
+  async #candidates(): Promise<{ candidates: TrialCandidate[]; silent: Set<string> }> {
+    const host = this.#host;
+    const [self, { members }, { policy }] = await Promise.all([
+      nodeNameOf(host),
+      host.engine.state(),
+      policyForFailover(host),
+    ]);
+    const others = members.filter(({ name }) => name !== self);
+    const silent = new Set(others.map(({ name }) => name));
+    const ask = async (home: string): Promise<TrialCandidate[]> => {
+      try {
+        const { vms, addresses } = await host.peers.call(home, 'trial.vms', {}, { timeoutMs: answerMs });
+        silent.delete(home);
+        return vms.map((vm) => ({ ...vm, home, addresses }));
+      } catch (error) {
+        if (!(error instanceof MinimeError)) throw error;
+        return [];
+      }
+    };
+    const found = await Promise.all(others.filter(({ online }) => online).map(({ name }) => ask(name)));
+    const mayStartHere = ({ uuid }: TrialCandidate): boolean =>
+      policy.rules.vms[uuid]?.allowedHosts?.includes(self) !== false;
+    return { candidates: found.flat().filter(mayStartHere), silent };
+  }
+
+  /** Undefined if the trial showed nothing. The VM is then tried again. */
+  async #try(
+    { uuid, name, home, addresses }: TrialCandidate,
+    hostFingerprint: string,
+  ): Promise<KeptTrial | undefined> {
+    const host = this.#host;
+    try {
+      const { definition: file } = await host.peers.call(home, 'trial.vm', { uuid }, { timeoutMs: answerMs });
+      if (file === undefined) return undefined;
+      const definition = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
+      if (typeof definition === 'string' || this.#end.signal.aborted) return undefined;
+      const vm = { home, addresses, definition, hostFingerprint };
+      const trial = tryVm(host, vm, this.#end.signal);
+      this.#trial = trial;
+      return await trial;
+    } catch (error) {
+      const { kind } = toErrorInfo(error);
+      this.#isClear = false;
+      if (kind !== 'cancelled') host.log.warn({ error, vm: name }, 'a VM could not be tried here');
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import type { DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { fingerprint } from '../../quorum-disk/format.ts';
+import { diskOf } from '../../quorum-disk/ownDisk.ts';
+import { readRunRecord } from '../../quorum-disk/runRecord.ts';
+import { DefinitionStore } from '../../quorum-disk/store.ts';
+import { withTimeout } from '../../util/patience.ts';
+
+const diskMs = 10_000;
+
+/**
+ * The VMs that a failover of this host would start, as its quorum disk has them: a trial must test what a
+ * failover would start. Empty while the disk is not mounted here.
+ */
+export async function vmsToTry(host: Host): Promise<DispatchCallResult<'trial.vms'>> {
+  const disk = await diskOf(host, await nodeNameOf(host));
+  if (disk === undefined) return { vms: [], addresses: [] };
+  const addresses = (await host.machine.addresses()).map(({ address }) => address);
+  const [stored, record] = await withTimeout(
+    host.clock,
+    diskMs,
+    Promise.all([new DefinitionStore(disk).list(), readRunRecord(disk)]),
+  );
+  const wanted = new Set(record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : []);
+  return {
+    addresses,
+    vms: stored.flatMap((one) =>
+      one.state === 'good' && wanted.has(one.uuid)
+        ? [{ uuid: one.uuid, name: one.definition.name, definition: fingerprint(one.definition) }]
+        : [],
+    ),
+  };
+}
+
+export async function vmToTry(host: Host, uuid: string): Promise<DispatchCallResult<'trial.vm'>> {
+  const disk = await diskOf(host, await nodeNameOf(host));
+  if (disk === undefined) return {};
+  const verdict = await withTimeout(host.clock, diskMs, new DefinitionStore(disk).readIfThere(uuid));
+  return verdict?.state === 'good' ? { definition: verdict.file.toString('base64') } : {};
+}

@@ -1,0 +1,38 @@
+import type { Host } from '../../host.ts';
+import type { TrialResult } from '../../ports/hypervisor.ts';
+import { type Definition, fingerprint } from '../../quorum-disk/format.ts';
+import type { KeptTrial } from '../../run-files/trials.ts';
+import { isSameFile } from '../portability/sameFile.ts';
+import { unlessUrgent, urgentWork } from './urgentWork.ts';
+
+export interface VmToTry {
+  home: string;
+  /** IP addresses of the home host. */
+  addresses: readonly string[];
+  definition: Definition;
+  /** See `hostFingerprintOf`. */
+  hostFingerprint: string;
+}
+
+/**
+ * Tries a VM of another host here. Rejects like `VmTrials.run`, also as soon as something begins that is more urgent
+ * according to `find`.
+ */
+export async function tryVm(
+  host: Host,
+  { home, addresses, definition, hostFingerprint }: VmToTry,
+  signal: AbortSignal,
+  find: typeof urgentWork = urgentWork,
+): Promise<KeptTrial> {
+  const origin = { host: home, addresses, hasSameFile: (path: string) => isSameFile(host, home, path) };
+  const start = (urgent: AbortSignal): Promise<TrialResult> =>
+    host.exclusively('trial', () =>
+      host.hypervisor.trials.run(definition.content, origin, { signal: urgent, hostFingerprint }),
+    );
+  const result = await unlessUrgent(host, signal, start, find);
+  const { uuid, name } = definition;
+  return {
+    ...{ uuid, name, home, at: host.clock.now(), hostFingerprint },
+    ...{ definition: fingerprint(definition), ...result },
+  };
+}

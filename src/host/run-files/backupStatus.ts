@@ -1,0 +1,33 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import {
+  type BackupsSection,
+  backupsSectionSchema,
+  backupTaskSchema,
+} from '../../contract/backups/backup.ts';
+import type { Host } from '../host.ts';
+import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { ShownFile } from './statusFile.ts';
+
+/** The part of the section `backups` that the agent provides. The settings come from the cluster. */
+const shownSchema = backupsSectionSchema.pick({
+  repositories: true,
+  vms: true,
+  tasks: true,
+  problems: true,
+});
+export type ShownBackups = Pick<BackupsSection, 'repositories' | 'vms' | 'tasks' | 'problems'>;
+
+const fileName = 'backups.json';
+
+export const backupsDisplay = (host: Host): ShownFile<ShownBackups> => new ShownFile(host, fileName);
+
+/** Undefined if the agent has written nothing since this host booted. */
+export const readShown = (host: Host): Promise<ShownBackups | undefined> =>
+  readJsonIfExists(join(host.paths.run, fileName), shownSchema);
+
+/** Tasks that the previous agent left. The rest of its file may be invalid. */
+export async function tasksLeft(host: Host): Promise<ShownBackups['tasks']> {
+  const schema = z.object({ tasks: z.array(backupTaskSchema) });
+  return (await readJsonIfExists(join(host.paths.run, fileName), schema))?.tasks ?? [];
+}

@@ -1,0 +1,55 @@
+import type { Finding } from '../../contract/finding.ts';
+import type { HostSurvey } from '../../contract/host-api/survey.ts';
+import { isOff } from '../../contract/vm/vm.ts';
+import { runsTwice, staleKept, staleNotRemoved } from '../failover/model/problems.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
+import type { MovedVm } from '../quorum-disk/movedVms.ts';
+
+export type MovedDecision =
+  /** Another host has it: the stale copy here is removed. */
+  | { uuid: string; what: 'undefine' }
+  /** There is no copy of it here. */
+  | { uuid: string; what: 'cleared' }
+  /** It runs here: it has come home. */
+  | { uuid: string; what: 'home'; problem?: Finding }
+  | { uuid: string; what: 'keep'; problem: Finding };
+
+/**
+ * Decides what to do with the copies here of VMs that were started or moved elsewhere.
+ *
+ * | here | others | |
+ * |---|---|---|
+ * | runs | | it has come home; if it runs on another host too, an alarm |
+ * | is being received | | no decision yet: it may not arrive |
+ * | in an unknown state | | kept and reported: it may run |
+ * | not defined | | nothing to clear |
+ * | defined, off | one has it | undefined here |
+ * | defined, off | none reports it | kept and reported: two copies are better than none |
+ */
+export function decideMoved(
+  self: string,
+  moved: readonly MovedVm[],
+  vms: readonly VmRecord[],
+  surveys: readonly HostSurvey[],
+): MovedDecision[] {
+  const here = new Map(vms.map((vm) => [vm.uuid, vm]));
+  const others = surveys.filter(({ host }) => host !== self);
+  return moved
+    .filter(({ uuid, state }) => state === 'away' && here.get(uuid)?.incoming !== true)
+    .map(({ uuid, name, to }): MovedDecision => {
+      const copy = here.get(uuid);
+      if (copy === undefined) return { uuid, what: 'cleared' };
+      if (copy.state === 'unknown') {
+        const cause = 'The hypervisor does not report whether it is off.';
+        return { uuid, what: 'keep', problem: staleNotRemoved(self, name, cause) };
+      }
+      const runner = others.find(({ running }) => running.some((vm) => vm.uuid === uuid));
+      if (!isOff(copy.state)) {
+        return runner === undefined
+          ? { uuid, what: 'home' }
+          : { uuid, what: 'home', problem: runsTwice(name, self, runner.host) };
+      }
+      const has = runner !== undefined || others.some(({ defined }) => defined?.includes(uuid) === true);
+      return has ? { uuid, what: 'undefine' } : { uuid, what: 'keep', problem: staleKept(self, name, to) };
+    });
+}

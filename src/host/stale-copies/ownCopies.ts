@@ -1,0 +1,90 @@
+import { toErrorInfo } from '../../contract/errors.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { FailoverWorld } from '../failover/model/deps.ts';
+import { staleNotRemoved } from '../failover/model/problems.ts';
+import type { Host } from '../host.ts';
+import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
+import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { survey } from '../survey/survey.ts';
+import { writeFailure } from '../sync/findings.ts';
+import { noteLateMoves } from '../sync/lateMoves.ts';
+import { decideMoved, type MovedDecision } from './decideMoved.ts';
+import { forgetVm } from './forgetVm.ts';
+
+/**
+ * Undefines copies here of VMs that other hosts have, going by the list of moved VMs. Resolves with the
+ * findings about copies that it kept, and about what failed: the other VMs of this host must not wait for that.
+ * Rejects if the hypervisor does not answer.
+ */
+export async function clearMoved(host: Host, world: FailoverWorld): Promise<Finding[]> {
+  const disk = await ownDisk(host);
+  if (disk === undefined) return [];
+  await host
+    .exclusively('sync', () => noteLateMoves(host, disk))
+    .catch((error: unknown) => host.log.warn({ error }, 'earlier moves are not on the quorum disk yet'));
+  const before = await movedOrNone(disk);
+  if (before.every(({ state }) => state !== 'away')) return [];
+  const { surveys } = await survey(world.peers, world.clock, await onlineMembers(world.engine));
+  const kept: Finding[] = [];
+  await host.exclusively('sync', async () => {
+    const vms = await host.hypervisor.vms();
+    const decisions = decideMoved(world.self, await movedOrNone(disk), vms, surveys);
+    const what = new Map(decisions.map((decision) => [decision.uuid, decision.what]));
+    for (const decision of decisions) {
+      const { uuid } = decision;
+      if ('problem' in decision && decision.problem !== undefined) kept.push(decision.problem);
+      if (decision.what !== 'undefine') continue;
+      try {
+        await host.hypervisor.undefine(uuid);
+      } catch (error) {
+        const name = vms.find((vm) => vm.uuid === uuid)?.name ?? uuid;
+        kept.push(staleNotRemoved(world.self, name, toErrorInfo(error).message));
+        what.set(uuid, 'keep');
+      }
+    }
+    try {
+      await changeMoved(disk, (moved) => afterClearing(moved, what));
+    } catch (error) {
+      kept.push(writeFailure(world.self, 'the list of moved VMs', error as NodeJS.ErrnoException));
+    }
+  });
+  return kept;
+}
+
+const afterClearing = (
+  moved: readonly MovedVm[],
+  what: ReadonlyMap<string, MovedDecision['what']>,
+): MovedVm[] =>
+  moved
+    .filter(({ uuid }) => what.get(uuid) !== 'home')
+    .map((entry) => {
+      const decided = what.get(entry.uuid);
+      return decided === 'undefine' || decided === 'cleared' ? { ...entry, state: 'cleared' } : entry;
+    });
+
+/**
+ * Forgets VMs that are defined here but run elsewhere, of which the list of moved VMs does not tell: they ran here
+ * when this host died, or the note of their move was lost. False if some are left, or if a host did not answer.
+ */
+export async function forgetStrays(host: Host): Promise<boolean> {
+  const disk = await ownDisk(host);
+  if (disk === undefined) return true;
+  const moved = new Set((await movedOrNone(disk)).map(({ uuid }) => uuid));
+  const off = (await host.hypervisor.vms()).filter(
+    ({ uuid, state, persistent }) => persistent && state === 'shut-off' && !moved.has(uuid),
+  );
+  if (off.length === 0) return true;
+  const others = (await onlineMembers(host.engine)).filter((name) => name !== disk.home);
+  const { surveys, silent } = await survey(host.peers, host.clock, others);
+  let left = silent.length;
+  for (const { uuid, name } of off) {
+    const holder = surveys.find(({ running }) => running.some((vm) => vm.uuid === uuid))?.host;
+    if (holder === undefined) continue;
+    const { forgotten, reason } = await forgetVm(host, { uuid, holder });
+    if (forgotten) continue;
+    left++;
+    host.log.warn({ vm: name, holder, reason }, 'the copy here of a VM that runs elsewhere is kept');
+  }
+  return left === 0;
+}

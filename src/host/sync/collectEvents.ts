@@ -1,0 +1,52 @@
+import type { ClusterEvent } from '../../contract/cluster/events.ts';
+import { contextMs, digest, settleMs } from '../history/digest.ts';
+import { changeJournal, newEventId } from '../history/journal.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { fencingFailedMessage } from '../notify/message.ts';
+import { notifyInBackground } from '../notify/send.ts';
+
+/** Events that are older when this host first looks for them are ignored. */
+const oldestMs = 24 * 60 * 60_000;
+/**
+ * If the clock was set back, what happens from then on must not wait until it is that late again. This host looks
+ * every two minutes.
+ */
+const sinceSetBackMs = 5 * 60_000;
+
+/**
+ * Notes what the cluster engine has noticed since the last call. Does not send it to the other hosts, which
+ * notice it themselves. Never rejects: the next sync tries again.
+ */
+export async function collectEvents(host: Host): Promise<void> {
+  try {
+    const self = await nodeNameOf(host);
+    let failed: ClusterEvent[] = [];
+    let notifies = false;
+    await changeJournal(host, async ({ events, lookedUntil }) => {
+      const now = host.clock.now();
+      const until = Math.floor(now - settleMs);
+      // Events from before this host joined the cluster are not noted.
+      if (lookedUntil === undefined) return { events, lookedUntil: until };
+      const wasSetBack = lookedUntil > now;
+      const since = wasSetBack ? now - sinceSetBackMs : Math.max(lookedUntil, now - oldestMs);
+      const happenings = await host.engine.happened(since - contextMs);
+      if (happenings.length === 0) return { events, lookedUntil };
+      const after = digest(events, happenings, since, { self, now, newId: newEventId });
+      const known = new Set(events.map(({ id }) => id));
+      failed = after.filter(({ id, kind }) => kind === 'fencing-failed' && !known.has(id));
+      // Must be known before the event is noted: only new events are reported.
+      notifies = failed.length > 0 && (await isFirstMember(host, self));
+      return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
+    });
+    if (notifies)
+      for (const event of failed) notifyInBackground(host, fencingFailedMessage(event.host ?? ''));
+  } catch (error) {
+    host.log.warn({ error }, 'what the cluster engine noticed could not be noted');
+  }
+}
+
+/** While fencing fails, no failover has an owner. So the first remaining member notifies the admins. */
+async function isFirstMember(host: Host, self: string): Promise<boolean> {
+  const { members, quorate } = await host.engine.state();
+  return quorate && members.find(({ online }) => online)?.name === self;
+}

@@ -1,0 +1,38 @@
+import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import type { Host } from '../host.ts';
+import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { recheckOnly, requestRetry } from '../run-files/retries.ts';
+import { leaveOff } from '../sync/run-record/changeWanted.ts';
+import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
+
+/** The VMs with this name or UUID that should run, according to the quorum disks that are mounted here. */
+export async function wantedVms(
+  host: Host,
+  { vm }: DispatchCallParams<'vm.wanted'>,
+): Promise<DispatchCallResult<'vm.wanted'>> {
+  const vms: DispatchCallResult<'vm.wanted'>['vms'] = [];
+  for (const { home } of await host.quorumDisks.mounted()) {
+    const disk = await diskOf(host, home);
+    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
+    for (const { uuid, name } of record?.vms ?? [])
+      if (name === vm || uuid === vm.toLowerCase()) vms.push({ uuid, name, home });
+  }
+  return { vms };
+}
+
+/**
+ * Records an admin's decision about a VM that should run and is down. Takes effect on the host that has
+ * mounted the quorum disk with that VM.
+ */
+export async function decideVm(
+  host: Host,
+  { uuid, what }: DispatchCallParams<'vm.decide'>,
+): Promise<DispatchCallResult<'vm.decide'>> {
+  const known = what === 'leave-off' ? await leaveOff(host, uuid) : await isWanted(host, uuid);
+  // If the VM is left off, the process that tries to start it sees that at once.
+  if (known) await requestRetry(host, what === 'leave-off' ? recheckOnly : uuid);
+  return { known };
+}
+
+const isWanted = async (host: Host, uuid: string): Promise<boolean> =>
+  (await wantedVms(host, { vm: uuid })).vms.some((vm) => vm.uuid === uuid);

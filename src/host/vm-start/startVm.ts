@@ -1,0 +1,255 @@
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
+import { isDisk } from '../../contract/vm/passedDevice.ts';
+import { outdatedDefinition, type StartOutcome } from '../../contract/vm/startOutcome.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import type { Host } from '../host.ts';
+import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
+import { mustNotHaveOtherFile } from '../protection/portability/sameFile.ts';
+import { type Definition, decodeDefinition } from '../quorum-disk/format.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import {
+  forgetStarting,
+  gaveUpSince,
+  noteStarting,
+  type StartingVm,
+  startingVms,
+} from '../run-files/starting.ts';
+import { dropCopy } from '../stale-copies/dropCopy.ts';
+import { rememberAutostart } from '../sync/autostart.ts';
+import { withinClock } from '../util/withinClock.ts';
+import { reasonToKeepArriving } from './arriving.ts';
+import { noteHomeEarly } from './noteHome.ts';
+import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
+
+/** Limit for each step before the start itself. */
+const prepareMs = 30_000;
+/** Time to check, to prepare and, if necessary, to stop the VM again. */
+const graceMs = 5 * prepareMs;
+/** If a sync takes longer, it is waiting for a disk. We must not, since our caller waits for an answer. */
+const tidyUpS = 5;
+
+/**
+ * Defines and starts a VM of `home` here. If the start fails, resolves with what is certain about it. If
+ * another start of this VM is in progress, waits for it, and does not try again if that one is given up.
+ */
+export async function startVm(
+  host: Host,
+  { home, belongsTo, definition: file, timeoutS, until }: DispatchCallParams<'vm.start'>,
+): Promise<StartOutcome> {
+  const verdict = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
+  if (typeof verdict === 'string') return { outcome: 'refused', reason: verdict };
+  // The shutdown would stop the VM at once, and no record would show that it should run.
+  if (await hasFlag(host, 'shutting-down'))
+    return { outcome: 'failed', reason: 'This host is shutting down.' };
+  // The start does not wait for the disk.
+  if (belongsTo !== undefined) void noteHomeEarly(host, { uuid: verdict.uuid, home: belongsTo });
+  const askedAt = host.clock.now();
+  const start = async (): Promise<StartOutcome> =>
+    (await gaveUpSince(host, verdict.uuid, askedAt)) ??
+    (await startAlone(host, home, verdict, { timeoutS, until }));
+  try {
+    return await host.exclusively(`start-${verdict.uuid}`, start, timeoutS);
+  } catch (error) {
+    const { kind, message } = toErrorInfo(error);
+    host.log.error({ error, vm: verdict.name }, 'a start could not be carried out');
+    if (kind !== 'busy') return { outcome: 'failed', reason: message };
+    return { outcome: 'hung', reason: 'Another start of it is under way on this host.', stopped: false };
+  }
+}
+
+/** The definition, or why it does not belong to `home` or to this cluster. */
+export async function verifyDefinition(
+  host: Host,
+  home: string,
+  bytes: Buffer,
+): Promise<Definition | string> {
+  const [key, config] = await Promise.all([host.clusterKey(), host.config()]);
+  const verdict = decodeDefinition(bytes, key);
+  if (verdict.state !== 'good') return verdict.cause;
+  const { definition } = verdict;
+  if (definition.host !== home) return `It is the definition of a VM of ${definition.host}, not of ${home}.`;
+  if (definition.clusterId !== config?.clusterId) return 'It is the definition of a VM of another cluster.';
+  return definition;
+}
+
+async function startAlone(
+  host: Host,
+  home: string,
+  definition: Definition,
+  { timeoutS, until }: { timeoutS: number; until: number },
+): Promise<StartOutcome> {
+  const { uuid, name, vcpus, content } = definition;
+  const memory = ordinaryMemory(definition);
+  const since = host.clock.now();
+  const note: StartingVm = { uuid, name, memory, vcpus, since, until: since + timeoutS * 1000 + graceMs };
+  // We hold the lock of this VM, so a start that has not ended was left behind by a program that died.
+  const abandoned = (await startingVms(host)).some((one) => one.uuid === uuid && one.endedAt === undefined);
+  await noteStarting(host, note);
+  // Check this only after writing the note: a host that surveys us after `until` must see it.
+  const isLate = host.clock.now() > until;
+  let outcome: StartOutcome | undefined;
+  /** True if the VM starts from the definition that this host has, which must then stay whatever happens. */
+  let isOnlyCopy = false;
+  try {
+    const isThere = await patiently(host, () => runsHere(host, uuid));
+    if (typeof isThere === 'string') {
+      outcome = { outcome: 'hung', reason: isThere, stopped: false };
+      return outcome;
+    }
+    if (isThere) {
+      outcome = abandoned ? await comesUp(host, uuid, timeoutS) : { outcome: 'running' };
+      if (outcome.outcome !== 'running') await tidyUp(host, home, definition, outcome);
+      return outcome;
+    }
+    if (isLate) {
+      host.log.warn({ vm: name, until }, 'a VM is not started: it was asked for too long ago');
+      return { outcome: 'late' };
+    }
+    try {
+      // The home host uses its own definition, with its own NVRAM and TPM state.
+      const own = (await host.config())?.nodeName === home ? await definedHere(host, uuid) : undefined;
+      if (own !== undefined)
+        await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
+      else {
+        const current = await currentContent(host, uuid, content);
+        isOnlyCopy = current !== content;
+        await mustNotHaveOtherFile(host, uuid, current.xml);
+        const define = (): Promise<void> =>
+          withinClock(host.clock, host.hypervisor.define(uuid, content), prepareMs);
+        if (!isOnlyCopy) await patiently(host, define);
+      }
+    } catch (error) {
+      outcome = { outcome: 'failed', reason: reasonOf(error) };
+      return outcome;
+    }
+    outcome = await startDefined(host, uuid, timeoutS);
+    if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
+    if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
+    return outcome;
+  } finally {
+    const endedAt = host.clock.now();
+    if (outcome === undefined) await forgetStarting(host, uuid);
+    else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
+    else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
+  }
+}
+
+async function layerAbove({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer | undefined> {
+  return (await withinClock(clock, hypervisor.layersAbove(content), prepareMs))[0];
+}
+
+/** Undefined if this host has no definition of the VM, or cannot read all of it. */
+const contentHere = ({ clock, hypervisor }: Host, uuid: string): Promise<VmContent | undefined> =>
+  withinClock(clock, hypervisor.content(uuid), prepareMs).catch(() => undefined);
+
+/** Even the home host's definition is outdated if the VM got a snapshot on a host that died before the handover. */
+async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
+  const own = await contentHere(host, uuid);
+  const layer = own === undefined ? undefined : await layerAbove(host, own);
+  if (layer !== undefined) throw outdated(layer);
+}
+
+/**
+ * `saved`, unless a snapshot has outdated it. If that was taken here, this host still has the right definition.
+ * Rejects with `conflict` if it has not.
+ */
+async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
+  const layer = await layerAbove(host, saved);
+  if (layer === undefined) return saved;
+  const own = await contentHere(host, uuid);
+  if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
+  throw outdated(layer);
+}
+
+const outdated = ({ disk, above }: DiskLayer): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${outdatedDefinition}: ${above} was begun on top of ${disk} since, by a snapshot.`,
+    cause: `Started from ${disk}, it would lose what it wrote since. Define it by hand with ${above}, and start it.`,
+  });
+
+async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefined> {
+  const vms = await withinClock(host.clock, host.hypervisor.vms(), prepareMs);
+  return vms.find((vm) => vm.uuid === uuid);
+}
+
+/** After a boot, shared storage may not be mounted, and an old copy of a disk lie below its mount point. */
+async function mustHaveDisks(host: Host, { spec }: VmRecord, { devices = [] }: VmContent): Promise<void> {
+  // The disks may have been moved since the definition was saved.
+  const used = new Set(
+    spec.disks.map(({ source }) => (source !== undefined && 'path' in source ? source.path : '')),
+  );
+  const disks = devices.filter((device) => isDisk(device) && used.has(device.at));
+  try {
+    await withinClock(host.clock, host.hypervisor.checkDisks(disks), prepareMs);
+  } catch (error) {
+    if (!(error instanceof MinimeError) || error.kind !== 'conflict') throw error;
+    const wayOut = 'If its disks were replaced or moved on purpose, start it once from the console.';
+    throw new MinimeError({ ...error.info, cause: `${error.info.cause ?? ''} ${wayOut}`.trim() });
+  }
+}
+
+/** Keeps the autostart that the VM had at home: vmcl starts it when this host boots. */
+async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<void> {
+  try {
+    await rememberAutostart(host, uuid, name);
+  } catch (error) {
+    host.log.warn({ error, vm: name }, 'that a VM starts with its host could not be noted');
+  }
+}
+
+/**
+ * Asks the hypervisor, and looks for a process of the VM. A sentence if another host is moving the VM here, or may be.
+ * Rejects if the hypervisor does not answer and there is no process.
+ */
+async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
+  const { hypervisor, clock } = host;
+  const silent = 'libvirt does not answer on this host.';
+  const listed = withinClock(clock, hypervisor.vms(), prepareMs, silent);
+  listed.catch(() => undefined);
+  const hasProcess = (await hypervisor.processes()).includes(uuid);
+  let vm: VmRecord | undefined;
+  try {
+    vm = (await listed).find((each) => each.uuid === uuid);
+  } catch (error) {
+    if (hasProcess) return true;
+    throw error;
+  }
+  if (vm?.incoming === true) {
+    const reason = await reasonToKeepArriving(host, uuid);
+    if (reason !== undefined) return reason;
+    // It may have arrived while the other hosts were asked.
+    const now = (await hypervisor.vms()).find((each) => each.uuid === uuid);
+    if (now?.incoming !== true) return now !== undefined && isActive(now.state);
+    host.log.warn({ vm: vm.name }, 'an incoming VM is dropped, so that it can start here');
+    await hypervisor.destroy(uuid);
+    return false;
+  }
+  return hasProcess || (vm !== undefined && isActive(vm.state));
+}
+
+/**
+ * Removes a VM that did not start here. Otherwise sync would treat it as a VM of this host, and may already
+ * have saved it as one. On its home host it stays.
+ */
+async function tidyUp(
+  host: Host,
+  home: string,
+  definition: Definition,
+  outcome: StartOutcome,
+): Promise<void> {
+  const certain = outcome.outcome === 'failed' || (outcome.outcome === 'hung' && outcome.stopped);
+  if (!certain || (await host.config())?.nodeName === home) return;
+  const { uuid } = definition;
+  try {
+    await host
+      .exclusively('sync', () => dropCopy(host, uuid), tidyUpS)
+      .catch((error: unknown) => {
+        if (toErrorInfo(error).kind !== 'busy') throw error;
+        return host.hypervisor.undefine(uuid);
+      });
+  } catch (error) {
+    host.log.warn({ error, vm: definition.name }, 'a VM that did not start here is still defined here');
+  }
+}
