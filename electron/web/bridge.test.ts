@@ -8,7 +8,7 @@ import type { StreamReply } from '../../src/contract/console-api/stream.ts';
 import { followConsole } from '../../src/ui/bridge/follow.ts';
 // oxlint-disable-next-line no-restricted-imports
 import { connectWebBridge, type WebPage } from '../../src/ui/bridge/webBridge.ts';
-import { type TestShell, testShell } from './testShell.ts';
+import { type TestShell, testShell } from './testing/testShell.ts';
 
 /** What a browser gives the page, with real sockets. */
 function testPage(address: string, session: Map<string, string> = new Map()) {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { WEB_SESSION_TEXT, webProofText } from '../../src/contract/console-api/webLink.ts';
 import { createKeys, KEY_LIFETIME, type Keys } from './keys.ts';
-import { signed } from './testShell.ts';
+import { signed } from './testing/testShell.ts';
 
 const nonce = 'n'.repeat(43);
 const idOf = (secret: string) => createHash('sha256').update(secret).digest('base64url');

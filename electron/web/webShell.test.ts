@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WEB_LINK_MAX_MESSAGE, WEB_SESSION_TEXT } from '../../src/contract/console-api/webLink.ts';
 import { KEY_LIFETIME } from './keys.ts';
-import { breakOff, get, keyOf, logIn, openSocket, raw, signed, testShell } from './testShell.ts';
+import { breakOff, get, keyOf, logIn, openSocket, raw, signed, testShell } from './testing/testShell.ts';
 
 const event = { sequence: 1, name: 'host.removed', data: { hostId: 'h1' } } as const;
 

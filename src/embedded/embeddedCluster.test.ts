@@ -7,9 +7,9 @@ import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../host/virtual-ip
 import { setVmStorage } from './breakage.ts';
 import { clusterDescriptionSchema, uuidOf } from './description.ts';
 import { EmbeddedCluster } from './embeddedCluster.ts';
-import { MemoryFiles } from './files/memoryFiles.ts';
 import type { Program } from './hostProgram.ts';
-import { VirtualClock } from './time/virtualClock.ts';
+import { MemoryFiles } from './testing/memoryFiles.ts';
+import { VirtualClock } from './testing/virtualClock.ts';
 import { labTiming } from './timing.ts';
 
 describe('an embedded cluster', () => {

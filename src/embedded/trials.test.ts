@@ -4,8 +4,8 @@ import { readTrialsSection } from '../host/api/sections/trials.ts';
 import { setStartFault, startVm } from './breakage.ts';
 import { clusterDescriptionSchema } from './description.ts';
 import { EmbeddedCluster } from './embeddedCluster.ts';
-import { MemoryFiles } from './files/memoryFiles.ts';
-import { VirtualClock } from './time/virtualClock.ts';
+import { MemoryFiles } from './testing/memoryFiles.ts';
+import { VirtualClock } from './testing/virtualClock.ts';
 import { labTiming, type Timing } from './timing.ts';
 
 const minute = 60_000;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { openDataFiles } from '../../electron/console/dataFiles.ts';
 import { deploymentRecordSchema } from '../../electron/console/deploy/record.ts';
-import { openDataFiles } from '../../electron/console/files/dataFiles.ts';
 import { openPassphraseSecrets } from '../../electron/console/secrets/passphraseSecrets.ts';
 import { hostConfigSchema, manifestSchema } from '../../src/contract/host-api/manifest.ts';
 import { getRecord } from '../../src/host/history/store.ts';

@@ -1,8 +1,8 @@
 import type { SeenPlace } from '../../../src/contract/console-api/calls/backupCalls.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { ask, askMember, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { ask, askMember, type MemberSession, onlineMembers, quorateMember } from '../failover/ask.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { restoreHost } from './restoreHost.ts';
 

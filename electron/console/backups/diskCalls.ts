@@ -13,11 +13,11 @@ import {
   prepareDisk,
 } from '../../../src/provision/prepareDisk.ts';
 import { mustBeUnused } from '../../../src/provision/unused.ts';
+import { ask, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, type KnownCluster } from '../clusters/clusterRef.ts';
 import { probeOf } from '../deploy/facts/probe.ts';
 import { backupDiskUuid } from '../deploy/identity.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { ask, type MemberSession, onlineMembers, quorateMember } from '../failover/ask.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 

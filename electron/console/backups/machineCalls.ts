@@ -3,9 +3,9 @@ import { formatMachinePlace, parseMachinePlace } from '../../../src/contract/bac
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { leaveMachine, prepareMachine } from '../../../src/provision/prepareMachine.ts';
 import { mustBeUnused, mustHaveNoJobs } from '../../../src/provision/unused.ts';
+import { ask, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { ask, type MemberSession, onlineMembers, quorateMember } from '../failover/ask.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { SshLinks } from '../sessions/sshLink.ts';
 

@@ -1,5 +1,5 @@
+import { heldElsewhere } from '../dataFiles.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { heldElsewhere } from '../files/dataFiles.ts';
 import type { LockHolder } from '../files/folderLock.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 

@@ -7,12 +7,12 @@ import {
 } from '../../../src/contract/cluster/failover.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
+import { until } from '../host-power/until.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { ask, onlineMembers, quorateMember } from './ask.ts';
 import { fetchRecord } from './records.ts';
-import { until } from './until.ts';
 
 const FENCE_MS = 5 * 60_000;
 /** A long list of VMs takes time to start. */

@@ -1,12 +1,12 @@
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import type { RehearsedFailure } from '../../../src/contract/console-api/calls/clusterCalls.ts';
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
+import { ask, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
 import { requireUnlocked } from '../deploy/index.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { ask, quorateMember } from './ask.ts';
 import { readClusterState } from './clusterState.ts';
 import { runDrill } from './drill.ts';
 import { timeFigures } from './figures.ts';

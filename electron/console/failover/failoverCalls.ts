@@ -1,12 +1,12 @@
 import type { Policy } from '../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
+import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { VmCalls } from '../vms/vmCalls.ts';
 import { vmNames } from '../vms/vmNames.ts';
-import { ask, askMember, onlineMembers, quorateMember } from './ask.ts';
 import { forecast } from './forecast.ts';
 import { fetchRecord, type PastRecords } from './records.ts';
 

@@ -1,9 +1,9 @@
 import type { TestDelivery } from '../../../src/contract/console-api/calls/clusterCalls.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { ask, onlineMembers, quorateMember } from './ask.ts';
 
 type NotificationCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `notifications.${string}`>>;
 

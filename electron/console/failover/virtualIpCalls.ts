@@ -1,7 +1,7 @@
+import { ask, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { ask, quorateMember } from './ask.ts';
 
 type VirtualIpCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `virtualIp.${string}`>>;
 

@@ -3,11 +3,11 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import { isActive, isOff } from '../../../src/contract/vm/vm.ts';
-import { ask } from '../failover/ask.ts';
-import { until } from '../failover/until.ts';
+import { ask } from '../clusters/ask.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
 import type { SwitchHost } from './switchHost.ts';
+import { until } from './until.ts';
 
 /** Migrating large, busy VMs takes hours. */
 const EVACUATION_MS = 12 * 60 * 60_000;

@@ -1,9 +1,9 @@
 import type { HostPowerAction } from '../../../src/contract/console-api/calls/clusterCalls.ts';
+import { memberSession, onlineMembers } from '../clusters/ask.ts';
 import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
 import { requireUnlocked } from '../deploy/index.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { EmbeddedCluster } from '../embedded/embeddedCluster.ts';
-import { memberSession, onlineMembers } from '../failover/ask.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { runHostPower } from './hostPower.ts';

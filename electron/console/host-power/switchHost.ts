@@ -1,8 +1,8 @@
 import type { HostPowerAction } from '../../../src/contract/console-api/calls/clusterCalls.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { EmbeddedCluster } from '../embedded/embeddedCluster.ts';
-import { until } from '../failover/until.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
+import { until } from './until.ts';
 
 /** Reboots a machine or shuts it down cleanly. Resolves once the machine has accepted the command. */
 export type SwitchHost = (

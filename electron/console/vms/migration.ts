@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import type { MigrationTarget } from '../../../src/contract/vm/vmMigration.ts';
-import { askMember } from '../failover/ask.ts';
+import { askMember } from '../clusters/ask.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { type NamedVm, VmSteps } from './vmSteps.ts';

@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { askMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { askMember } from '../failover/ask.ts';
 import type { VmCallsOptions } from './vmCalls.ts';
 import { vmNames } from './vmNames.ts';
 import { VmSteps } from './vmSteps.ts';

@@ -1,8 +1,8 @@
 import { listed } from '../../../src/contract/listed.ts';
 import { actionWords } from '../../../src/contract/vm/vmPower.ts';
+import { askMember } from '../clusters/ask.ts';
 import { findCluster, requireMember } from '../clusters/clusterRef.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { askMember } from '../failover/ask.ts';
 import { readClusterState } from '../failover/clusterState.ts';
 import type { OperationRequest, Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';

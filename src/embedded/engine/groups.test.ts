@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../time/virtualClock.ts';
+import { VirtualClock } from '../testing/virtualClock.ts';
 import { Boot } from '../world/boot.ts';
 import { Groups } from './groups.ts';
 

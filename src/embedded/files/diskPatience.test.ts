@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../time/virtualClock.ts';
+import { VirtualClock } from '../testing/virtualClock.ts';
 import { newDisk, type Stall } from '../world/sharedStorage.ts';
 import { DiskPatience } from './diskPatience.ts';
 

@@ -3,9 +3,9 @@ import { readFailoverSection } from '../../host/api/sections/failover.ts';
 import type { Host } from '../../host/host.ts';
 import { clusterDescriptionSchema, uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';
-import { MemoryFiles } from '../files/memoryFiles.ts';
-import { VirtualClock } from '../time/virtualClock.ts';
 import { labTiming, type Timing } from '../timing.ts';
+import { MemoryFiles } from './memoryFiles.ts';
+import { VirtualClock } from './virtualClock.ts';
 
 /**
  * Three running embedded hosts on a clock that advances only while a test waits: n1 runs web and db, n2 runs

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { memberSession } from '../../clusters/ask.ts';
 import type { CallHandlers } from '../../dispatch.ts';
-import { memberSession } from '../../failover/ask.ts';
 import type { Operations } from '../../operations/operations.ts';
 import type { Sessions } from '../../sessions/sessions.ts';
 import { download } from './download.ts';

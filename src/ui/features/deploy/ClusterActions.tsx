@@ -4,7 +4,7 @@ import type { CallOutput } from '../../../contract/console-api/consoleApi.ts';
 import { ActionMenu } from '../../components/ActionMenu.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { AddClusterHostDialog } from './cluster/AddClusterHostDialog.tsx';

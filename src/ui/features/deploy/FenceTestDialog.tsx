@@ -3,7 +3,7 @@ import { useId, useState } from 'react';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
 
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';

@@ -1,7 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { RemoveEmbeddedDialog } from './RemoveEmbeddedDialog.tsx';
 import { TryEmbeddedButton } from './TryEmbeddedButton.tsx';

@@ -1,5 +1,5 @@
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 

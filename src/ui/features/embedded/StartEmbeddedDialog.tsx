@@ -1,7 +1,7 @@
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 

@@ -5,7 +5,7 @@ import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { Navigation } from '../../shell/frame/Navigation.tsx';
 import { ScreenHead } from '../../shell/frame/ScreenHead.tsx';
-import { ScreenSwitch } from '../../shell/routes/ScreenSwitch.tsx';
+import { ScreenSwitch } from '../../shell/ScreenSwitch.tsx';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import {
   embedded,

@@ -1,7 +1,7 @@
 import { Td } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
 import { Status } from '../../components/status/Status.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import type { Failover } from '../../store/selectors/failovers.ts';
 import { statusOf, titleOf } from './failoverWords.ts';
 import { texts } from './texts.ts';

@@ -5,7 +5,7 @@ import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.ts';
 import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';

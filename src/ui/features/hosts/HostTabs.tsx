@@ -1,5 +1,5 @@
 import { LinkTabs } from '../../components/layout/LinkTabs.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { texts } from './texts/index.ts';
 

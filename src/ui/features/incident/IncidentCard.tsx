@@ -4,7 +4,7 @@ import { expectedFencingS } from '../../../contract/cluster/fencingTime.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { UnfencedHost } from '../../store/selectors/failovers.ts';

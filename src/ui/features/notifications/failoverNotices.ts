@@ -1,4 +1,4 @@
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { selectClusters } from '../../store/selectors/clusters.ts';
 import { type Failover, selectFailovers, selectUnfenced } from '../../store/selectors/failovers.ts';
 import type { ConsoleState } from '../../store/state.ts';

@@ -10,7 +10,7 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useAction } from '../../components/useAction.ts';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { OperationView } from './OperationView.tsx';
 import { isEnded, operationTone } from './progress.ts';

@@ -3,7 +3,7 @@ import { isActive, isRunning, isStuck } from '../../../contract/vm/vm.ts';
 import { Fact, FactDetail } from '../../components/layout/Fact.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { isUpToDate, selectBackups } from '../../store/selectors/backups.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';

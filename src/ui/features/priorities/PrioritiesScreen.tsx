@@ -3,7 +3,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { PolicyInForce } from '../../store/selectors/policy.ts';
 import { PrioritiesBody } from './PrioritiesBody.tsx';

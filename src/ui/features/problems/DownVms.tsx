@@ -4,7 +4,7 @@ import type { Finding } from '../../../contract/finding.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { selectBackups } from '../../store/selectors/backups.ts';
 import { texts } from './texts.ts';

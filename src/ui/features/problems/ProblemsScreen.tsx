@@ -3,7 +3,7 @@ import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type Cluster, selectClusters, selectIsCurrent } from '../../store/selectors/clusters.ts';
 import { selectConcerns } from '../../store/selectors/problems/concerns.ts';

@@ -1,4 +1,4 @@
-import { type Route, routeHref } from '../../shell/routes/routes.ts';
+import { type Route, routeHref } from '../../routes/routes.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
 import { texts } from './texts.ts';

@@ -1,7 +1,7 @@
 import { Modal, ModalBody } from '@patternfly/react-core';
 import { Command } from 'cmdk';
 import { useDeferredValue, useMemo, useState } from 'react';
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type Choice, type Findable, find, selectFindable } from './findable.ts';
 import { texts } from './texts.ts';

@@ -1,6 +1,6 @@
 import { matchSorter, rankings } from 'match-sorter';
 import type { HostPowerAction } from '../../../contract/console-api/calls/clusterCalls.ts';
-import type { ClusterTab, Route } from '../../shell/routes/routes.ts';
+import type { ClusterTab, Route } from '../../routes/routes.ts';
 import { texts as shellTexts } from '../../shell/texts.ts';
 import { memoize } from '../../store/memoize.ts';
 import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';

@@ -5,7 +5,7 @@ import { healthTone, healthWord } from '../../components/status/health.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type ClusterRow, selectClusterRows } from './clusterRows.ts';
 import { texts } from './texts.ts';

@@ -5,7 +5,7 @@ import { Meter } from '../../components/Meter.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age, Since } from '../../components/time/Age.tsx';
 import { useNow } from '../../components/time/clock.ts';
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectTasks, type Task } from './tasks.ts';
 import { texts } from './texts.ts';

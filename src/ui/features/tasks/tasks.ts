@@ -1,6 +1,6 @@
 import type { Operation } from '../../../contract/console-api/operation.ts';
 import type { Tone } from '../../components/status/Status.tsx';
-import type { Route } from '../../shell/routes/routes.ts';
+import type { Route } from '../../routes/routes.ts';
 import { memoize } from '../../store/memoize.ts';
 import { type ClusterBackups, selectBackups, type TaskRow } from '../../store/selectors/backups.ts';
 import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';

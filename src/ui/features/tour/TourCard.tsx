@@ -1,6 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { useEffect, useRef } from 'react';
-import { navigate } from '../../shell/routes/useRoute.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';

@@ -1,4 +1,4 @@
-import type { ClusterTab } from '../../shell/routes/routes.ts';
+import type { ClusterTab } from '../../routes/routes.ts';
 import { texts } from './texts.ts';
 
 export interface Stop {

@@ -2,7 +2,7 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ScreenHead } from '../../shell/frame/ScreenHead.tsx';
-import { ScreenSwitch } from '../../shell/routes/ScreenSwitch.tsx';
+import { ScreenSwitch } from '../../shell/ScreenSwitch.tsx';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';

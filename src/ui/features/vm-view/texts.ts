@@ -1,4 +1,4 @@
-import type { VmView } from '../../shell/routes/routes.ts';
+import type { VmView } from '../../routes/routes.ts';
 
 const views: Record<VmView, string> = { screen: 'screen', console: 'serial console' };
 

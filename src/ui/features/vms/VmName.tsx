@@ -1,4 +1,4 @@
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 
 interface VmNameProps {
   /** Null if its host is in no cluster: such a VM has no page. */

@@ -1,5 +1,5 @@
 import { LinkTabs } from '../../components/layout/LinkTabs.tsx';
-import { routeHref, type VmView } from '../../shell/routes/routes.ts';
+import { routeHref, type VmView } from '../../routes/routes.ts';
 import { texts } from './texts/page.ts';
 
 const words = texts.tabs;

@@ -1,4 +1,4 @@
-import { routeHref } from '../../shell/routes/routes.ts';
+import { routeHref } from '../../routes/routes.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { texts } from './texts/list.ts';
 

@@ -10,10 +10,10 @@ import { BarsIcon } from '@patternfly/react-icons';
 
 import { Status } from '../../components/status/Status.tsx';
 import { Search } from '../../features/search/Search.tsx';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters, selectIsCurrent } from '../../store/selectors/clusters.ts';
 import { selectConcerns } from '../../store/selectors/problems/concerns.ts';
-import { routeHref } from '../routes/routes.ts';
 import { texts } from '../texts.ts';
 import iconUrl from './icon.svg';
 

@@ -6,14 +6,14 @@ import { StatusIcon } from '../../components/status/Status.tsx';
 import { useHasDeployment } from '../../features/deploy/DeployContext.tsx';
 import { EmbeddedClusterLabel } from '../../features/embedded/EmbeddedLabel.tsx';
 import { useHasDraft } from '../../features/priorities/PrioritiesContext.tsx';
+import { type ClusterTab, type Route, routeHref } from '../../routes/routes.ts';
+import { useRoute } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.ts';
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';
 import { clusterHealth, selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import type { Health } from '../../store/selectors/problems/problems.ts';
 import type { ConsoleState } from '../../store/state.ts';
-import { type ClusterTab, type Route, routeHref } from '../routes/routes.ts';
-import { useRoute } from '../routes/useRoute.ts';
 import { texts } from '../texts.ts';
 import { currentCluster } from './currentCluster.ts';
 

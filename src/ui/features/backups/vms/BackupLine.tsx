@@ -8,7 +8,7 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useAction } from '../../../components/useAction.ts';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { BackupRow, TaskRow } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';

@@ -3,7 +3,7 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import type { ClusterVms } from '../../vms/useClusterVms.ts';
 import { texts } from '../texts/index.ts';

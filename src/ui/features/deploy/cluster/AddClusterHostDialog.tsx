@@ -6,7 +6,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
-import { navigate } from '../../../shell/routes/useRoute.ts';
+import { navigate } from '../../../routes/useRoute.ts';
 import { useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
 import { type Cluster, selectFreeHosts } from '../../../store/selectors/clusters.ts';
 import { AddHostDialog } from '../../hosts/add/AddHostDialog.tsx';

@@ -1,6 +1,6 @@
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
 
-import { navigate } from '../../../shell/routes/useRoute.ts';
+import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { texts } from '../texts/index.ts';

@@ -1,5 +1,5 @@
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
-import { navigate } from '../../../shell/routes/useRoute.ts';
+import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 

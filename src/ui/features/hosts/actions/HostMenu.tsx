@@ -3,7 +3,7 @@ import type { HostPowerAction } from '../../../../contract/console-api/calls/clu
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
-import { navigate } from '../../../shell/routes/useRoute.ts';
+import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectFormerCluster } from '../../../store/selectors/formerMember.ts';

@@ -4,7 +4,7 @@ import type { HostPowerAction } from '../../../../contract/console-api/calls/clu
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 
-import { navigate } from '../../../shell/routes/useRoute.ts';
+import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
 import type { HostIdentity } from '../../../store/selectors/hosts.ts';

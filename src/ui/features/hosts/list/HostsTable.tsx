@@ -6,7 +6,7 @@ import { HostName } from '../../../components/HostName.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster, ClusterHost } from '../../../store/selectors/clusters.ts';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';

@@ -3,7 +3,7 @@ import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { formatBytes } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from '../../../store/selectors/vms.ts';

@@ -1,5 +1,5 @@
 import { DropdownItem } from '@patternfly/react-core';
-import { routeHref, type VmView } from '../../../shell/routes/routes.ts';
+import { routeHref, type VmView } from '../../../routes/routes.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/actions.ts';
 

@@ -1,7 +1,7 @@
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { type BackupRow, selectBackups } from '../../../store/selectors/backups.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';

@@ -6,7 +6,7 @@ import { Cell } from '../../../components/lists/Cell.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { momentWord } from '../../../components/time/moment.ts';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { isMissed } from '../../../store/selectors/leftVms.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';

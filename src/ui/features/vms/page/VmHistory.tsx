@@ -4,7 +4,7 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { fullTime } from '../../../components/time/moment.ts';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectEvents } from '../../../store/selectors/events.ts';

@@ -3,7 +3,7 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { Screen } from '../../../components/layout/Screen.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 
-import { UnknownPlace } from '../../../shell/routes/UnknownPlace.tsx';
+import { UnknownPlace } from '../../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';

@@ -1,5 +1,5 @@
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { routeHref } from '../../../shell/routes/routes.ts';
+import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectPolicies } from '../../../store/selectors/policy.ts';

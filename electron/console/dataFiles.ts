@@ -1,23 +1,23 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { MinimeError } from '../../../src/contract/errors.ts';
-import type { Finding } from '../../../src/contract/finding.ts';
-import type { Clock } from '../clock.ts';
+import { MinimeError } from '../../src/contract/errors.ts';
+import type { Finding } from '../../src/contract/finding.ts';
+import type { Clock } from './clock.ts';
+import { type LockHolder, lockFolder } from './files/folderLock.ts';
+import { type JsonFile, type JsonFileOptions, openJsonFile } from './files/jsonFile.ts';
 import {
   createInventory,
   emptyInventory,
   type Inventory,
   inventoryFileSchema,
-} from '../inventory/inventory.ts';
-import { noOperations, type OperationsFile, operationsFileSchema } from '../operations/operationsLog.ts';
+} from './inventory/inventory.ts';
+import { noOperations, type OperationsFile, operationsFileSchema } from './operations/operationsLog.ts';
 import {
   createSettings,
   defaultSettings,
   type SettingsStore,
   settingsFileSchema,
-} from '../settings/settings.ts';
-import { type LockHolder, lockFolder } from './folderLock.ts';
-import { type JsonFile, type JsonFileOptions, openJsonFile } from './jsonFile.ts';
+} from './settings/settings.ts';
 
 export interface DataFiles {
   inventory: Inventory;

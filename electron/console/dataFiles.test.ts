@@ -1,9 +1,9 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { manualClock } from '../testing/manualClock.ts';
-import { temporaryFolder } from '../testing/temporaryFolder.ts';
 import { openDataFiles } from './dataFiles.ts';
+import { manualClock } from './testing/manualClock.ts';
+import { temporaryFolder } from './testing/temporaryFolder.ts';
 
 describe('the data folder', () => {
   test('keeps hosts and settings across restarts', async () => {

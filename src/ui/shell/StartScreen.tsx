@@ -1,15 +1,15 @@
 import { Button } from '@patternfly/react-core';
 import { ServerIcon } from '@patternfly/react-icons';
 import { useEffect, useState } from 'react';
-import { Nothing } from '../../components/layout/Nothing.tsx';
-import { Screen } from '../../components/layout/Screen.tsx';
-import { TryEmbeddedButton } from '../../features/embedded/TryEmbeddedButton.tsx';
-import { AddHostDialog } from '../../features/hosts/add/AddHostDialog.tsx';
-import { ClustersScreen } from '../../features/start/ClustersScreen.tsx';
-import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
-import { texts } from '../texts.ts';
-import { navigate } from './useRoute.ts';
+import { Nothing } from '../components/layout/Nothing.tsx';
+import { Screen } from '../components/layout/Screen.tsx';
+import { TryEmbeddedButton } from '../features/embedded/TryEmbeddedButton.tsx';
+import { AddHostDialog } from '../features/hosts/add/AddHostDialog.tsx';
+import { ClustersScreen } from '../features/start/ClustersScreen.tsx';
+import { navigate } from '../routes/useRoute.ts';
+import { useConsole } from '../store/ConsoleContext.tsx';
+import { selectClusters } from '../store/selectors/clusters.ts';
+import { texts } from './texts.ts';
 
 const words = texts.start;
 

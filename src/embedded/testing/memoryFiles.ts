@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { sep } from 'node:path';
 import type { FileStat, Files, OpenFile } from '../../host/util/files.ts';
-import { fileError } from './fileError.ts';
+import { fileError } from '../files/fileError.ts';
 
 interface Entry {
   ino: number;

@@ -1,4 +1,4 @@
-import type { WorldClock } from './worldClock.ts';
+import type { WorldClock } from '../time/worldClock.ts';
 
 interface Timer {
   at: number;

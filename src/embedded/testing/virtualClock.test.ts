@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { sleepOn } from '../time/worldClock.ts';
 import { VirtualClock } from './virtualClock.ts';
-import { sleepOn } from './worldClock.ts';
 
 describe('virtual time', () => {
   it('passes in order; timers for the same time fire in the order they were set', async () => {

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import pino from 'pino';
 import { onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import type { CallResult, ConsoleEvent } from '../../src/contract/console-api/consoleApi.ts';
-import type { StreamReply } from '../../src/contract/console-api/stream.ts';
-import { type WebServerMessage, webProofText } from '../../src/contract/console-api/webLink.ts';
-import { startWebShell, type WebShell } from './webShell.ts';
+import type { CallResult, ConsoleEvent } from '../../../src/contract/console-api/consoleApi.ts';
+import type { StreamReply } from '../../../src/contract/console-api/stream.ts';
+import { type WebServerMessage, webProofText } from '../../../src/contract/console-api/webLink.ts';
+import { startWebShell, type WebShell } from '../webShell.ts';
 
 export interface TestShell extends WebShell {
   /** The shell's clock, in milliseconds. */
