@@ -62,3 +62,9 @@ function invalidInput(name: string, error: z.ZodError): MinimeError {
     cause: `${name} was called with: ${problems.join(' ')}`,
   });
 }
+
+/** The handlers of all calls whose names begin with one of these words and a dot. */
+export type CallsOf<Prefix extends string> = Pick<
+  CallHandlers,
+  Extract<keyof CallHandlers, `${Prefix}.${string}`>
+>;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Files } from '../host/util/files.ts';
+import type { Files } from '../host/ports/files.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 import type { Boot } from './world/boot.ts';
 import { domainOf } from './world/domains.ts';

@@ -1,4 +1,4 @@
-import type { Files } from '../host/util/files.ts';
+import type { Files } from '../host/ports/files.ts';
 import type { ClusterDescription } from './description.ts';
 import type { DiskWritten } from './files/hostFiles.ts';
 import type { WorldClock } from './time/worldClock.ts';

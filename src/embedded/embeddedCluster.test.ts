@@ -7,10 +7,10 @@ import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../host/virtual-ip
 import { setVmStorage } from './breakage.ts';
 import { clusterDescriptionSchema, uuidOf } from './description.ts';
 import { EmbeddedCluster } from './embeddedCluster.ts';
-import type { Program } from './hostProgram.ts';
 import { MemoryFiles } from './testing/memoryFiles.ts';
 import { VirtualClock } from './testing/virtualClock.ts';
 import { labTiming } from './timing.ts';
+import type { Program } from './world/life.ts';
 
 describe('an embedded cluster', () => {
   const waiting = { signal: new AbortController().signal };

@@ -1,7 +1,7 @@
 import { Agent } from '../host/agent/agent.ts';
-import type { Program } from './hostProgram.ts';
 import type { WorldClock } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
+import type { Program } from './world/life.ts';
 
 /** `RestartSec` of its unit. */
 const restartMs = 1000;

@@ -2,32 +2,26 @@ import { join } from 'node:path';
 import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/dispatchProtocol.ts';
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
 import type { Host, Log } from '../host/host.ts';
-import type { EmbeddedCluster } from './embeddedCluster.ts';
+import { embeddedBackupWork } from './backup/embeddedBackupWork.ts';
+import type { ClusterParts } from './clusterParts.ts';
 import type { DiskPatience } from './files/diskPatience.ts';
-import { embeddedBackupWork } from './ports/embeddedBackupWork.ts';
 import { EmbeddedClusterEngine } from './ports/embeddedClusterEngine.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { EmbeddedMachine } from './ports/embeddedMachine.ts';
 import { embeddedMessenger } from './ports/embeddedMessenger.ts';
 import { EmbeddedPeers } from './ports/embeddedPeers.ts';
 import { EmbeddedQuorumDisks } from './ports/embeddedQuorumDisks.ts';
+import { migrate } from './ports/migration.ts';
 import { sleepOn } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
-import { Life, portIn } from './world/life.ts';
-import { migrate } from './world/migration.ts';
+import { Life, type Program, portIn } from './world/life.ts';
 import { addressOf } from './world/network.ts';
-
-/** A program that runs on an embedded host. */
-export interface Program {
-  life: Life;
-  host: Host;
-}
 
 const lockWaitS = 60;
 
 /** Starts the host program on an embedded host. The counterpart of `linuxHost`. */
 export function hostProgram(
-  cluster: EmbeddedCluster,
+  cluster: ClusterParts,
   boot: Boot,
   name: string,
   patience: DiskPatience,
@@ -150,7 +144,7 @@ export function hostProgram(
  * dies first.
  */
 async function answer(
-  cluster: EmbeddedCluster,
+  cluster: ClusterParts,
   name: string,
   asker: string,
   call: DispatchCallName,

@@ -4,7 +4,7 @@ import { heldHomesFolder, homeLock } from '../host/agent/heldHomes.ts';
 import type { Host } from '../host/host.ts';
 import { retryOnceUsable } from '../host/quorum-disk/retryMount.ts';
 import { mkdir, open, rm } from '../host/util/files.ts';
-import type { EmbeddedCluster } from './embeddedCluster.ts';
+import type { ClusterParts } from './clusterParts.ts';
 import type { Resources } from './engine/groups.ts';
 import type { Boot } from './world/boot.ts';
 
@@ -14,7 +14,7 @@ const lockWaitS = 100;
  * The resource agents that deployment installs. The engine calls them all the time, so those of a boot share a program
  * as long as the host keeps its configuration.
  */
-export function resourceAgents(cluster: EmbeddedCluster): Resources {
+export function resourceAgents(cluster: ClusterParts): Resources {
   const programs = new WeakMap<Boot, { host: Host; config: HostConfig }>();
   const hostOf = (boot: Boot): Host => {
     const config = cluster.configOf(boot.host);

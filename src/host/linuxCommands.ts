@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { BackupProgram } from './api/cli/backup/program.ts';
-import type { Terminal } from './api/cli/program.ts';
+import type { Terminal } from './api/cli/context.ts';
 import type { Host } from './host.ts';
 import type { Runner } from './ports/runner.ts';
 

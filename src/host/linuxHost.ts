@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { hostPaths } from '../contract/host-api/manifest.ts';
+import { hostPaths } from '../contract/hostPaths.ts';
 import type { Host, Log } from './host.ts';
 import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
+import { readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
 import { orderAgent } from './linux/machine/agentSocket.ts';
-import { readClusterKey, readHostConfig } from './linux/machine/config.ts';
 import { LinuxMachine } from './linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';

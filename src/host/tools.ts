@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { hostPaths } from '../contract/host-api/manifest.ts';
+import { hostPaths } from '../contract/hostPaths.ts';
 import { ChildRunner } from './linux/runner/childRunner.ts';
 import { startThroughLauncher } from './linux/runner/launcher.ts';
 import { startInOpenVirsh } from './linux/runner/openVirsh.ts';

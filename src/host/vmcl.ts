@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
-import { hostPaths } from '../contract/host-api/manifest.ts';
+import { hostPaths } from '../contract/hostPaths.ts';
 import { printable } from '../contract/printable.ts';
 import { emptyProgram, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';

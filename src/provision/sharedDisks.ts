@@ -1,6 +1,6 @@
 import type { SharedDisk } from '../contract/console-api/calls/backupCalls.ts';
 import type { BlockDevice, HostDisks } from '../contract/host-api/blockDevice.ts';
-import { hostPaths } from '../contract/host-api/manifest.ts';
+import { hostPaths } from '../contract/hostPaths.ts';
 import { deviceNamed } from './blockDevices.ts';
 
 /** File system label of every Minime backup disk, in any cluster. */

@@ -1,4 +1,4 @@
-import { hostPaths } from '../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../src/contract/hostPaths.ts';
 import type { Lab } from '../lab/lab.ts';
 import { withLabConsole } from '../support/withLabConsole.ts';
 import { quantile } from './quantile.ts';

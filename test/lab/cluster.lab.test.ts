@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import type { ConsoleEvent, HostView, Snapshot } from '../../src/contract/console-api/consoleApi.ts';
 import type { ConnectionState, PromptAnswer } from '../../src/contract/console-api/inventory.ts';
 import { HOST_PROTOCOL } from '../../src/contract/host-api/hostProtocol.ts';
-import { hostPaths } from '../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../src/contract/hostPaths.ts';
 import { LabConsole } from '../support/labConsole.ts';
 import { openDeployedLab } from '../support/openLab.ts';
 import { backupDiskAfterFailover, backupDiskTests } from './backup/disk.ts';

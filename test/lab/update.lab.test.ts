@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { version as current } from '../../package.json' with { type: 'json' };
 import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
 import { type ClusterEvent, isSameEvent } from '../../src/contract/cluster/events.ts';
-import { hostPaths } from '../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../src/contract/hostPaths.ts';
 import type { Manifest } from '../../src/host/backup/targets/repository/points/manifest.ts';
 import { needsUpdate } from '../../src/ui/features/deploy/cluster/updates.ts';
 import { applySnapshot } from '../../src/ui/store/reduce.ts';

@@ -23,7 +23,7 @@ import type { Repository } from '../../src/host/backup/targets/repository/reposi
 import { noteEvent } from '../../src/host/history/note.ts';
 import { getRecord, storeRecord } from '../../src/host/history/store.ts';
 import type { Host } from '../../src/host/host.ts';
-import { readHostConfig } from '../../src/host/linux/machine/config.ts';
+import { readHostConfig } from '../../src/host/linux/hostConfig.ts';
 import { foreignOwner } from '../../src/host/linux/quorum-disk/owner.ts';
 import { seal as encrypt } from '../../src/host/notify/seal.ts';
 import { setNotifications } from '../../src/host/notify/settings.ts';

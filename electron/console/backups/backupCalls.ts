@@ -2,7 +2,7 @@ import type { SeenPlace } from '../../../src/contract/console-api/calls/backupCa
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { ask, askMember, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { restoreHost } from './restoreHost.ts';
 
@@ -11,7 +11,7 @@ const shownSizes = 14;
 
 /** Other machines are handled in `machine`, disks in `disk`. */
 type BackupCalls = Omit<
-  Pick<CallHandlers, Extract<keyof CallHandlers, `backups.${string}`>>,
+  CallsOf<'backups'>,
   | 'backups.prepareMachine'
   | 'backups.leaveMachine'
   | 'backups.disks'

@@ -5,8 +5,8 @@ import type { CallInput, CallOutput, HostView } from '../../../src/contract/cons
 import { startedByHand } from '../../../src/planner/byHand.ts';
 import { fromSurveys, trialsOf } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
-import { readClusterState } from '../failover/clusterState.ts';
-import { surveysOf } from '../failover/surveys.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
+import { surveysOf } from '../clusters/surveys.ts';
 
 /** The host on which a restored VM should run, by the same rules as after a failover. */
 export function restoreHost(

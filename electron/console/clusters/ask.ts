@@ -5,11 +5,10 @@ import type {
   HostCallParams,
   HostCallResult,
 } from '../../../src/contract/host-api/hostProtocol.ts';
-import { isOnline } from '../failover/clusterState.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { HostCallOptions } from '../sessions/vmclClient.ts';
-import { findCluster, type KnownCluster, requireMember } from './clusterRef.ts';
+import { findCluster, isOnline, type KnownCluster, requireMember } from './clusterRef.ts';
 
 /**
  * Time for a host to answer. What the call starts continues on the host, which reports it in its sections.

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import * as deployment from '../deploy/index.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import { refuseDeployedEmbedded, refuseEmbedded } from '../embedded/refuse.ts';
 import type { OperationContext, OperationRequest, Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
@@ -32,7 +32,7 @@ export interface ClusterCallsOptions {
   hostResources: () => Promise<deployment.HostResources>;
 }
 
-type ClusterCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `deploy.${string}`>>;
+type ClusterCalls = CallsOf<'deploy'>;
 
 /** The calls about deploying, changing and removing clusters. */
 export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {

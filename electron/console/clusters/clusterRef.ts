@@ -112,3 +112,5 @@ export function requireConfirmation(typed: string, expected: string): void {
     remedy: `Enter "${expected}" exactly as it is written.`,
   });
 }
+
+export const isOnline = (view: HostView): boolean => view.connection.state === 'online';

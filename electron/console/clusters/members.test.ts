@@ -2,7 +2,7 @@ import { pino } from 'pino';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ResponseError } from 'vscode-jsonrpc';
 import type { HostEntry } from '../../../src/contract/console-api/inventory.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { createEventHub } from '../events.ts';
 import { createInventory, type InventoryFile } from '../inventory/inventory.ts';
 import { createSessions } from '../sessions/sessions.ts';

@@ -6,7 +6,8 @@ import type { MemberIdentity } from '../../../src/contract/console-api/inventory
 import { identityOf, isConfirmed } from '../../../src/contract/console-api/membership.ts';
 import { membershipDoubts } from '../../../src/contract/console-api/membershipDoubts.ts';
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
-import { hostConfigSchema, hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostConfigSchema } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { EventHub } from '../events.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { Sessions } from '../sessions/sessions.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { readHostResources } from './hostFiles.ts';
 
 test('several missing installation files cause one error and no unhandled rejection', async () => {

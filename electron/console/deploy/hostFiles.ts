@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 
 /** The host program and its accompanying files, as they are copied to a host. */
 export interface HostResources {

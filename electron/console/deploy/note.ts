@@ -1,5 +1,5 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 
 const TIMEOUT_MS = 15_000;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type DeploymentSpec, deploymentSpecSchema } from '../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 
 /**
  * The choices made at deployment, 0600 on every host. Adding and removing hosts starts from them. May contain

@@ -1,9 +1,9 @@
 import { heldElsewhere } from '../dataFiles.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import type { LockHolder } from '../files/folderLock.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 
-type EmbeddedCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `embedded.${string}`>>;
+type EmbeddedCalls = CallsOf<'embedded'>;
 
 /**
  * The calls about the embedded cluster. `holder` is another console that holds the data folder and therefore

@@ -3,16 +3,16 @@ import type { RehearsedFailure } from '../../../src/contract/console-api/calls/c
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
 import { ask, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
 import { requireUnlocked } from '../deploy/index.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { readClusterState } from './clusterState.ts';
 import { runDrill } from './drill.ts';
 import { timeFigures } from './figures.ts';
 import type { PastRecords } from './records.ts';
 
-type DrillCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `drill.${string}`>>;
+type DrillCalls = CallsOf<'drill'>;
 
 export interface DrillCallsOptions {
   sessions: Sessions;

@@ -3,23 +3,16 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
 import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import { vmNames } from '../clusters/vmNames.ts';
+import type { CallHandlers, CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import type { VmCalls } from '../vms/vmCalls.ts';
-import { vmNames } from '../vms/vmNames.ts';
 import { forecast } from './forecast.ts';
 import { fetchRecord, type PastRecords } from './records.ts';
 
-type FailoverCalls = Omit<
-  Pick<
-    CallHandlers,
-    Extract<
-      keyof CallHandlers,
-      `${'policy' | 'problems' | 'history' | 'failover' | 'maintenance' | 'failback' | 'moves' | 'vm'}.${string}`
-    >
-  >,
-  keyof VmCalls
->;
+type FailoverCalls = CallsOf<
+  'policy' | 'problems' | 'history' | 'failover' | 'maintenance' | 'failback' | 'moves'
+> &
+  Pick<CallHandlers, 'vm.resume' | 'vm.decide'>;
 
 export interface FailoverCallsOptions {
   sessions: Sessions;

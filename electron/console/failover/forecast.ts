@@ -6,9 +6,9 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
-import { readClusterState } from './clusterState.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
+import { surveysOf } from '../clusters/surveys.ts';
 import { timeFigures } from './figures.ts';
-import { surveysOf } from './surveys.ts';
 
 export interface ForecastQuestion {
   clusterId: string;

@@ -2,10 +2,10 @@ import type { TestDelivery } from '../../../src/contract/console-api/calls/clust
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 
-type NotificationCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `notifications.${string}`>>;
+type NotificationCalls = CallsOf<'notifications'>;
 
 /**
  * The calls about how hosts notify admins. Secrets in the settings are sent to the hosts and not stored here.

@@ -17,11 +17,12 @@ import type { ClusterInput } from '../../../src/planner/input.ts';
 import { eachReadiness } from '../../../src/planner/readiness.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
 import type { Clock } from '../clock.ts';
+import { isOnline } from '../clusters/clusterRef.ts';
+import { type ClusterState, readClusterState } from '../clusters/clusterState.ts';
+import { surveysOf } from '../clusters/surveys.ts';
 import type { EventHub } from '../events.ts';
 import { isSimilar } from './alike.ts';
-import { type ClusterState, isOnline, readClusterState } from './clusterState.ts';
 import { startTimeProblems } from './startTimes.ts';
-import { surveysOf } from './surveys.ts';
 
 /** Minimum pause between two calculations. */
 const PAUSE_MS = 1_000;

@@ -2,10 +2,9 @@ import type { Logger } from 'pino';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
 import { ask, type MemberSession, onlineMembers } from '../clusters/ask.ts';
-import { knownCluster } from '../clusters/clusterRef.ts';
+import { isOnline, knownCluster } from '../clusters/clusterRef.ts';
 import type { EventHub } from '../events.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { isOnline } from './clusterState.ts';
 
 /** Number of recent failovers used to predict durations. */
 const MAX_RECORDS = 5;

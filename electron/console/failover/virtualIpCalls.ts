@@ -1,9 +1,9 @@
 import { ask, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 
-type VirtualIpCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `virtualIp.${string}`>>;
+type VirtualIpCalls = CallsOf<'virtualIp'>;
 
 /**
  * The calls about virtual IPs. A host with quorum makes the change and adds it to the history with the name

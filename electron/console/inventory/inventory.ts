@@ -11,6 +11,7 @@ import {
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Clock } from '../clock.ts';
 import type { JsonFile } from '../files/jsonFile.ts';
+import { unknownHost } from '../sessions/sessions.ts';
 
 export const inventoryFileSchema = z.object({ format: z.literal(1), hosts: z.array(hostEntrySchema) });
 export type InventoryFile = z.infer<typeof inventoryFileSchema>;
@@ -110,14 +111,6 @@ export function createInventory(
       await save(hosts.filter((host) => host.id !== hostId));
     },
   };
-}
-
-export function unknownHost(): MinimeError {
-  return new MinimeError({
-    kind: 'not-found',
-    message: 'This host is not in the inventory any more.',
-    remedy: 'Add it again to go on with it.',
-  });
 }
 
 function isSameWay(entry: HostEntry, address: HostAddress): boolean {

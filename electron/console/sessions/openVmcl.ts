@@ -2,7 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../../src/contract/console-api/inventory.ts';
 import { type ErrorInfo, MinimeError } from '../../../src/contract/errors.ts';
 import { HOST_PROTOCOL, SERVE_PREAMBLE } from '../../../src/contract/host-api/hostProtocol.ts';
-import { hostPaths, viewCommand } from '../../../src/contract/host-api/manifest.ts';
+import { viewCommand } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { compareVersions } from '../../../src/contract/version.ts';
 import type { RemoteHost, RemoteStream } from '../ssh/remoteHost.ts';
 import {

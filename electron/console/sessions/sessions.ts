@@ -1,10 +1,10 @@
 import type { Logger } from 'pino';
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import type { HostEntry } from '../../../src/contract/console-api/inventory.ts';
+import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Sections } from '../../../src/contract/host-api/hostState.ts';
 import type { Clock } from '../clock.ts';
 import type { EventHub } from '../events.ts';
-import { unknownHost } from '../inventory/inventory.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import type { HostLink } from './hostLink.ts';
 import { createHostSession, type HostSession } from './hostSession.ts';
@@ -123,4 +123,12 @@ export function createSessions(options: SessionsOptions): Sessions {
       loads.dispose();
     },
   };
+}
+
+export function unknownHost(): MinimeError {
+  return new MinimeError({
+    kind: 'not-found',
+    message: 'This host is not in the inventory any more.',
+    remedy: 'Add it again to go on with it.',
+  });
 }

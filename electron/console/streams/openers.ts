@@ -1,9 +1,9 @@
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { SCREEN_PREAMBLE } from '../../../src/contract/vm/vmScreen.ts';
+import { vmNames } from '../clusters/vmNames.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
-import { vmNames } from '../vms/vmNames.ts';
 import { consoleFailure } from './consoleFailure.ts';
 import { journalArguments } from './journal.ts';
 import type { StreamOpeners } from './streams.ts';

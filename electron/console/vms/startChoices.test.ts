@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
-import { readClusterState } from '../failover/clusterState.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
 import {
   CLUSTER,
   clusterSection,

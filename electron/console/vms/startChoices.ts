@@ -5,8 +5,8 @@ import { placedByHand, startedByHand } from '../../../src/planner/byHand.ts';
 import { fromSurveys, trialsOf } from '../../../src/planner/fromSurveys.ts';
 import type { PlanVm } from '../../../src/planner/input.ts';
 import { plan } from '../../../src/planner/plan.ts';
-import type { ClusterState } from '../failover/clusterState.ts';
-import { surveysOf, unprotectedReason } from '../failover/surveys.ts';
+import type { ClusterState } from '../clusters/clusterState.ts';
+import { surveysOf, unprotectedReason } from '../clusters/surveys.ts';
 import type { NamedVm } from './vmSteps.ts';
 
 /**

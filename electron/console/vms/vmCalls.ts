@@ -1,18 +1,18 @@
+import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { listed } from '../../../src/contract/listed.ts';
 import { actionWords } from '../../../src/contract/vm/vmPower.ts';
 import { askMember } from '../clusters/ask.ts';
 import { findCluster, requireMember } from '../clusters/clusterRef.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
+import { vmNames } from '../clusters/vmNames.ts';
 import type { CallHandlers } from '../dispatch.ts';
-import { readClusterState } from '../failover/clusterState.ts';
 import type { OperationRequest, Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { findTargets, runMigration } from './migration.ts';
 import { runPower } from './runPower.ts';
-import { createSnapshotCalls, type SnapshotCalls } from './snapshotCalls.ts';
 import { startChoices } from './startChoices.ts';
 import { runStartOn } from './startOn.ts';
-import { vmNames } from './vmNames.ts';
-import type { NamedVm } from './vmSteps.ts';
+import { type NamedVm, VmSteps } from './vmSteps.ts';
 
 export type VmCalls = Pick<
   CallHandlers,
@@ -87,6 +87,45 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
         title: (what) => `Migrate ${what} to ${to}`,
         run: (operation) => runMigration({ sessions, clusterId, vms, to, by }, operation),
       });
+    },
+  };
+}
+
+/** Creating a snapshot writes the VM's memory to disk, which takes long for a large VM. */
+const changeMs = 35 * 60_000;
+
+const titles = {
+  take: 'Take a snapshot of',
+  revert: 'Revert to a snapshot of',
+  delete: 'Delete a snapshot of',
+};
+
+type SnapshotCalls = Pick<CallHandlers, 'vm.snapshots' | 'vm.changeSnapshot'>;
+
+function createSnapshotCalls({ sessions, operations, editor: by }: VmCallsOptions): SnapshotCalls {
+  return {
+    'vm.snapshots': ({ clusterId, node, uuid }) =>
+      askMember(sessions, clusterId, node, 'vm.snapshots', { uuid }),
+    'vm.changeSnapshot'({ clusterId, node, uuid, change }) {
+      const vm = { node, uuid, name: vmNames(sessions)(uuid) };
+      const operationId = operations.start({
+        kind: 'vm-snapshot',
+        title: `${titles[change.what]} ${vm.name}`,
+        clusterName: findCluster(sessions.views(), clusterId).name,
+        changes: [],
+        async run(operation) {
+          const steps = new VmSteps([vm], operation);
+          const options = { signal: operation.signal, timeoutMs: changeMs };
+          try {
+            await askMember(sessions, clusterId, node, 'vm.changeSnapshot', { uuid, change, by }, options);
+            steps.ended(uuid);
+          } catch (error) {
+            steps.ended(uuid, toErrorInfo(error, { host: node }));
+          }
+          steps.finish();
+        },
+      });
+      return { operationId };
     },
   };
 }

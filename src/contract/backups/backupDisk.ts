@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hostPaths } from '../host-api/manifest.ts';
+import { hostPaths } from '../hostPaths.ts';
 
 /**
  * A backup disk holds a repository. All hosts see the disk, but only one mounts it at a time. Pacemaker

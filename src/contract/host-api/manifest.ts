@@ -1,38 +1,6 @@
 import { z } from 'zod';
 import { serialCableSchema } from '../cluster/heartbeats.ts';
-
-/** Paths that deployment uses on a host. Everything below them belongs to root. */
-export const hostPaths = {
-  config: '/etc/minime',
-  /** `Manifest`, mode 0600: what deployment installed, so that it can be verified and removed. */
-  manifest: '/etc/minime/manifest.json',
-  /** `HostConfig`, mode 0600. */
-  hostConfig: '/etc/minime/host.json',
-  /** 32 random bytes in hex, mode 0600: the HMAC key for all definitions. */
-  clusterKey: '/etc/minime/cluster.key',
-  program: '/usr/lib/minime/vmcl.cjs',
-  command: '/usr/sbin/vmcl',
-  /** Connects consoles and other hosts to the agent. */
-  relay: '/usr/lib/minime/relay',
-  /** Starts tools for the agent and for backups. */
-  launcher: '/usr/lib/minime/launcher',
-  /** The SSH wrapper that libvirt uses to connect to the target host of a migration. */
-  dispatchSsh: '/usr/lib/minime/dispatch-ssh',
-  /** The program with which fence agents send poison pills. */
-  sbdReadBack: '/usr/lib/minime/sbd-read-back',
-  /** Writes and reads the heartbeats on shared storage. */
-  heartbeat: '/usr/lib/minime/heartbeat',
-  /** Mount points of quorum disks: one folder per home host. */
-  quorumDisks: '/var/lib/minime/quorum',
-  /** Mount points of backup disks: one folder per disk. */
-  backupDisks: '/var/lib/minime/backup',
-  state: '/var/lib/minime',
-  agentFolder: '/usr/lib/ocf/resource.d/minime',
-  /** SSH keys that the hosts of a cluster use to call each other; see `docs/failover.md`. */
-  dispatch: '/etc/minime/dispatch',
-  /** Failover records, one file each. */
-  history: '/var/lib/minime/history',
-} as const;
+import { hostPaths } from '../hostPaths.ts';
 
 /** An account that can only look may run this as root, and nothing else. */
 export const viewCommand = [hostPaths.command, 'serve', '--read-only'] as const;

@@ -11,9 +11,9 @@ import { findSource } from '../../host/backup/targets/findPoints.ts';
 import type { Source } from '../../host/backup/targets/repository/images/readChecked.ts';
 import { imageOf } from '../../host/backup/targets/repository/points/points.ts';
 import type { Host } from '../../host/host.ts';
-import type { EmbeddedCluster } from '../embeddedCluster.ts';
-import { mustBeShared, withHostPaths } from '../ports/embeddedBackupWork.ts';
+import type { ClusterParts } from '../clusterParts.ts';
 import { type WrittenFile, writtenOn } from '../world/guestDisks.ts';
+import { mustBeShared, withHostPaths } from './embeddedBackupWork.ts';
 import { plainImages } from './plainImages.ts';
 
 /**
@@ -21,7 +21,7 @@ import { plainImages } from './plainImages.ts';
  * written is shown as files.
  */
 export const openEmbeddedPoint =
-  (host: Host, cluster: EmbeddedCluster): OpenPoint =>
+  (host: Host, cluster: ClusterParts): OpenPoint =>
   async ({ folder, ...point }, signal) => {
     mustBeShared(cluster, folder);
     try {

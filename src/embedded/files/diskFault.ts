@@ -1,6 +1,8 @@
-import { never } from '../world/life.ts';
+import type { Boot } from '../world/boot.ts';
+import { type Life, never } from '../world/life.ts';
+import type { SharedDisk } from '../world/sharedStorage.ts';
+import type { DiskPatience } from './diskPatience.ts';
 import { fileError } from './fileError.ts';
-import type { Place } from './hostFiles.ts';
 
 export type Access = 'look' | 'read' | 'change';
 
@@ -32,4 +34,20 @@ function refusalOf({ disk, path }: Place, access: Access, call: string): Error |
     case 'gone':
       return fileError('EIO', call, path);
   }
+}
+
+export interface Place {
+  viewer: Viewer;
+  /** The real path. */
+  path: string;
+  disk?: SharedDisk;
+  /** Path on that disk. */
+  onDisk: string;
+}
+
+/** A program on a host. Its view of the file system is in its own folder. */
+export interface Viewer {
+  life: Life;
+  boot: Boot;
+  patience: DiskPatience;
 }

@@ -1,19 +1,11 @@
 import { dirname, join, sep } from 'node:path';
-import type { Files, OpenFile, RoutedFiles } from '../../host/util/files.ts';
+import type { Files, OpenFile } from '../../host/ports/files.ts';
+import type { RoutedFiles } from '../../host/util/files.ts';
 import { readBoundedFrom } from '../../host/util/readBounded.ts';
-import type { Boot } from '../world/boot.ts';
-import { type Life, never } from '../world/life.ts';
+import { never } from '../world/life.ts';
 import { quorumDiskBytes, type SharedDisk, usedBytes } from '../world/sharedStorage.ts';
-import { type Access, withDiskFault } from './diskFault.ts';
-import type { DiskPatience } from './diskPatience.ts';
+import { type Access, type Place, type Viewer, withDiskFault } from './diskFault.ts';
 import { fileError } from './fileError.ts';
-
-/** A program on a host. Its view of the file system is in its own folder. */
-export interface Viewer {
-  life: Life;
-  boot: Boot;
-  patience: DiskPatience;
-}
 
 /** Gets data written to a file on a quorum disk. `path`: on that disk. */
 export type DiskWritten = (home: string, path: string, data: string, writer: Viewer) => void;
@@ -26,15 +18,6 @@ export interface HostFilesOptions {
   hostsFolder: string;
   disks: ReadonlyMap<string, SharedDisk>;
   onDiskWritten: DiskWritten;
-}
-
-export interface Place {
-  viewer: Viewer;
-  /** The real path. */
-  path: string;
-  disk?: SharedDisk;
-  /** Path on that disk. */
-  onDisk: string;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Files } from '../../host/util/files.ts';
+import type { Files } from '../../host/ports/files.ts';
 import type { SharedDisk } from '../world/sharedStorage.ts';
 
 const kept = ['state', 'history'];

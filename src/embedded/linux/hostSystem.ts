@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { type HostConfig, hostConfigSchema, hostPaths } from '../../contract/host-api/manifest.ts';
+import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../contract/hostPaths.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import type { Boot } from '../world/boot.ts';
 import { sharedFolder } from '../world/sharedStorage.ts';
@@ -105,3 +106,5 @@ export class HostSystem {
     this.#own.restore(files);
   }
 }
+
+export const agentUnit = 'minime-agent.service';

@@ -1,6 +1,6 @@
 import type { EmbeddedReport } from '../../contract/console-api/embeddedProtocol.ts';
+import type { Guest } from '../world/boot.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
-import type { Guest } from '../world/guests.ts';
 import type { SiteDesign } from './design.ts';
 import { faultsOf } from './faults.ts';
 import type { Rig } from './rig.ts';

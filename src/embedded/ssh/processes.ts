@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import { toErrorInfo } from '../../contract/errors.ts';
-import { hostPaths } from '../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../contract/hostPaths.ts';
 import { addBrowseCommand } from '../../host/api/cli/backup/browseCommand.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
 import { openEmbeddedPoint } from '../backup/writtenFiles.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Files } from '../../host/util/files.ts';
+import type { Files } from '../../host/ports/files.ts';
 import { MemoryFiles } from './memoryFiles.ts';
 
 type Step = (files: Files, folder: string) => Promise<unknown>;

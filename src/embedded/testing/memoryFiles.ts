@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { sep } from 'node:path';
-import type { FileStat, Files, OpenFile } from '../../host/util/files.ts';
+import type { FileStat, Files, OpenFile } from '../../host/ports/files.ts';
 import { fileError } from '../files/fileError.ts';
 
 interface Entry {

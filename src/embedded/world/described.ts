@@ -1,7 +1,7 @@
 import { bytesOf, type ClusterDescription, uuidOf } from '../description.ts';
+import type { Guest } from './boot.ts';
 import { type Domain, domainOf, xmlOf } from './domains.ts';
 import type { EmbeddedHost } from './embeddedHost.ts';
-import type { Guest } from './guests.ts';
 import { MovingLoad } from './load.ts';
 import { sharedFolder } from './sharedStorage.ts';
 

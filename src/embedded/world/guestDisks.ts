@@ -1,7 +1,8 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { WorldClock } from '../time/worldClock.ts';
-import { type Guest, type Guests, type Instance, isSuspended } from './guests.ts';
+import { type Guest, type Instance, isSuspended } from './boot.ts';
+import type { Guests } from './guests.ts';
 
 export interface GuestDisksOptions {
   clock: WorldClock;

@@ -1,58 +1,6 @@
-import type { Boot } from './boot.ts';
+import type { Guest } from './boot.ts';
 import { ImageLocks } from './imageLocks.ts';
 import type { MovingLoad } from './load.ts';
-
-/** One period in which a guest ran on a host. Times in Unix milliseconds. */
-export interface Run {
-  host: string;
-  bootId: string;
-  from: number;
-  to?: number;
-  /** True if it arrived by live migration. */
-  arrived?: true;
-}
-
-/** A virtual machine from the inside. Its disk is on shared storage. */
-export interface Guest {
-  uuid: string;
-  name: string;
-  /** Path of its newest layer. */
-  disk: string;
-  load: MovingLoad;
-  /** Milliseconds from its start until the guest agent answers. Null if it has none. */
-  agentAfterMs: number | null;
-  runs: Run[];
-  /** Blocks written since a checkpoint. Undefined if there is no checkpoint, or the changes were lost. */
-  changes?: { since: string; blocks: Set<number> };
-  /** The process that has the disk open for writing. */
-  holder: Instance | undefined;
-  /** A second process that writes to the disk, since no lock kept it out. */
-  rival?: Instance | undefined;
-}
-
-/** A VM process of the hypervisor. */
-export interface Instance {
-  guest: Guest;
-  uuid: string;
-  boot: Boot;
-  state: 'starting' | 'running';
-  /** True if its start never completes. */
-  hangs: boolean;
-  /** True if nothing can stop it. */
-  undying: boolean;
-  /** True if the hypervisor has paused it because a write failed. */
-  stalled: boolean;
-  /** True if an admin has paused it. */
-  paused: boolean;
-  /** In bytes. */
-  memory: number;
-  vcpus: number;
-  runningSince: number | undefined;
-  run: Run | undefined;
-}
-
-/** True if the guest is not executing. */
-export const isSuspended = ({ stalled, paused }: Instance): boolean => stalled || paused;
 
 /** All guests by the paths of their disks, including older layers. */
 export class Guests {

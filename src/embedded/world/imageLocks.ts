@@ -1,4 +1,4 @@
-import type { Guest } from './guests.ts';
+import type { Guest } from './boot.ts';
 
 /**
  * What the storage does with QEMU's lock on an image. A number: the seconds for which it outlives a host that died, as

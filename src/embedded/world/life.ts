@@ -1,3 +1,5 @@
+import type { Host } from '../../host/host.ts';
+
 /**
  * The lifetime of a boot, or of one program on a host. Promises of a dead program never settle, so it can do
  * nothing more, wherever it was.
@@ -75,3 +77,9 @@ const methodIn = (life: Life, port: object, name: string | symbol, method: Metho
     ? method.bind(port)
     : (...given: unknown[]) =>
         life.over ? never() : life.receive(method.apply(port, given) as Promise<unknown>);
+
+/** A program that runs on an embedded host. */
+export interface Program {
+  life: Life;
+  host: Host;
+}

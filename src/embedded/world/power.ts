@@ -1,9 +1,9 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
-import type { Boot } from './boot.ts';
+import { type Boot, type Instance, isSuspended } from './boot.ts';
 import type { EmbeddedHost } from './embeddedHost.ts';
-import { type Guests, type Instance, isSuspended } from './guests.ts';
+import type { Guests } from './guests.ts';
 
 export interface PowerOptions {
   clock: WorldClock;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Files } from '../../host/util/files.ts';
+import type { Files } from '../../host/ports/files.ts';
 import type { Boot } from './boot.ts';
 
 /** Has the same content on every host. */

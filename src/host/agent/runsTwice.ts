@@ -1,10 +1,10 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { SurveyedVm } from '../../contract/host-api/survey.ts';
-import { runsTwice } from '../failover/model/problems.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { readMoves } from '../run-files/moves.ts';
+import { runsTwice } from '../stale-copies/findings.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { vmMark } from '../util/vmMark.ts';
 

@@ -74,7 +74,7 @@ class Rejoin {
     const handover = new Handover(world);
     try {
       if (await this.#hypervisorAnswers(world)) {
-        this.#kept = await clearMoved(this.#host, world);
+        this.#kept = await clearMoved(this.#host, world.self);
         // These records come first: they show on which hosts VMs run that could not be handed over.
         await this.#fetch(world);
         await this.#startOwn(world, disk, handover);
@@ -260,7 +260,7 @@ class Rejoin {
       const round = this.#round;
       if (round?.isOpen === true && (await round.isDue())) await round.run();
       if (world.clock.elapsed() >= lookAt) {
-        this.#kept = await clearMoved(this.#host, world);
+        this.#kept = await clearMoved(this.#host, world.self);
         clean ||= await forgetStrays(this.#host);
         const down = await downButWanted(this.#host);
         if (down.some(({ uuid }) => round?.isResponsibleFor(uuid) !== true))

@@ -1,9 +1,9 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { HostSurvey } from '../../contract/host-api/survey.ts';
 import { isOff } from '../../contract/vm/vm.ts';
-import { runsTwice, staleKept, staleNotRemoved } from '../failover/model/problems.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import type { MovedVm } from '../quorum-disk/movedVms.ts';
+import { runsTwice, staleKept, staleNotRemoved } from './findings.ts';
 
 export type MovedDecision =
   /** Another host has it: the stale copy here is removed. */

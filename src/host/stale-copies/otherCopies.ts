@@ -1,5 +1,5 @@
 import { toErrorInfo } from '../../contract/errors.ts';
-import type { FailoverWorld } from '../failover/model/deps.ts';
+import type { Host } from '../host.ts';
 import { survey } from '../survey/survey.ts';
 import { pause } from '../util/patience.ts';
 
@@ -24,7 +24,7 @@ export interface HeldVm {
  * before it died. Hosts that are away find out by themselves when they rejoin.
  */
 export async function clearStrays(
-  world: FailoverWorld,
+  world: Pick<Host, 'peers' | 'clock' | 'log'>,
   held: readonly HeldVm[],
   members: () => readonly string[],
   signal: AbortSignal,
@@ -54,7 +54,7 @@ export async function clearStrays(
 
 /** Returns the VM if that host still has it defined. */
 async function forget(
-  world: FailoverWorld,
+  world: Pick<Host, 'peers' | 'clock' | 'log'>,
   { host, vm }: { host: string; vm: HeldVm },
   signal: AbortSignal,
 ): Promise<HeldVm | undefined> {

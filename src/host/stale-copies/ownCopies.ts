@@ -1,7 +1,5 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
-import type { FailoverWorld } from '../failover/model/deps.ts';
-import { staleNotRemoved } from '../failover/model/problems.ts';
 import type { Host } from '../host.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
@@ -10,6 +8,7 @@ import { survey } from '../survey/survey.ts';
 import { writeFailure } from '../sync/findings.ts';
 import { noteLateMoves } from '../sync/lateMoves.ts';
 import { decideMoved, type MovedDecision } from './decideMoved.ts';
+import { staleNotRemoved } from './findings.ts';
 import { forgetVm } from './forgetVm.ts';
 
 /**
@@ -17,7 +16,7 @@ import { forgetVm } from './forgetVm.ts';
  * findings about copies that it kept, and about what failed: the other VMs of this host must not wait for that.
  * Rejects if the hypervisor does not answer.
  */
-export async function clearMoved(host: Host, world: FailoverWorld): Promise<Finding[]> {
+export async function clearMoved(host: Host, self: string): Promise<Finding[]> {
   const disk = await ownDisk(host);
   if (disk === undefined) return [];
   await host
@@ -25,11 +24,11 @@ export async function clearMoved(host: Host, world: FailoverWorld): Promise<Find
     .catch((error: unknown) => host.log.warn({ error }, 'earlier moves are not on the quorum disk yet'));
   const before = await movedOrNone(disk);
   if (before.every(({ state }) => state !== 'away')) return [];
-  const { surveys } = await survey(world.peers, world.clock, await onlineMembers(world.engine));
+  const { surveys } = await survey(host.peers, host.clock, await onlineMembers(host.engine));
   const kept: Finding[] = [];
   await host.exclusively('sync', async () => {
     const vms = await host.hypervisor.vms();
-    const decisions = decideMoved(world.self, await movedOrNone(disk), vms, surveys);
+    const decisions = decideMoved(self, await movedOrNone(disk), vms, surveys);
     const what = new Map(decisions.map((decision) => [decision.uuid, decision.what]));
     for (const decision of decisions) {
       const { uuid } = decision;
@@ -39,14 +38,14 @@ export async function clearMoved(host: Host, world: FailoverWorld): Promise<Find
         await host.hypervisor.undefine(uuid);
       } catch (error) {
         const name = vms.find((vm) => vm.uuid === uuid)?.name ?? uuid;
-        kept.push(staleNotRemoved(world.self, name, toErrorInfo(error).message));
+        kept.push(staleNotRemoved(self, name, toErrorInfo(error).message));
         what.set(uuid, 'keep');
       }
     }
     try {
       await changeMoved(disk, (moved) => afterClearing(moved, what));
     } catch (error) {
-      kept.push(writeFailure(world.self, 'the list of moved VMs', error as NodeJS.ErrnoException));
+      kept.push(writeFailure(self, 'the list of moved VMs', error as NodeJS.ErrnoException));
     }
   });
   return kept;

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
-import { mkdir, type OpenFile, open, rename, rm, stat } from './files.ts';
+import type { OpenFile } from '../ports/files.ts';
+import { mkdir, open, rename, rm, stat } from './files.ts';
 import { isMissing, namesIn } from './filesIfThere.ts';
 
 /** The single steps of an atomic write, so that a test can cut the power at each of them. */

@@ -1,6 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { type Limit, limits, shownLimit } from '../../contract/limits.ts';
-import { type Files, type OpenFile, open, routeTo } from './files.ts';
+import type { Files, OpenFile } from '../ports/files.ts';
+import { open, routeTo } from './files.ts';
 import { notRegular } from './unfollowing.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import * as node from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
-import type { Files } from './files.ts';
+import type { Files } from '../ports/files.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_NOFOLLOW, O_NONBLOCK } = constants;
 

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
-import { verifyDefinition } from './startVm.ts';
+import { verifyDefinition } from '../quorum-disk/verifyDefinition.ts';
 
 /**
  * Stores the snapshots of a VM that `from` is about to move here. They are part of the signed `definition`,

@@ -6,7 +6,8 @@ import { isActive } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { mustNotHaveOtherFile } from '../protection/portability/sameFile.ts';
-import { type Definition, decodeDefinition } from '../quorum-disk/format.ts';
+import type { Definition } from '../quorum-disk/format.ts';
+import { verifyDefinition } from '../quorum-disk/verifyDefinition.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import {
   forgetStarting,
@@ -56,21 +57,6 @@ export async function startVm(
     if (kind !== 'busy') return { outcome: 'failed', reason: message };
     return { outcome: 'hung', reason: 'Another start of it is under way on this host.', stopped: false };
   }
-}
-
-/** The definition, or why it does not belong to `home` or to this cluster. */
-export async function verifyDefinition(
-  host: Host,
-  home: string,
-  bytes: Buffer,
-): Promise<Definition | string> {
-  const [key, config] = await Promise.all([host.clusterKey(), host.config()]);
-  const verdict = decodeDefinition(bytes, key);
-  if (verdict.state !== 'good') return verdict.cause;
-  const { definition } = verdict;
-  if (definition.host !== home) return `It is the definition of a VM of ${definition.host}, not of ${home}.`;
-  if (definition.clusterId !== config?.clusterId) return 'It is the definition of a VM of another cluster.';
-  return definition;
 }
 
 async function startAlone(

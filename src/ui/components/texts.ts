@@ -24,6 +24,15 @@ const error = {
   },
 };
 
+const picker = {
+  label: (label: string, chosen: number) => `${label} (${chosen} selected)`,
+  find: 'Find a VM by name, host or uuid',
+  placeholder: 'Name, host or uuid',
+  vms: 'VMs to select, scrollable',
+  more: (vms: number) => `${vms} more: search for them`,
+  unknownVm: (uuid: string) => `unknown VM ${uuid}`,
+};
+
 const sync = {
   never: 'never',
   running: 'running now',
@@ -63,4 +72,5 @@ export const texts = {
   severities,
   error,
   sync,
+  picker,
 };

@@ -2,8 +2,8 @@ import { Button } from '@patternfly/react-core';
 import { SearchIcon } from '@patternfly/react-icons';
 import { Nothing } from '../components/layout/Nothing.tsx';
 import { Screen } from '../components/layout/Screen.tsx';
-import { texts } from '../shell/texts.ts';
 import { routeHref } from './routes.ts';
+import { texts } from './texts.ts';
 
 const words = texts.unknown;
 

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'react';
 import { Nothing } from '../components/layout/Nothing.tsx';
 import { Screen } from '../components/layout/Screen.tsx';
 import { TryEmbeddedButton } from '../features/embedded/TryEmbeddedButton.tsx';
-import { AddHostDialog } from '../features/hosts/add/AddHostDialog.tsx';
+import { AddHostDialog } from '../features/host-connection/AddHostDialog.tsx';
 import { ClustersScreen } from '../features/start/ClustersScreen.tsx';
 import { navigate } from '../routes/useRoute.ts';
 import { useConsole } from '../store/ConsoleContext.tsx';

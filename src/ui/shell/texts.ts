@@ -1,4 +1,5 @@
 import { count } from '../components/format.ts';
+import { texts as routeTexts } from '../routes/texts.ts';
 import type { UnfencedHost } from '../store/selectors/failovers.ts';
 
 const navigation = {
@@ -13,16 +14,7 @@ const navigation = {
   activity: 'Activity',
   settings: 'Settings',
   draft: 'draft',
-  tabs: {
-    overview: 'Overview',
-    hosts: 'Hosts',
-    vms: 'Virtual machines',
-    priorities: 'Priorities',
-    backups: 'Backups',
-    drill: 'Fire drill',
-    history: 'History',
-    notifications: 'Notifications',
-  },
+  tabs: routeTexts.tabs,
 };
 
 const start = {
@@ -35,14 +27,6 @@ const start = {
 };
 
 /** Shown if an address leads to something that does not exist. */
-const unknown = {
-  cluster: { title: 'No such cluster', body: 'This cluster is not in Minime' },
-  host: { title: 'No such host', body: 'This host is not in Minime' },
-  VM: { title: 'No such VM', body: 'This VM is not in Minime' },
-  hint: 'It was removed, or no host has reported it since Minime started.',
-  toStart: 'Go to the start page',
-};
-
 const link = {
   lost: (age: string) => `Connection to Minime lost ${age}`,
   reconnects:
@@ -91,7 +75,6 @@ export const texts = {
   allProblems: 'Show all problems',
   navigation,
   start,
-  unknown,
   link,
   announcements,
 };

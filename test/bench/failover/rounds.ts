@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { isHealthy } from '../../support/goodOrder.ts';
 import type { LabConsole } from '../../support/labConsole.ts';

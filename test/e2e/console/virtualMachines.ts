@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { openTab } from '../embedded/steps.ts';
 

@@ -8,7 +8,7 @@ import {
   removeCluster,
 } from '../../../electron/console/deploy/index.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { Lab } from '../lab.ts';
 import { Bmcs } from '../machine/bmc.ts';
 import { Report } from './admin.ts';

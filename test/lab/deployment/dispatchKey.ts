@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { Lab } from '../lab.ts';
 
 /** Tries to misuse the key with which one host queries another. All attempts must fail. */

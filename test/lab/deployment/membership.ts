@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { addHost, deploy, removeCluster, removeHost } from '../../../electron/console/deploy/index.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { Report } from './admin.ts';
 import { type DeploymentSite, members, three } from './site.ts';
 

@@ -6,7 +6,7 @@ import {
   updateHostProgram,
   verify,
 } from '../../../electron/console/deploy/index.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { Report } from './admin.ts';
 import { expectLibvirtClosed, expectRestrictedKey } from './dispatchKey.ts';
 import { type DeploymentSite, members, three } from './site.ts';

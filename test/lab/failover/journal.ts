@@ -1,6 +1,6 @@
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { stallLimitS } from '../../support/progress.ts';
-import { type Site } from './site.ts';
+import type { Site } from './site.ts';
 
 const journalOf = (home: string): string => `${hostPaths.quorumDisks}/${home}/failover/journal.jsonl`;
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
 import { memoryNeeded } from '../../../src/contract/host-api/survey.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { compareWithEmbedded } from './course.ts';
-import { type Site } from './site.ts';
+import type { Site } from './site.ts';
 import type { VmName } from './vms.ts';
 
 const mebibyte = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { compareWithEmbedded } from './course.ts';
-import { type Site } from './site.ts';
+import type { Site } from './site.ts';
 
 /** One host loses its power while several other things are wrong. Then it returns. */
 export function oneHostTests(site: () => Site): void {

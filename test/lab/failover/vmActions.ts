@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { PowerAction } from '../../../src/contract/vm/vmPower.ts';
 import type { Site } from './site.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { waitUntil } from '../../support/progress.ts';
 import type { HostName, LabCluster } from './labCluster.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { HOST_PROTOCOL } from '../../../src/contract/host-api/hostProtocol.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import type { LabCluster } from './labCluster.ts';
 import { ServeClient } from './serveClient.ts';
 

@@ -15,7 +15,7 @@ import {
   SERVE_PREAMBLE,
 } from '../../../src/contract/host-api/hostProtocol.ts';
 import { type SectionName, type Sections, sectionSchemas } from '../../../src/contract/host-api/hostState.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { noteProgress, stateOf, waitUntil } from '../../support/progress.ts';
 
 export type Seen = { [K in SectionName]?: Sections[K] };

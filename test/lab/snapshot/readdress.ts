@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { networkPrefix, networks } from '../names.ts';
 
 /** The files in which a deployment writes addresses. The lab writes /etc/hosts itself. */

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { BackupSettings } from '../../../src/contract/backups/backup.ts';
 import { initialPolicy, type Policy } from '../../../src/contract/cluster/policy.ts';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { isHealthy } from '../../support/goodOrder.ts';
 import { stateOf, waitUntil } from '../../support/progress.ts';
 import { wizardDefaults } from '../../support/wizardDefaults.ts';

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { hostPaths } from '../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { savedBareHostsSchema } from '../../../src/embedded/linux/bareHosts.ts';
 import { worldStateSchema } from '../../../src/embedded/site/worldState.ts';
 import { documentXml } from '../../../src/host/linux/pacemaker/documents.ts';

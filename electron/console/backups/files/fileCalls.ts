@@ -1,13 +1,13 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { memberSession } from '../../clusters/ask.ts';
-import type { CallHandlers } from '../../dispatch.ts';
+import type { CallsOf } from '../../dispatch.ts';
 import type { Operations } from '../../operations/operations.ts';
 import type { Sessions } from '../../sessions/sessions.ts';
 import { download } from './download.ts';
 import { cleanName } from './fileNames.ts';
 import { OpenedPoint } from './openedPoint.ts';
 
-type FileCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `files.${string}`>>;
+type FileCalls = CallsOf<'files'>;
 
 interface FileCallsOptions {
   sessions: Sessions;

@@ -9,7 +9,7 @@ import {
   toLine,
 } from '../../../../src/contract/backups/pointFiles.ts';
 import { errorInfoSchema, MinimeError } from '../../../../src/contract/errors.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { RemoteHost, RemoteStream } from '../../ssh/remoteHost.ts';
 
 /** In bytes. Ten thousand folder entries take about 1 MiB, so a longer line is a defect or an attack. */

@@ -1,6 +1,6 @@
 import { virtualIpIdPrefix } from '../../../../src/contract/cluster/virtualIp.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { ALERT } from '../hostFiles.ts';
 import { element, findAll, type XmlElement } from './xml.ts';
 

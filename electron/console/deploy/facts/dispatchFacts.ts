@@ -1,4 +1,4 @@
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Probe } from './probe.ts';
 
 /**

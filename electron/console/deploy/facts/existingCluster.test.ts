@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { recordPath } from '../record.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';

@@ -3,10 +3,10 @@ import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import {
   type HostConfig,
   hostConfigSchema,
-  hostPaths,
   type Manifest,
   manifestSchema,
 } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { NewerError, readStored } from '../../../../src/contract/stored/stored.ts';
 import { type CorosyncConf, isPackageDefault, parseCorosyncConf } from '../corosync-conf/parse.ts';
 import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';

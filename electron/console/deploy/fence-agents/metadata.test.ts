@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { isSecretParameter } from '../plan/secretParameters.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
-import { fenceAgentForm, isSecretParameter, readFenceAgent } from './metadata.ts';
+import { fenceAgentForm, readFenceAgent } from './metadata.ts';
 
 const metadata = (agent: string) =>
   readFileSync(join(import.meta.dirname, `../testing/fixtures/${agent}.xml`), 'utf8');

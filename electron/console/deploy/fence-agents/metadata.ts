@@ -4,6 +4,7 @@ import type { FenceAgent } from '../../../../src/contract/deployment/deployment.
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
+import { isSecretParameter } from '../plan/secretParameters.ts';
 
 /** Bytes. The longest metadata of an agent has about 60 KiB, and parsing blocks the console. */
 const MAX_METADATA = 256 * 1024;
@@ -59,16 +60,6 @@ const notForForms = new Set([
   ],
   ...['quiet', 'separator', 'plug_separator', 'stonith_status_sleep', 'disable_timeout'],
 ]);
-
-/**
- * Older agents do not mark their secrets, so the name decides. The path of a script that prints a secret is
- * not a secret.
- */
-export function isSecretParameter(name: string): boolean {
-  return /(^|_)(passwd|password|secret|secret_key|token|community|snmp_priv_passwd|snmp_auth_passwd)$/.test(
-    name,
-  );
-}
 
 /** Builds the form of an agent from its metadata. Keeps `plug`, which names the outlet of a host. */
 export function readFenceAgent(xml: string): FenceAgent {

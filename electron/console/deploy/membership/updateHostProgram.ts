@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
 import type { Probe } from '../facts/probe.ts';

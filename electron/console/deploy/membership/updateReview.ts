@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { PlanStep } from '../../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { probeOf } from '../facts/probe.ts';
 import { review } from '../plan/assess.ts';
 import type { Design } from '../plan/design.ts';

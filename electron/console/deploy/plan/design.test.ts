@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';
 import { AUTHKEY, design } from './design.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { SbdTiming } from '../cib/cib.ts';
 import type { Node } from '../context.ts';
 import type { ConfNode } from '../corosync-conf/format.ts';

@@ -1,11 +1,10 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { type DispatchKey, dispatchFacts, dispatchKeyPaths, publicKey } from '../facts/dispatchFacts.ts';
 import { probeOf } from '../facts/probe.ts';
 import type { Design } from './design.ts';
-import type { PlannedFile } from './files.ts';
 import type { Inspection } from './inspection.ts';
-import { commandStep, type Step } from './step.ts';
+import { commandStep, type PlannedFile, type Step } from './step.ts';
 
 /** Port on which hosts query each other. Minime runs its own sshd there, separate from the distribution's. */
 export const DISPATCH_PORT = 7790;

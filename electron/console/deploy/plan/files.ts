@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { hostPaths, type Manifest, manifestSchema } from '../../../../src/contract/host-api/manifest.ts';
+import { type Manifest, manifestSchema } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { formatCorosyncConf } from '../corosync-conf/format.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
@@ -13,9 +14,7 @@ import { quorumDiskSource } from './quorumDisks.ts';
 import type { Retired } from './retired.ts';
 import { formatSbdConfig } from './sbd/sbdConfig.ts';
 import { watchdogFiles } from './sbd/watchdog.ts';
-import type { FileAction } from './step.ts';
-
-export type PlannedFile = Omit<FileAction, 'kind'> & { title: string };
+import type { PlannedFile } from './step.ts';
 
 export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
 

@@ -1,11 +1,10 @@
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { dispatchKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
 import { SSHD_CONFIG } from './dispatch.ts';
-import { allAre } from './engine/engine.ts';
 import type { Inspection } from './inspection.ts';
-import { commandStep, type Step } from './step.ts';
+import { allAre, commandStep, type Step } from './step.ts';
 
 /**
  * Before it stops, the old process brings its work to a point where the new one can continue. That may take

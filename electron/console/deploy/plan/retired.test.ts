@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import type { Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { execute } from '../execute/execute.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';

@@ -1,4 +1,5 @@
-import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import type { Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 import { UNIT_FOLDER } from '../hostFiles.ts';

@@ -2,6 +2,8 @@ import type { PlanStep } from '../../../../src/contract/deployment/deployment.ts
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 
+export type PlannedFile = Omit<FileAction, 'kind'> & { title: string };
+
 /**
  * Stages in order. All hosts finish a stage before any host starts the next. The first group deploys, the
  * second removes.
@@ -150,4 +152,16 @@ export function commandStep(
     destructive: options.destructive ?? false,
     action: { kind: 'command', ...command },
   };
+}
+
+/** `systemctl is-…` prints one state per unit, in order. */
+export async function allAre(
+  probe: Probe,
+  question: 'is-active' | 'is-enabled',
+  units: readonly string[],
+  wanted: string,
+): Promise<boolean> {
+  const answer = await probe.exec('systemctl', question, ...units);
+  const states = answer.stdout.trim().split('\n');
+  return states.length === units.length && states.every((state) => state === wanted);
 }

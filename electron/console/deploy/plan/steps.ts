@@ -1,18 +1,18 @@
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Probe } from '../facts/probe.ts';
 import { loadedUnits, TMPFILES } from '../hostFiles.ts';
 import type { Design } from './design.ts';
 import { keySteps } from './dispatch.ts';
 import { configurationSteps, longerWaitSteps } from './engine/configuration.ts';
 import { engineSteps, membershipSteps } from './engine/engine.ts';
-import { COROSYNC_CONF, filesOf, installedBy, manifestOf, type PlannedFile, stillFree } from './files.ts';
+import { COROSYNC_CONF, filesOf, installedBy, manifestOf, stillFree } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { packageSteps } from './packages/packages.ts';
 import { programSteps } from './program.ts';
 import * as quorumDisks from './quorumDisks.ts';
 import { type Retired, retiredFileSteps, retiredOf, retiredUnitSteps } from './retired.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
-import { commandStep, fileStep, type Step } from './step.ts';
+import { commandStep, fileStep, type PlannedFile, type Step } from './step.ts';
 
 /** What `TMPFILES` creates, or closes to other users. Pacemaker's user may write to no other file here. */
 const PRIVATE_FILES = [

@@ -1,6 +1,6 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { deviceNamed } from '../../../../src/provision/blockDevices.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import type { Inspection } from '../plan/inspection.ts';

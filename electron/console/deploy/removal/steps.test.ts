@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import type { Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { debian } from '../distributions/debian.ts';
 import { probeOf } from '../facts/probe.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';

@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
-import { type HostConfig, hostPaths, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import type { HostConfig, Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
 import type { Distribution, InterruptedInstall } from '../distributions/distribution.ts';
@@ -9,10 +10,9 @@ import type { Probe } from '../facts/probe.ts';
 import { WATCHDOG_DROP_IN } from '../facts/watchdogs.ts';
 import { DROP_IN_FOLDERS } from '../hostFiles.ts';
 import { CIB_FILE } from '../plan/engine/configuration.ts';
-import { allAre } from '../plan/engine/engine.ts';
 import { liveCib } from '../plan/inspection.ts';
 import { repairSteps } from '../plan/packages/repair.ts';
-import { commandStep, type Step } from '../plan/step.ts';
+import { allAre, commandStep, type Step } from '../plan/step.ts';
 
 /** Pacemaker first stops its resources. That may take as long as unmounting a quorum disk. */
 const STOP_TIMEOUT_MS = 180_000;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { peerAnswerSchema } from '../../../../src/contract/host-api/dispatchProtocol.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { type ClusterRef, type ProofContext, pause } from '../context.ts';
 import { parseJson, probeOf } from '../facts/probe.ts';

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { HOST_PROTOCOL, SERVE_PREAMBLE } from '../../../../src/contract/host-api/hostProtocol.ts';
-import { hostPaths } from '../../../../src/contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { createVmclClient, type VmclClient } from '../../sessions/vmclClient.ts';
 import type { Node } from '../context.ts';
 

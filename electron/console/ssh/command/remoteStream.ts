@@ -5,10 +5,9 @@ import type { RemoteStream, RemoteTerminal } from '../remoteHost.ts';
 import { onExit, openChannel, openShell } from './channel.ts';
 import { ChannelDuplex } from './channelDuplex.ts';
 import { commandLine } from './commandLine.ts';
-import type { ExecuteContext } from './execute.ts';
+import { type ExecuteContext, terminate } from './execute.ts';
 import { awaitPreamble } from './preamble.ts';
 import { StartFilter } from './startFilter.ts';
-import { terminate } from './terminate.ts';
 
 /** Characters of standard error kept for the error report. */
 const KEPT_STDERR = 64 * 1024;

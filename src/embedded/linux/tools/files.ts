@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path/posix';
-import { hostPaths } from '../../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../../contract/hostPaths.ts';
 import type { Entry } from '../fileTree.ts';
 import { fails, operands, says, succeeds, type Tool, valueOf, yesOrNo } from '../tool.ts';
 

@@ -1,3 +1,4 @@
+import { agentUnit } from '../hostSystem.ts';
 import { available } from '../packages.ts';
 import {
   delay,
@@ -13,7 +14,6 @@ import {
 
 const unitFolder = '/etc/systemd/system';
 const maskFolder = '/run/systemd/system';
-export const agentUnit = 'minime-agent.service';
 /** SBD starts and stops only together with Corosync. */
 const withCorosync = 'sbd.service';
 

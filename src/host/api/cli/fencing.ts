@@ -5,8 +5,8 @@ import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
 import { allTold } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { adminHere } from './admin.ts';
+import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
-import type { Terminal } from './program.ts';
 import { untilStopped } from './untilStopped.ts';
 
 /** Commands that do the same as the console's Overview, for when no console is available. */

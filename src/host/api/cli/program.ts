@@ -1,4 +1,3 @@
-import type { Readable } from 'node:stream';
 import type { Command } from 'commander';
 import { regularSync } from '../../agent/regularSync.ts';
 import { noteEvent } from '../../history/note.ts';
@@ -17,18 +16,12 @@ import { dispatch } from '../peers/peerServer.ts';
 import { runAgent } from '../runAgent.ts';
 import { sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
+import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { emptyProgram } from './runProgram.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
-
-/** The streams of a command. */
-export interface Terminal {
-  input: Readable;
-  output: NodeJS.WritableStream;
-  error: NodeJS.WritableStream;
-}
 
 export interface ProgramOptions {
   /** Creates a second instance of the same host, for `runAgent`, which queries it in two ways. */

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Host } from '../../host.ts';
-import { type ProgramOptions, type Terminal, vmclProgram } from './program.ts';
+import type { Terminal } from './context.ts';
+import { type ProgramOptions, vmclProgram } from './program.ts';
 import { runProgram } from './runProgram.ts';
 
 /** Runs one command of all that `vmcl` has. `addMore` adds commands that only a Linux host has. */

@@ -2,8 +2,8 @@ import { Command, CommanderError } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
 import type { Host } from '../../host.ts';
+import type { Terminal } from './context.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
-import type { Terminal } from './program.ts';
 
 /** `vmcl`, still without commands. */
 export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Command =>

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { showScreen } from '../../linux/libvirt/screen/showScreen.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
+import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
-import type { Terminal } from './program.ts';
 
 interface ScreenContext {
   runner: Runner;

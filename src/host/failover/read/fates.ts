@@ -1,19 +1,13 @@
 import type { Heard } from '../../../contract/cluster/heartbeats.ts';
-import type { HostFate, HostLoss, HostSurvey } from '../../../contract/host-api/survey.ts';
+import type { HostFate, HostLoss } from '../../../contract/host-api/survey.ts';
 import type { Host } from '../../host.ts';
 import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { onlineMembers } from '../../survey/members.ts';
 import { trustedRunRecord } from '../../sync/run-record/noteRunning.ts';
 import { withTimeout } from '../../util/patience.ts';
-import type { FailoverWorld } from '../model/deps.ts';
+import type { FailoverWorld, Fate, FateQuestion } from '../model/deps.ts';
 import { witnessOf } from './witness.ts';
-
-/** Everything that any host knows about a host that may be lost. */
-export interface Fate extends HostFate {
-  /** The answer of the host itself. Undefined if it was not asked, or does not answer on any network. */
-  answer?: HostSurvey | undefined;
-}
 
 /**
  * True if it is confirmed that none of the host's VMs runs there. Only then may they start elsewhere.
@@ -91,19 +85,8 @@ export class Fates {
     this.#world = world;
   }
 
-  /**
-   * `record`: the host's run record, if this host has its quorum disk. `trusting`: accept a fencing even if
-   * it is in doubt. `members`: ask the host even if it is a member. Rejects if the cluster engine does not
-   * answer here.
-   */
-  async of(
-    host: string,
-    {
-      record,
-      trusting = false,
-      members = false,
-    }: { record?: HostFate['record']; trusting?: boolean; members?: boolean } = {},
-  ): Promise<Fate> {
+  /** Rejects if the cluster engine does not answer here. */
+  async of(host: string, { record, trusting = false, members = false }: FateQuestion = {}): Promise<Fate> {
     const loss = await this.#world.engine.lossOf(host);
     const heard =
       loss.state === 'member' || (trusting && loss.state === 'fenced')

@@ -10,8 +10,8 @@ import { lastKnownHosts } from '../model/lastKnown.ts';
 import { newRoundState, type RoundState, report } from '../model/roundState.ts';
 import type { HomeWatch, ReadyHome } from '../read/homes.ts';
 import type { ReadOptions } from '../read/readHome.ts';
-import { closeEnded, knownRecord } from './closeRecord.ts';
-import { isByRequest, isIdle, type ReadReady, readReady, toContinue } from './join.ts';
+import { closeEnded, knownRecord, type ReadReady } from './closeRecord.ts';
+import { isByRequest, isIdle, readReady, toContinue } from './join.ts';
 
 export interface RoundOptions {
   world: FailoverWorld;

@@ -5,7 +5,8 @@ import type { JournalState } from '../../quorum-disk/replay.ts';
 import { onlineMembers } from '../../survey/members.ts';
 import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
-import type { ReadReady } from './join.ts';
+import type { ReadyHome } from '../read/homes.ts';
+import type { HomeContents } from '../read/readHome.ts';
 
 const timeoutMs = 5000;
 
@@ -159,4 +160,9 @@ export async function closeOrphans(
     const why = record.times.ended === undefined ? finding : undefined;
     await sendFinalRecord(world, closedRecord(record, { vms: new Map() }, world.clock.now(), why), members);
   }
+}
+
+export interface ReadReady {
+  home: ReadyHome;
+  contents: HomeContents;
 }

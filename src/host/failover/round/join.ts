@@ -13,19 +13,14 @@ import { lossText } from '../model/recordOf.ts';
 import { changed, type RoundState, report } from '../model/roundState.ts';
 import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
-import { type HomeContents, type ReadOptions, readHome } from '../read/readHome.ts';
+import { type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
-import { closedRecord, isComplete, sendFinalRecord } from './closeRecord.ts';
+import { closedRecord, isComplete, type ReadReady, sendFinalRecord } from './closeRecord.ts';
 
 /** A host syncs every two minutes, and a sync may take a while. */
 const outdatedMs = 5 * 60_000;
 /** If the process of this host restarted, the start that it requested last may not have begun yet. */
 const restartPatientMs = 5000;
-
-export interface ReadReady {
-  home: ReadyHome;
-  contents: HomeContents;
-}
 
 /** Reads the disks. Reports those that cannot be read to `onUnreadable` and leaves them out. */
 export async function readReady(

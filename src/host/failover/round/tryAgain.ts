@@ -9,11 +9,11 @@ import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
 import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
+import { dropGoneDisks } from '../plan/goneDisks.ts';
 import { place } from '../plan/place.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { runsNothing } from '../read/fates.ts';
-import { dropGoneDisks } from './losses.ts';
 import { takeAdminRequests } from './wishes.ts';
 
 const noReasons: ReadonlyMap<string, string[]> = new Map();

@@ -4,8 +4,8 @@ import { type BoardVm, homeOf } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
 import { mayRunOn } from '../model/why.ts';
+import { dropGoneDisks } from '../plan/goneDisks.ts';
 import { exclusionText } from '../read/wanted.ts';
-import { dropGoneDisks } from '../round/losses.ts';
 import { awaitLock, isLockError } from './locks.ts';
 import { type StartResult, startOn } from './starter.ts';
 

@@ -1,4 +1,5 @@
-import type { FileStat, Files, OpenFile, RoutedFiles } from '../../util/files.ts';
+import type { FileStat, Files, OpenFile } from '../../ports/files.ts';
+import type { RoutedFiles } from '../../util/files.ts';
 import { fileWasClosed } from './deadDisk.ts';
 import type { DiskProcess } from './diskProcess.ts';
 import type { FileCalls, PlainStat } from './serveFiles.ts';

@@ -1,4 +1,4 @@
-import type { OpenFile } from '../../util/files.ts';
+import type { OpenFile } from '../../ports/files.ts';
 import { readBoundedFrom } from '../../util/readBounded.ts';
 import { nofollowFiles } from '../../util/unfollowing.ts';
 import { nvramFiles } from '../libvirt/state-files/nvramFiles.ts';

@@ -21,7 +21,6 @@ import { noteDamage } from './definitions/damageNote.ts';
 import { hasDefinitionFile } from './definitions/definitions.ts';
 import { parseDomain } from './definitions/domainXml.ts';
 import { KnownDefinitions } from './definitions/knownDefinitions.ts';
-import { VmContents } from './definitions/vmContents.ts';
 import { findVolumes } from './definitions/volumes.ts';
 import { DevicePlacer } from './devices/passedDevices.ts';
 import { LibvirtWatch } from './libvirtWatch.ts';
@@ -42,6 +41,7 @@ import { type NvramFiles, nvramFiles } from './state-files/nvramFiles.ts';
 import { isTrialUuid } from './trial/mark.ts';
 import { LibvirtTrials } from './trial/trials.ts';
 import { unreachable, Virsh } from './virsh.ts';
+import { VmContents } from './vmContents.ts';
 
 /** The longest time for which we rely on events. Shorter than the pause between two regular syncs. */
 const listingValidMs = 100_000;

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { type HostConfig, hostPaths } from '../../../contract/host-api/manifest.ts';
+import type { HostConfig } from '../../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../../contract/hostPaths.ts';
 
 /** A process that speaks JSON-RPC on its standard streams. */
 export interface Transport {

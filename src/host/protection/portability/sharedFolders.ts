@@ -2,8 +2,8 @@ import type { Finding } from '../../../contract/finding.ts';
 import { localFileSystems, sharedStorageOf } from '../../../contract/host-api/sharedFileSystems.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { mountOf } from '../../util/proc.ts';
+import type { PortabilityView } from './findings.ts';
 import type { PeerFacts } from './peerFacts.ts';
-import type { PortabilityReader } from './reader.ts';
 
 /**
  * The shared folders of the cluster that this host has on network storage. Leaves out automounts: they come and
@@ -24,7 +24,10 @@ export async function foldersOnNetwork(host: Host): Promise<PeerFacts['folders']
 }
 
 /** Shared folders that other hosts have on network storage, and that are not mounted on this host. */
-export async function folderProblems(host: Host, portability: PortabilityReader): Promise<Finding[]> {
+export async function folderProblems(
+  host: Host,
+  portability: { view(): Promise<PortabilityView> },
+): Promise<Finding[]> {
   const { host: name, peers, sharedFolders } = await portability.view();
   const problems: Finding[] = [];
   for (const path of sharedFolders) {

@@ -3,9 +3,9 @@ import type { DispatchCallParams, DispatchCallResult } from '../../../contract/h
 import type { Trial } from '../../../contract/vm/trial.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { fingerprint } from '../../quorum-disk/format.ts';
+import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
 import { keepTrial, readTrials } from '../../run-files/trials.ts';
 import { withinClock } from '../../util/withinClock.ts';
-import { verifyDefinition } from '../../vm-start/startVm.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';
 import { tryVm } from './tryVm.ts';
 import { vmWork } from './urgentWork.ts';

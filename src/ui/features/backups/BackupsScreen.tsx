@@ -7,7 +7,7 @@ import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type ClusterBackups, selectBackups } from '../../store/selectors/backups.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { useClusterVms } from '../vms/useClusterVms.ts';
+import { useClusterVms } from '../../store/useClusterVms.ts';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
 import { RepositoriesPanel } from './RepositoriesPanel.tsx';
 import { RepositoryDialog } from './RepositoryDialog.tsx';

@@ -7,7 +7,7 @@ import { TextField } from '../../components/fields/TextField.tsx';
 import { formatBytes, formatSpan } from '../../components/format.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { ClusterBackups } from '../../store/selectors/backups.ts';
-import type { ClusterVms } from '../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../store/useClusterVms.ts';
 import { ForeignPoints } from './ForeignPoints.tsx';
 import { JobFields } from './jobs/JobFields.tsx';
 import { type JobForm, type JobProblems, newJob, readJob } from './jobs/jobForm.ts';

@@ -13,15 +13,8 @@ import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { FailoverTable } from './FailoverTable.tsx';
 import { HistoryTable } from './HistoryTable.tsx';
 import { historyLines } from './historyLines.ts';
-import {
-  type HistoryRow,
-  type HistoryView,
-  historyRows,
-  historyViews,
-  inView,
-  matches,
-} from './historyList.ts';
-import { texts } from './texts.ts';
+import { type HistoryRow, historyRows, inView, matches } from './historyList.ts';
+import { type HistoryView, historyViews, texts } from './texts.ts';
 
 const PER_PAGE = 50;
 

@@ -5,8 +5,9 @@ import { endedRecord } from '../../testing/fixtures/failoverRecords.ts';
 import { failedOver } from '../../testing/fixtures/failovers.ts';
 import { eventStatus } from './eventWords.ts';
 import { beganAt } from './failoverWords.ts';
-import { type HistoryView, historyRows, inView, matches } from './historyList.ts';
+import { historyRows, inView, matches } from './historyList.ts';
 import { totalMs } from './record/steps.ts';
+import type { HistoryView } from './texts.ts';
 
 const failover = (begun: number, part: Partial<Failover> = {}): Failover => ({
   id: `f${begun}`,

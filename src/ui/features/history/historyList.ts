@@ -2,13 +2,11 @@ import type { ClusterEvent } from '../../../contract/cluster/events.ts';
 import type { Failover } from '../../store/selectors/failovers.ts';
 import { groupOf } from './eventWords.ts';
 import { titleOf } from './failoverWords.ts';
+import type { HistoryView } from './texts.ts';
 
 export type HistoryRow =
   | { kind: 'failover'; at: number; failover: Failover }
   | { kind: 'event'; at: number; event: ClusterEvent };
-
-export const historyViews = ['all', 'failovers', 'rejoins', 'not-all', 'hosts', 'changes'] as const;
-export type HistoryView = (typeof historyViews)[number];
 
 /** Failovers in progress first, then everything else, newest first. */
 export function historyRows(failovers: readonly Failover[], events: readonly ClusterEvent[]): HistoryRow[] {

@@ -1,6 +1,7 @@
 import { listed } from '../../../contract/listed.ts';
 import { count } from '../../components/format.ts';
-import type { HistoryView } from './historyList.ts';
+
+export const historyViews = ['all', 'failovers', 'rejoins', 'not-all', 'hosts', 'changes'] as const;
 
 const views: Record<HistoryView, string> = {
   all: 'All',
@@ -84,3 +85,5 @@ export const texts = {
   events,
   failovers,
 };
+
+export type HistoryView = (typeof historyViews)[number];

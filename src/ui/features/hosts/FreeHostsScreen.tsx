@@ -10,7 +10,8 @@ import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.ts';
 import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';
 import { TryEmbeddedButton } from '../embedded/TryEmbeddedButton.tsx';
-import { AddHostDialog } from './add/AddHostDialog.tsx';
+import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
+import { texts as connectionTexts } from '../host-connection/texts.ts';
 import { HostsTable } from './list/HostsTable.tsx';
 import { texts } from './texts/index.ts';
 
@@ -28,7 +29,7 @@ export function FreeHostsScreen() {
       actions={
         <>
           <Button variant="secondary" icon={<PlusCircleIcon />} onClick={() => setAdding(true)}>
-            {texts.add.title}
+            {connectionTexts.add.title}
           </Button>
           {hosts.length > 1 ? (
             <Button variant="primary" component="a" href={routeHref({ screen: 'deploy' })}>
@@ -66,7 +67,7 @@ export function FreeHostsScreen() {
                 </Button>
               ))}
               <Button variant={anyCluster ? 'secondary' : 'primary'} onClick={() => setAdding(true)}>
-                {texts.add.title}
+                {connectionTexts.add.title}
               </Button>
               {anyCluster ? null : <TryEmbeddedButton />}
             </>

@@ -8,8 +8,8 @@ import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type Cluster, type ClusterHost, selectClusters } from '../../store/selectors/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
 import { EmbeddedLabel } from '../embedded/EmbeddedLabel.tsx';
+import { hostStatus } from '../host-connection/hostStatus.ts';
 import { HostTabs, type HostTool } from './HostTabs.tsx';
-import { hostStatus } from './hostStatus.ts';
 import { MaintenanceLabel } from './MaintenanceLabel.tsx';
 import { texts } from './texts/index.ts';
 

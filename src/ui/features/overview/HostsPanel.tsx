@@ -9,8 +9,8 @@ import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster, ClusterHost } from '../../store/selectors/clusters.ts';
+import { hostStatus, isDown } from '../host-connection/hostStatus.ts';
 import { HostCpu, HostMemory } from '../hosts/HostLoad.tsx';
-import { hostStatus, isDown } from '../hosts/hostStatus.ts';
 import { MaintenanceLabel } from '../hosts/MaintenanceLabel.tsx';
 import { texts } from './texts.ts';
 

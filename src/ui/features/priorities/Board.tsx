@@ -1,7 +1,7 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { ClusterVms } from '../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../store/useClusterVms.ts';
 import { PriorityList } from './list/PriorityList.tsx';
 import { placeText } from './list/placeText.ts';
 import type { Carry } from './list/useOrderList.ts';

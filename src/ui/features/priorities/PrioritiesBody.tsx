@@ -1,7 +1,7 @@
 import { type ReactNode, useMemo, useState } from 'react';
 import { Screen } from '../../components/layout/Screen.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { useClusterVms } from '../vms/useClusterVms.ts';
+import { useClusterVms } from '../../store/useClusterVms.ts';
 import { ConflictDialog } from './apply/ConflictDialog.tsx';
 import { DiscardDialog } from './apply/DiscardDialog.tsx';
 import { HeadActions } from './apply/HeadActions.tsx';

@@ -1,8 +1,8 @@
-import { healthTone, healthWord } from '../../components/status/health.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { clusterHealth, selectConcerns } from '../../store/selectors/problems/concerns.ts';
+import { healthTone, healthWord } from './health.ts';
 
 /** Health of a cluster beside the title of its screens. */
 export function ClusterHealth({ cluster }: { cluster: Cluster }) {

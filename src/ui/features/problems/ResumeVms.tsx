@@ -4,7 +4,7 @@ import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import type { PausedOnHost } from '../../store/selectors/problems/vmProblems.ts';
+import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
 import { texts } from './texts.ts';
 
 /** Resumes paused VMs. If that works, the problem goes away. */

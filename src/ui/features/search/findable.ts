@@ -1,7 +1,7 @@
 import { matchSorter, rankings } from 'match-sorter';
 import type { HostPowerAction } from '../../../contract/console-api/calls/clusterCalls.ts';
 import type { ClusterTab, Route } from '../../routes/routes.ts';
-import { texts as shellTexts } from '../../shell/texts.ts';
+import { texts as routeTexts } from '../../routes/texts.ts';
 import { memoize } from '../../store/memoize.ts';
 import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
@@ -122,7 +122,7 @@ function actionsOf(cluster: Cluster, policy: PolicyInForce | undefined): Findabl
 }
 
 const screensOf = ({ key, name }: Cluster): Findable[] =>
-  Object.entries(shellTexts.navigation.tabs).map(([tab, title]) =>
+  Object.entries(routeTexts.tabs).map(([tab, title]) =>
     entry('screens', title, name, { kind: 'go', route: { screen: 'cluster', key, tab: tab as ClusterTab } }),
   );
 

@@ -1,12 +1,12 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
-import { healthTone, healthWord } from '../../components/status/health.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { healthTone, healthWord } from '../problems/health.ts';
 import { type ClusterRow, selectClusterRows } from './clusterRows.ts';
 import { texts } from './texts.ts';
 

@@ -7,6 +7,7 @@ import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { ChosenVms } from './actions/ChosenVms.tsx';
 import { Migrations } from './actions/Migrations.tsx';
@@ -17,8 +18,8 @@ import { useChosen } from './list/useChosen.ts';
 import { VmColumns } from './list/VmColumns.tsx';
 import { VmTable } from './list/VmTable.tsx';
 import { vmLines } from './list/vmLines.ts';
-import { inView, matches, sortRows, type VmSort, type VmView, vmViews } from './list/vmList.ts';
-import { texts } from './texts/list.ts';
+import { inView, sortRows, type VmSort } from './list/vmList.ts';
+import { texts, type VmView, vmViews } from './texts/list.ts';
 
 export function VmsScreen({ cluster }: { cluster: Cluster }) {
   const { store } = useConsoleClient();

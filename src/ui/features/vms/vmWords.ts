@@ -3,7 +3,8 @@ import { isActive, isStuck, type Pause, pauseText, type VmState } from '../../..
 import type { PowerAction } from '../../../contract/vm/vmPower.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import type { StrandedVm } from '../../store/selectors/leftVms.ts';
-import type { SyncState, VmRow } from '../../store/selectors/vms.ts';
+import type { SyncState } from '../../store/selectors/vmObstacles.ts';
+import type { VmRow } from '../../store/selectors/vms.ts';
 import { trialStatus } from './details/trialWords.ts';
 import { texts as pageTexts } from './texts/page.ts';
 import { texts } from './texts/states.ts';

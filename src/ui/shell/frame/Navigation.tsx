@@ -1,11 +1,11 @@
 import { Nav, NavExpandable, NavItem, NavList } from '@patternfly/react-core';
 import { useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
-import { healthTone, healthWord } from '../../components/status/health.ts';
 import { StatusIcon } from '../../components/status/Status.tsx';
 import { useHasDeployment } from '../../features/deploy/DeployContext.tsx';
 import { EmbeddedClusterLabel } from '../../features/embedded/EmbeddedLabel.tsx';
 import { useHasDraft } from '../../features/priorities/PrioritiesContext.tsx';
+import { healthTone, healthWord } from '../../features/problems/health.ts';
 import { type ClusterTab, type Route, routeHref } from '../../routes/routes.ts';
 import { useRoute } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';

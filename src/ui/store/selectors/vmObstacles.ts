@@ -1,6 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
+import type { Trial } from '../../../contract/vm/trial.ts';
 import { isMissed, type StrandedVm } from './leftVms.ts';
-import type { SyncState, TriedOn } from './vms.ts';
 
 /** For a VM that is down together with its host, although it should run. */
 export function notRestarted(left: StrandedVm | null): Finding | null {
@@ -62,4 +62,13 @@ export function storedObstacle(sync: SyncState, home: string, vm: string): Findi
     case 'unknown':
       return null;
   }
+}
+
+/** State of the definition on the quorum disk. `unknown`: no connected host can read the disk. */
+export type SyncState = 'current' | 'stale' | 'never' | 'tampered' | 'unreadable' | 'unknown';
+
+/** What another host found in a trial start of the VM. */
+export interface TriedOn {
+  host: string;
+  trial: Trial;
 }

@@ -1,15 +1,15 @@
 import type { VmsSection } from '../../../contract/host-api/hostState.ts';
-import type { VmStorage } from '../../../contract/host-api/storage.ts';
 import {
   storageErrorPercent,
   storageWarningPercent,
   usedPercent,
+  type VmStorage,
 } from '../../../contract/host-api/storage.ts';
 import { listed } from '../../../contract/listed.ts';
 import { formatBytes } from '../../components/format.ts';
 import type { Cluster } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
-import type { VmProblem } from './problems/vmProblems.ts';
+import type { VmProblem } from './vmProblem.ts';
 
 /** Storage that holds VM disks. Storage shared by several hosts is one row. */
 export interface VmStorageRow {

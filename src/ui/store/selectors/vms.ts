@@ -1,6 +1,5 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { QuorumDisksSection, StoredDefinition, Vm } from '../../../contract/host-api/hostState.ts';
-import type { Trial } from '../../../contract/vm/trial.ts';
 import { isActive, type VmState } from '../../../contract/vm/vm.ts';
 import { keeper, memoize, memoizeEach } from '../memoize.ts';
 import type { ConsoleState } from '../state.ts';
@@ -8,20 +7,17 @@ import { clusterKey } from './clusters.ts';
 import { type MovedVm, selectMovedVms } from './failovers.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
 import { type StrandedVm, selectStrandedVms } from './leftVms.ts';
-import { allTrialsFailed, notRestarted, storedObstacle } from './vmObstacles.ts';
-
-/** State of the definition on the quorum disk. `unknown`: no connected host can read the disk. */
-export type SyncState = 'current' | 'stale' | 'never' | 'tampered' | 'unreadable' | 'unknown';
+import {
+  allTrialsFailed,
+  notRestarted,
+  type SyncState,
+  storedObstacle,
+  type TriedOn,
+} from './vmObstacles.ts';
 
 export interface VmInstance {
   host: HostIdentity;
   vm: Vm;
-}
-
-/** What another host found in a trial start of the VM. */
-export interface TriedOn {
-  host: string;
-  trial: Trial;
 }
 
 export interface VmRow {

@@ -5,7 +5,7 @@ import type { Design } from '../design.ts';
 import { engineUnits } from '../files.ts';
 import type { Inspection } from '../inspection.ts';
 import { watchdogSteps } from '../sbd/watchdog.ts';
-import { commandStep, fileStep, type Step } from '../step.ts';
+import { allAre, commandStep, fileStep, type Step } from '../step.ts';
 import { reloadSteps, runsPackageExample } from './reload.ts';
 
 export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal): Step[] {
@@ -132,18 +132,6 @@ async function offline(probe: Probe, names: readonly string[]): Promise<string[]
       .map((one) => one.attributes['name']),
   );
   return names.filter((name) => !online.has(name));
-}
-
-/** `systemctl is-…` prints one state per unit, in order. */
-export async function allAre(
-  probe: Probe,
-  question: 'is-active' | 'is-enabled',
-  units: readonly string[],
-  wanted: string,
-): Promise<boolean> {
-  const answer = await probe.exec('systemctl', question, ...units);
-  const states = answer.stdout.trim().split('\n');
-  return states.length === units.length && states.every((state) => state === wanted);
 }
 
 async function runsCluster(probe: Probe, clusterName: string): Promise<boolean> {

@@ -1,12 +1,10 @@
 import { MinimeError } from '../../../../../src/contract/errors.ts';
 import { readSignatures } from '../../../../../src/provision/blockDevices.ts';
 import type { Node } from '../../context.ts';
-import type { Probe } from '../../facts/probe.ts';
-import { probeOf } from '../../facts/probe.ts';
+import { type Probe, probeOf } from '../../facts/probe.ts';
 import { readSbdHeader, SBD_AREA, type SbdHeader } from '../../facts/sbdHeader.ts';
 import type { Design } from '../design.ts';
-import { allAre } from '../engine/engine.ts';
-import { commandStep, type Step } from '../step.ts';
+import { allAre, commandStep, type Step } from '../step.ts';
 
 export type PoisonPillContent =
   | { kind: 'missing' }

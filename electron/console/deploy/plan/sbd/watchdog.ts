@@ -1,8 +1,7 @@
 import type { DeploymentSpec } from '../../../../../src/contract/deployment/deployment.ts';
 import { SOFTDOG, WATCHDOG_DROP_IN } from '../../facts/watchdogs.ts';
-import type { PlannedFile } from '../files.ts';
 import type { Inspection } from '../inspection.ts';
-import { commandStep, type Step } from '../step.ts';
+import { commandStep, type PlannedFile, type Step } from '../step.ts';
 
 type Watched = Pick<Inspection, 'node' | 'watchdogs'>;
 

@@ -1,6 +1,6 @@
 import type { Platform } from '../../../backup/worker/platform.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import type { Terminal } from '../program.ts';
+import type { Terminal } from '../context.ts';
 
 /** What all backup commands get. */
 export interface BackupContext {

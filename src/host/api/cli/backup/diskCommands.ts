@@ -15,8 +15,8 @@ import { leaveRepository, placeInSettings } from '../../../backup/schedule/leave
 import { configOf, type Host } from '../../../host.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { adminHere } from '../admin.ts';
+import type { Terminal } from '../context.ts';
 import { exitCodes } from '../exitCodes.ts';
-import type { Terminal } from '../program.ts';
 
 interface Context {
   host: Host;

@@ -7,8 +7,8 @@ import { limits, shownLimit } from '../../../../contract/limits.ts';
 import type { Host } from '../../../host.ts';
 import { parseJson } from '../../../util/json.ts';
 import { adminHere } from '../admin.ts';
+import type { Terminal } from '../context.ts';
 import { exitCodes } from '../exitCodes.ts';
-import type { Terminal } from '../program.ts';
 
 const editSchema = z.object({
   /** That of the settings which were edited. */

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import type { BackupTask } from '../../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { Host } from '../../../host.ts';
+import type { Terminal } from '../context.ts';
 import { exitCodes } from '../exitCodes.ts';
-import type { Terminal } from '../program.ts';
 
 /** A task ends its tools first, which may wait for storage. */
 const endMs = 30_000;

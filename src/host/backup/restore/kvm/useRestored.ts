@@ -2,9 +2,9 @@ import { dirname } from 'node:path';
 import type { Host } from '../../../host.ts';
 import { rm } from '../../../util/files.ts';
 import type { Progress } from '../../progress.ts';
-import type { PointUse } from '../../targets/repository/folder/uses.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { placeOfPoint } from '../../targets/repository/points/points.ts';
+import type { PointUse } from '../../targets/repository/repository.ts';
 import { type DiskFile, restoreFiles } from '../diskFiles.ts';
 import { imageBelow, mustBeServed } from './served/imageBelow.ts';
 

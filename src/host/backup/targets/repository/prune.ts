@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { type ClusterHosts, pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { PointUse } from './folder/uses.ts';
 import type { PointPlace } from './points/manifest.ts';
 import {
   type BadPoint,
@@ -13,7 +12,7 @@ import {
   placeOfPoint,
   readKeepMark,
 } from './points/points.ts';
-import { type Repository, readNote } from './repository.ts';
+import { type PointUse, type Repository, readNote } from './repository.ts';
 import { expired } from './retention.ts';
 
 /**

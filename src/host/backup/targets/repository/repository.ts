@@ -1,8 +1,18 @@
+import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
-import type { Turn } from './folder/turns.ts';
-import type { PointUse } from './folder/uses.ts';
-import type { BlockSink } from './images/diskWriter.ts';
+import type { OtherWriter } from './folder/turns.ts';
 import type { ManifestDisk, PointPlace } from './points/manifest.ts';
+
+/**
+ * What the reader on the VM's host needs from the writer, for each disk. Only numbers and bytes, so that a
+ * connection can carry the calls when the two are on different hosts.
+ */
+export interface BlockSink {
+  /** Current hashes of these blocks in the new point. At first they are those of the last point. */
+  hashes(firstBlock: number, count: number): Promise<Buffer>;
+  /** Consecutive blocks, with their hashes. */
+  write(firstBlock: number, hashes: Buffer, data: Buffer): Promise<void>;
+}
 
 /**
  * Restore points in a folder, either on this host (`folder/folderRepository.ts`) or on another machine
@@ -142,4 +152,21 @@ export interface Draft {
   publish(name: string): Promise<void>;
   /** Removes the unfinished point. Does nothing after `publish`. */
   abandon(): Promise<void>;
+}
+
+export interface Turn {
+  /** How many backups are ahead of this one, those in progress included. */
+  ahead: number;
+  /** Who else writes a restore point of the VM, or has died. Only for a writer. */
+  others?: OtherWriter[] | undefined;
+}
+
+/** A VM that was started directly from a restore point, and reads from it until its disks are copied. */
+export interface PointUse {
+  /** `cluster`: one of its hosts has the VM. Absent if the VM's host belongs to none, or noted this long ago. */
+  user: { uuid: string; name: string; cluster?: ClusterHosts | undefined };
+  /** Folder of the point. */
+  point: string;
+  /** Path of the file that records the use. */
+  mark: string;
 }

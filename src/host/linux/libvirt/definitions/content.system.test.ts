@@ -2,7 +2,7 @@ import { lchown, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readIfThere } from './content.ts';
+import { readIfThere } from '../state-files/nvramFiles.ts';
 
 let folder = '';
 beforeEach(async () => {

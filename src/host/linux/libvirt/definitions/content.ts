@@ -1,20 +1,15 @@
 import { createHash } from 'node:crypto';
-import type { Stats } from 'node:fs';
-import { type FileHandle, lstat, open, stat } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { limits } from '../../../../contract/limits.ts';
 import type { ContentFile, VmContent } from '../../../ports/hypervisor.ts';
 import { readMeasured } from '../../../util/readBounded.ts';
-import { withoutLinks } from '../../../util/unfollowing.ts';
 import { libvirtPaths } from '../paths.ts';
 import { eachFile } from '../state-files/heldFolder.ts';
-import type { NvramFiles } from '../state-files/nvramFiles.ts';
+import { maximumBytes, type NvramFiles, stampFrom } from '../state-files/nvramFiles.ts';
 
 /** The lock and log of swtpm are not part of the TPM state. */
 const notState = /(^|\/)(\.lock|.*\.log)$/;
-/** An NVRAM file has at most 64 MiB (aarch64). Anything larger is not NVRAM. */
-const maximumBytes = limits.vmStateFile.value;
 const maximumTpmFiles = 100;
 
 export async function readContent(
@@ -92,41 +87,3 @@ const notTpmState = (folder: string): MinimeError =>
     message: `${folder} holds more than the state of a TPM.`,
     remedy: 'Find out what put it there, and remove it.',
   });
-
-const stampFrom = ({ size, mtimeMs, ino }: Stats): string => `${size}.${mtimeMs}.${ino}`;
-
-/** Empty if the path is missing or not a regular file. */
-export async function stampOfFile(path: string): Promise<string> {
-  try {
-    const found = await stat(path);
-    return found.isFile() ? stampFrom(found) : '';
-  } catch (error) {
-    if (isMissing(error)) return '';
-    throw error;
-  }
-}
-
-/**
- * The users that QEMU and swtpm run as own the folders of these files, and what we read here is sent to other
- * hosts. So we follow a symbolic link only if root created it: one created by such a user could point to a
- * file that only root may read, and counts as missing.
- */
-export async function readIfThere(path: string): Promise<Buffer | undefined> {
-  try {
-    const link = await lstat(path);
-    const byRoot = link.isSymbolicLink() && link.uid === 0;
-    const file = await open(path, byRoot ? 'r' : withoutLinks('r'));
-    try {
-      const found = await file.stat();
-      return found.isFile() && found.size <= maximumBytes ? await readMeasured(file, found.size) : undefined;
-    } finally {
-      await file.close();
-    }
-  } catch (error) {
-    // A VM that has never run has no NVRAM file yet: libvirt creates it from the template.
-    if (isMissing(error) || (error as NodeJS.ErrnoException).code === 'ELOOP') return undefined;
-    throw error;
-  }
-}
-
-const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';

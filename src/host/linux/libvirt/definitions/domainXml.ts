@@ -2,10 +2,10 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import type { VmDisk, VmHostDevice, VmNic, VmSource, VmSpec } from '../../../ports/hypervisor.ts';
 import { attribute, child, children, parseXml, text, type XmlNode } from '../../../util/xml.ts';
-import { secretsOfDisks } from '../devices/diskSecrets.ts';
-import { isIrreplaceable } from '../devices/domainDevices.ts';
 import { hostThingsOf } from '../needs/hostThings.ts';
 import { damageOf } from './damageNote.ts';
+import { secretsOfDisks } from './diskSecrets.ts';
+import { isIrreplaceable } from './domainDevices.ts';
 
 /**
  * What a VM needs from its host, from its inactive domain XML. Throws `invalid-input` if the XML is not a

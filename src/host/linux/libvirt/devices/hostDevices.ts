@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 import type { DeviceKind, PassedDevice } from '../../../../contract/vm/passedDevice.ts';
-import { usbType } from './domainDevices.ts';
+import { usbType } from '../definitions/domainDevices.ts';
 import { isAnyBelow, readDependents } from './hostUse.ts';
 import { deviceFolder, linkAt, namesIn, textAt } from './sysfs.ts';
 

@@ -3,9 +3,9 @@ import { basename, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { TrialDevice } from '../../../../contract/vm/trial.ts';
 import { attribute, child, children, parseXml, type XmlNode } from '../../../util/xml.ts';
+import { pciAddress, takesInterface } from '../definitions/domainDevices.ts';
 import { libvirtPaths } from '../paths.ts';
 import type { Virsh } from '../virsh.ts';
-import { pciAddress, takesInterface } from './domainDevices.ts';
 import type { HostDevice } from './hostDevices.ts';
 import { hasAddress } from './hostUse.ts';
 

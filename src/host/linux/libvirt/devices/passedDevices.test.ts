@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { PassedDevice } from '../../../../contract/vm/passedDevice.ts';
 import type { Mount } from '../../../ports/machine.ts';
+import { devicesIn } from '../definitions/domainDevices.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
-import { devicesIn } from './domainDevices.ts';
 import type { HostDevice } from './hostDevices.ts';
 import { DevicePlacer, type DeviceSources, identifyDevices } from './passedDevices.ts';
 

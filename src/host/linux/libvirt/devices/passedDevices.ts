@@ -2,11 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { PassedDevice } from '../../../../contract/vm/passedDevice.ts';
 import type { DefineOptions, VmContent, VmDisk, VmSpec } from '../../../ports/hypervisor.ts';
+import {
+  type DomainDevice,
+  devicesIn,
+  drivesIn,
+  interfacesIn,
+  keyOf,
+  moveDevices,
+} from '../definitions/domainDevices.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
 import { mountsNow } from '../definitions/realPath.ts';
 import { qemuProcesses } from '../processes/processes.ts';
 import { identityOfBlock } from './blockIdentity.ts';
-import { type DomainDevice, devicesIn, drivesIn, interfacesIn, keyOf, moveDevices } from './domainDevices.ts';
 import { type HostDevice, hostDevices, openDevices, typeAt } from './hostDevices.ts';
 import { hasAddress } from './hostUse.ts';
 import {

@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
-import { type HostConfig, hostPaths } from '../../../../contract/host-api/manifest.ts';
+import type { HostConfig } from '../../../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../contract/hostPaths.ts';
 
 type Dispatch = NonNullable<HostConfig['dispatch']>;
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { open, readdir, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isGone, readAll } from '../../readProc.ts';
 import { libvirtPaths } from '../paths.ts';
 
 export interface QemuProcess {
@@ -116,29 +117,6 @@ async function commandOf(folder: string): Promise<string> {
   return '';
 }
 
-/**
- * Empty if the process has ended. Reads until the end: the asynchronous readFile of Node 18 stops after the
- * first page of such a file.
- */
-export async function readAll(path: string): Promise<string> {
-  try {
-    const file = await open(path, 'r');
-    try {
-      const parts: Buffer[] = [];
-      for (;;) {
-        const { bytesRead, buffer } = await file.read({ buffer: Buffer.allocUnsafe(4096) });
-        if (bytesRead === 0) return Buffer.concat(parts).toString('utf8');
-        parts.push(buffer.subarray(0, bytesRead));
-      }
-    } finally {
-      await file.close();
-    }
-  } catch (error) {
-    if (isGone(error)) return '';
-    throw error;
-  }
-}
-
 async function namesIn(folder: string): Promise<string[]> {
   try {
     return await readdir(folder);
@@ -156,7 +134,3 @@ function unlessGone<T>(read: () => T, otherwise: T): T {
     throw error;
   }
 }
-
-/** ESRCH: the process ended while its file was open. */
-const isGone = (error: unknown): boolean =>
-  ['ENOENT', 'ESRCH', 'EINVAL'].includes((error as NodeJS.ErrnoException).code ?? '');

@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import type { VmUsage } from '../../../ports/hypervisor.ts';
+import { readAll } from '../../readProc.ts';
 import { libvirtPaths } from '../paths.ts';
-import { namesInMemory, type ProcessPlaces, readAll, readInMemory, uuidOfCommand } from './processes.ts';
+import { namesInMemory, type ProcessPlaces, readInMemory, uuidOfCommand } from './processes.ts';
 
 /** Nanoseconds per clock tick, the unit in which the kernel reports CPU time. */
 const tickNs = 1e7;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { hostPaths } from '../../../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../../../contract/hostPaths.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import type { SnapshotChange, VmSnapshot } from '../../../../contract/vm/vmSnapshot.ts';
 import { systemClock } from '../../../ports/clock.ts';

@@ -2,8 +2,8 @@ import { realpath } from 'node:fs/promises';
 import { sharedFileSystems } from '../../../../contract/host-api/sharedFileSystems.ts';
 import type { Mount } from '../../../ports/machine.ts';
 import { mountOf, parseMountinfo } from '../../../util/proc.ts';
-import { readHostConfig } from '../../machine/config.ts';
-import { readAll } from '../processes/processes.ts';
+import { readHostConfig } from '../../hostConfig.ts';
+import { readAll } from '../../readProc.ts';
 
 /**
  * True if this folder with state of VMs is on storage that all hosts mount. What is in it is then no copy of this

@@ -2,7 +2,7 @@ import { isDisk } from '../../../../contract/vm/passedDevice.ts';
 import { lackText, type TrialDevice, type TrialObstacle } from '../../../../contract/vm/trial.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { child, children, parseXml } from '../../../util/xml.ts';
-import { devicesIn } from '../devices/domainDevices.ts';
+import { devicesIn } from '../definitions/domainDevices.ts';
 import { type HostDevice, hasData } from '../devices/hostDevices.ts';
 import type { OwnCards } from '../devices/ownCards.ts';
 import { obstacleOf } from './obstacleOf.ts';

@@ -1,5 +1,5 @@
 import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
-import { takesInterface } from '../devices/domainDevices.ts';
+import { takesInterface } from '../definitions/domainDevices.ts';
 
 export interface TrialDevices {
   devices: XmlNode;

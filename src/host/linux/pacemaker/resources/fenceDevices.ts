@@ -2,7 +2,6 @@ import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { FenceDevices } from '../../../../contract/host-api/hostProtocol.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
-import type { Configuration } from '../configuration.ts';
 
 /** The monitor timeout that deployment sets for fence devices. */
 const askTimeoutMs = 60_000;
@@ -21,7 +20,7 @@ function stonithIn(node: XmlNode | undefined): string[] {
 /** Queries each device through this host, which may not be allowed to use all of them. */
 export async function askFenceDevices(
   runner: Runner,
-  { fenceDevices, properties }: Pick<Configuration, 'fenceDevices' | 'properties'>,
+  { fenceDevices, properties }: { fenceDevices: readonly string[]; properties: ReadonlyMap<string, string> },
 ): Promise<FenceDevices> {
   const devices = await Promise.all(
     fenceDevices.map(async (name) => {

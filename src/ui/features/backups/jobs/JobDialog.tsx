@@ -5,7 +5,7 @@ import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
 import { JobFields } from './JobFields.tsx';

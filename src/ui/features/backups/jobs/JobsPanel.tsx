@@ -6,7 +6,7 @@ import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { retentionWord, scheduleWord, vmsWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';

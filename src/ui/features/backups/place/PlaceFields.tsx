@@ -1,7 +1,7 @@
 import { FormGroup, Radio } from '@patternfly/react-core';
 import { useId } from 'react';
 import { TextField } from '../../../components/fields/TextField.tsx';
-import { splitPasted } from '../../hosts/add/addressForm.ts';
+import { splitPasted } from '../../host-connection/addressForm.ts';
 import { texts } from '../texts/index.ts';
 import { DiskFields } from './DiskFields.tsx';
 import type { PlaceForm, PlaceProblems } from './placeForm.ts';

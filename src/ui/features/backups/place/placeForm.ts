@@ -1,8 +1,9 @@
 import { folderSchema } from '../../../../contract/backups/backup.ts';
 import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
 import type { HostAddress } from '../../../../contract/console-api/inventory.ts';
-import { type AddressFields, type AddressProblems, readAddress } from '../../hosts/add/addressForm.ts';
+import { type AddressFields, type AddressProblems, readAddress } from '../../host-connection/addressForm.ts';
 import { texts } from '../texts/index.ts';
+import type { PlaceKind } from '../texts/repositories.ts';
 
 /** Where to create a repository, as typed. */
 export interface PlaceForm extends Omit<AddressFields, 'identityFile'> {
@@ -10,7 +11,7 @@ export interface PlaceForm extends Omit<AddressFields, 'identityFile'> {
    * `folder`: mounted by all hosts. `disk`: held by one host for all hosts. `machine`: on a machine outside
    * the cluster.
    */
-  kind: 'folder' | 'disk' | 'machine';
+  kind: PlaceKind;
   folder: string;
   disk: SharedDisk | null;
   /** What the admin typed to let Minime use the disk. */

@@ -6,9 +6,9 @@ import { restorePoints } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
-import { slotsOf } from '../timeline/timeLine.ts';
 import type { PointActions } from './PointButtons.tsx';
 import { PointsPanel, type PointsView } from './PointsPanel.tsx';
+import { slotsOf } from './timeline/timeLine.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);

@@ -3,12 +3,12 @@ import type { Retention } from '../../../../contract/backups/backup.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { retentionWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import { PointDetails } from '../timeline/PointDetails.tsx';
-import { TimeLine } from '../timeline/TimeLine.tsx';
-import { bestOf, rulesThatKeep, type Slot } from '../timeline/timeLine.ts';
-import type { PointsOfVm } from '../timeline/useScreen.ts';
 import type { PointActions } from './PointButtons.tsx';
 import { PointsTable } from './PointsTable.tsx';
+import { PointDetails } from './timeline/PointDetails.tsx';
+import { TimeLine } from './timeline/TimeLine.tsx';
+import { bestOf, rulesThatKeep, type Slot } from './timeline/timeLine.ts';
+import type { PointsOfVm } from './timeline/useScreen.ts';
 
 const words = texts.timeLine;
 

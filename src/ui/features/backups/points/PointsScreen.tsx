@@ -20,16 +20,16 @@ import {
   type TaskRow,
 } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { useClusterVms } from '../../vms/useClusterVms.ts';
+import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { backupWord, copiedWord } from '../backupWords.ts';
 import { ChangesDialog } from '../changes/ChangesDialog.tsx';
 import { FilesDialog } from '../files/FilesDialog.tsx';
 import { TasksPanel } from '../TasksPanel.tsx';
 import { texts } from '../texts/index.ts';
-import { slotsOf } from '../timeline/timeLine.ts';
 import { PointsPanel, type PointsView } from './PointsPanel.tsx';
 import { RestoreDialog } from './RestoreDialog.tsx';
 import { ScreenDialog } from './ScreenDialog.tsx';
+import { slotsOf } from './timeline/timeLine.ts';
 import { usePoints } from './usePoints.ts';
 
 const words = texts.points;

@@ -8,9 +8,9 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { ChangeMap } from '../changes/ChangeMap.tsx';
 import { texts } from '../texts/index.ts';
-import type { Slot } from '../timeline/timeLine.ts';
 import { DeleteButton, type PointActions, PointButtons } from './PointButtons.tsx';
 import { BootState, VerifiedState } from './PointStates.tsx';
+import type { Slot } from './timeline/timeLine.ts';
 
 const words = texts.point;
 const { columns } = words;

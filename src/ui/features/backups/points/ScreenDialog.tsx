@@ -5,7 +5,7 @@ import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { texts } from '../texts/index.ts';
-import { type PointsOfVm, useScreen } from '../timeline/useScreen.ts';
+import { type PointsOfVm, useScreen } from './timeline/useScreen.ts';
 
 const words = texts.bootScreen;
 

@@ -1,5 +1,4 @@
-import type { ChosenVms, Retention } from '../../../../contract/backups/backup.ts';
-import type { JobForm } from '../jobs/jobForm.ts';
+import type { BackupJob, ChosenVms, Retention } from '../../../../contract/backups/backup.ts';
 
 export const jobs = {
   title: 'Jobs',
@@ -70,7 +69,7 @@ export const job = {
     no: 'None',
     blocks: 'Verify it: compare all blocks with what was backed up',
     boot: 'Verify it, and test whether it boots',
-  } satisfies Record<JobForm['verify'], string>,
+  } satisfies Record<BackupJob['verify'], string>,
 };
 
 /** What is wrong with a field of a job. */

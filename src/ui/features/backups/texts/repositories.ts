@@ -1,6 +1,7 @@
 import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
 import { count } from '../../../components/format.ts';
-import type { PlaceForm } from '../place/placeForm.ts';
+
+export type PlaceKind = 'folder' | 'disk' | 'machine';
 
 export const repositories = {
   title: 'Repositories',
@@ -65,7 +66,7 @@ export const place = {
       description:
         'A NAS or any Linux machine outside the cluster. Its backups survive the loss of the storage of your VMs.',
     },
-  } satisfies Record<PlaceForm['kind'], { label: string; description: string }>,
+  } satisfies Record<PlaceKind, { label: string; description: string }>,
   address: 'Address',
   addressHelp:
     'A name or IP address that the hosts can reach too. The machine needs Node.js 18 or newer, and qemu-utils.',
@@ -113,14 +114,14 @@ export const disk = {
 
 /** Hosts that do not see a new repository. */
 export const missing = {
-  title: (hosts: readonly string[], kind: PlaceForm['kind']) =>
+  title: (hosts: readonly string[], kind: PlaceKind) =>
     `${hosts.join(', ')} ${kind !== 'folder' ? 'cannot reach' : hosts.length === 1 ? 'does not have' : 'do not have'} this repository`,
   meaning: 'VMs are not backed up while they run there.',
   remedies: {
     machine: 'Open the SSH port of that machine to them, or use it anyway.',
     disk: 'Check the heartbeat networks between the hosts, or use it anyway.',
     folder: 'Mount the same storage under the same path on all hosts, or use it anyway.',
-  } satisfies Record<PlaceForm['kind'], string>,
+  } satisfies Record<PlaceKind, string>,
   reason: (host: string, reason: string) => `${host}: ${reason}`,
   silent: 'it is not responding',
   noFolder: 'the folder does not exist',

@@ -1,6 +1,7 @@
 import type { RetentionRule } from '../../../../contract/backups/retention.ts';
 import { count } from '../../../components/format.ts';
-import type { Lane } from '../timeline/timeLine.ts';
+
+export type LaneKind = 'consistent' | 'verified' | 'boots' | 'kept' | RetentionRule;
 
 /** The restore points of a VM on a timeline. */
 export const timeLine = {
@@ -23,7 +24,7 @@ export const timeLine = {
     weeks: (number) => count(number, 'week'),
     months: (number) => count(number, 'month'),
     years: (number) => count(number, 'year'),
-  } satisfies Record<Lane['kind'], (number: number) => string>,
+  } satisfies Record<LaneKind, (number: number) => string>,
   marked: (lane: string, good: number, bad: number, all: number) =>
     `${lane}: ${good} of ${all}${bad === 0 ? '' : `, ${bad} failed`}`,
   facts: { guest: 'Guest', blocks: 'Blocks', boot: 'Boot', keeping: 'Kept' },

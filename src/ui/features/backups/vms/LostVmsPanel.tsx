@@ -5,7 +5,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { texts } from '../texts/index.ts';
 import type { StoredVm } from './useStored.ts';
 

@@ -7,7 +7,7 @@ import { Status } from '../../../components/status/Status.tsx';
 import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { worstFirst } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { BackupLine } from './BackupLine.tsx';

@@ -9,7 +9,7 @@ import { useAction } from '../../../components/useAction.ts';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
 import { type Cluster, selectFreeHosts } from '../../../store/selectors/clusters.ts';
-import { AddHostDialog } from '../../hosts/add/AddHostDialog.tsx';
+import { AddHostDialog } from '../../host-connection/AddHostDialog.tsx';
 import { type NewMember, proposeMember } from '../defaults/newMember.ts';
 import { refusal } from '../draft/eligibility.ts';
 import { texts } from '../texts/index.ts';

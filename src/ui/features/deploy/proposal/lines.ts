@@ -1,6 +1,6 @@
 import type { HostFacts, SharedFolder } from '../../../../contract/deployment/deployment.ts';
-
 import { commonNetworks } from '../defaults/networks.ts';
+import { cableText } from '../draft/cableText.ts';
 import { chosenCables, type DeployDraft, type DraftPart, emptyDraft } from '../draft/draft.ts';
 import type { InputStep } from '../draft/toSpec.ts';
 import { texts } from '../texts/index.ts';
@@ -58,9 +58,6 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
   ];
   return lines.filter(({ id }) => id !== 'watchdog' || draft.fencing !== 'agent');
 }
-
-export const cableText = (ends: DeployDraft['serialCables'][number], { nodeNames }: DeployDraft): string =>
-  words.cable(ends.map(({ hostId, port }) => `${nodeNames[hostId] ?? hostId} (${port})`));
 
 function linkValues(draft: DeployDraft, facts: HostFacts[]): string[] {
   const networks = commonNetworks(facts, []);

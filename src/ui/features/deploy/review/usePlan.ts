@@ -1,8 +1,8 @@
 import { type Action, useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
+import { useSpec } from '../defaults/useSpec.ts';
 import { specKey } from '../draft/deployStore.ts';
-import { useSpec } from '../draft/useSpec.ts';
 
 export interface PlanRun extends Action<[]> {
   /** True if the plan matches the current choices. */

@@ -2,8 +2,8 @@ import { Checkbox } from '@patternfly/react-core';
 import { choiceWarnings } from '../../../../contract/deployment/choiceWarnings.ts';
 import { formatBytes } from '../../../components/format.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
-import type { ErasedDevice } from '../draft/erased.ts';
-import { useErased, useSpec } from '../draft/useSpec.ts';
+import type { ErasedDevice } from '../defaults/erased.ts';
+import { useErased, useSpec } from '../defaults/useSpec.ts';
 import { texts } from '../texts/index.ts';
 
 /** What the admin must agree to before anything begins: erasing devices, and dangerous choices. */

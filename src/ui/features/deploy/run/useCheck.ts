@@ -4,8 +4,8 @@ import { type Action, useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { isEnded } from '../../operations/progress.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
+import { useSpec } from '../defaults/useSpec.ts';
 import { specKey } from '../draft/deployStore.ts';
-import { useSpec } from '../draft/useSpec.ts';
 
 export interface Check extends Action<[]> {
   /** The last check, or the deployment that began with one. Undefined if the choices have changed since. */

@@ -7,10 +7,10 @@ import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { selectHosts } from '../../../store/selectors/hosts.ts';
 import { isEnded } from '../../operations/progress.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
+import { useErased, useSpec } from '../defaults/useSpec.ts';
 import { type DeployStep, specKey } from '../draft/deployStore.ts';
 import { refusal } from '../draft/eligibility.ts';
 import { inputSteps, type Problems } from '../draft/toSpec.ts';
-import { useErased, useSpec } from '../draft/useSpec.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.deploy;

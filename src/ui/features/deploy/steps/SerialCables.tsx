@@ -6,8 +6,8 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
+import { cableText } from '../draft/cableText.ts';
 import { chosenCables } from '../draft/draft.ts';
-import { cableText } from '../proposal/lines.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.network.cables;

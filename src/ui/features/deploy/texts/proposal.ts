@@ -1,6 +1,6 @@
+import type { DeploymentSpec } from '../../../../contract/deployment/deployment.ts';
 import { listed } from '../../../../contract/listed.ts';
 import { count } from '../../../components/format.ts';
-import type { DeployDraft } from '../draft/draft.ts';
 
 const purpose = 'They hold what is needed to start the VMs of a host elsewhere.';
 
@@ -64,7 +64,7 @@ export const lines = {
     'sbd-watchdog':
       'A host that loses quorum is reset by its watchdog. No small free disk that all hosts see was found.',
     agent: 'The other hosts cut the power of a failed host.',
-  } satisfies Record<DeployDraft['fencing'], string>,
+  } satisfies Record<DeploymentSpec['fencing']['method'], string>,
   noWatchdog: 'none',
   watchdogTimeout: (seconds: string) => `Timeout: ${seconds} s`,
   watchdog: 'It resets a host that hangs.',

@@ -1,4 +1,4 @@
-import type { DeployDraft } from '../draft/draft.ts';
+import type { DeploymentSpec } from '../../../../contract/deployment/deployment.ts';
 
 export const hosts = {
   title: 'Choose hosts',
@@ -62,7 +62,7 @@ export const network = {
       label: 'UDP broadcast',
       description: 'One link, within one network. Latency is not measured.',
     },
-  } satisfies Record<DeployDraft['transport'], Choice>,
+  } satisfies Record<DeploymentSpec['transport']['kind'], Choice>,
   multicastAddress: 'Multicast address',
   udpPort: 'UDP port',
 };
@@ -93,7 +93,7 @@ export const storage = {
       label: 'As image files',
       description: 'One file per host in a shared folder. Simple where there are no LUNs, as on NFS.',
     },
-  } satisfies Record<DeployDraft['quorumDisks'], Choice>,
+  } satisfies Record<DeploymentSpec['quorumDisks']['kind'], Choice>,
   imageFolder: 'Folder of the image files',
   imageSize: 'Size per file in MiB',
   devices: 'Device of each host',
@@ -130,7 +130,7 @@ export const fencing = {
       description:
         'The other hosts cut the power of a failed host, through IPMI, a switched PDU, or the hypervisor beneath it.',
     },
-  } satisfies Record<DeployDraft['fencing'], Choice>,
+  } satisfies Record<DeploymentSpec['fencing']['method'], Choice>,
   disks: 'Poison-pill disks, one to three',
   disk: (place: number) => `Poison-pill disk ${place}`,
   removeDisk: (place: number) => `Remove poison-pill disk ${place}`,

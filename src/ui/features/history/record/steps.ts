@@ -1,11 +1,11 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 import { inOwnTime } from '../../../components/time/moment.ts';
-import { texts } from './texts.ts';
+import { type StepId, texts } from './texts.ts';
 
 const words = texts.timeline;
 
 export interface RecordStep {
-  id: 'detected' | 'fenced' | 'mounted' | 'begun' | 'planned' | 'first' | 'last' | 'ended';
+  id: StepId;
   name: string;
   /** Null if the time is not recorded, or if the step has not happened yet. */
   at: number | null;

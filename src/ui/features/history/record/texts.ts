@@ -1,6 +1,6 @@
-import type { FailoverVm } from '../../../../contract/cluster/failover.ts';
-import type { Bar } from './recordVms.ts';
-import type { RecordStep } from './steps.ts';
+import type { FailoverVm, StartAttempt } from '../../../../contract/cluster/failover.ts';
+
+export type StepId = 'detected' | 'fenced' | 'mounted' | 'begun' | 'planned' | 'first' | 'last' | 'ended';
 
 const outcomes: Record<FailoverVm['outcome'], string> = {
   pending: 'waiting',
@@ -11,7 +11,7 @@ const outcomes: Record<FailoverVm['outcome'], string> = {
   refused: 'refused',
 };
 
-const attempts: Record<Bar['outcome'] & string, string> = {
+const attempts: Record<NonNullable<StartAttempt['outcome']> | 'under-way', string> = {
   running: 'succeeded',
   failed: 'failed',
   hung: 'hung and was abandoned',
@@ -19,7 +19,7 @@ const attempts: Record<Bar['outcome'] & string, string> = {
   'under-way': 'in progress',
 };
 
-const steps: Record<RecordStep['id'], string> = {
+const steps: Record<StepId, string> = {
   detected: 'Loss detected',
   fenced: 'Fenced',
   mounted: 'Disk mounted',

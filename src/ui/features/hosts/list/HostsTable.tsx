@@ -10,9 +10,9 @@ import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster, ClusterHost } from '../../../store/selectors/clusters.ts';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';
+import { hostStatus, isDown } from '../../host-connection/hostStatus.ts';
 import { HostMenu } from '../actions/HostMenu.tsx';
 import { HostCpu, HostMemory } from '../HostLoad.tsx';
-import { hostStatus, isDown } from '../hostStatus.ts';
 import { MaintenanceLabel } from '../MaintenanceLabel.tsx';
 import { texts } from '../texts/index.ts';
 

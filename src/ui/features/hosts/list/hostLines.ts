@@ -1,7 +1,7 @@
 import { isRunning } from '../../../../contract/vm/vm.ts';
 import type { ClusterHost } from '../../../store/selectors/clusters.ts';
 import type { HostSections } from '../../../store/state.ts';
-import { hostStatus } from '../hostStatus.ts';
+import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
 
 /** The hosts as rows of a table, headings first. */

@@ -8,7 +8,7 @@ import { Since } from '../../../components/time/Age.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { HostIdentity } from '../../../store/selectors/hosts.ts';
-import { hostStatus } from '../hostStatus.ts';
+import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.connection;

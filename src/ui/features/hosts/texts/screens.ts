@@ -1,33 +1,3 @@
-import type { ConnectionState } from '../../../../contract/console-api/inventory.ts';
-
-/** State of a host in a few words. */
-export const status = {
-  connection: {
-    disconnected: 'Disconnected',
-    connecting: 'Connecting',
-    'awaiting-admin': 'Waiting for your answer',
-    bare: 'Not set up',
-    'version-mismatch': 'Version differs',
-    reconnecting: 'Unreachable',
-    failed: 'Connection failed',
-  } satisfies Record<Exclude<ConnectionState, 'online'>, string>,
-  pacemaker: {
-    online: 'Online',
-    offline: 'Pacemaker offline',
-    pending: 'Joining',
-    standby: 'Standby',
-    maintenance: 'Maintenance',
-    unclean: 'Failed, waiting to be fenced',
-  },
-  /** Confirmed by the cluster. */
-  down: 'Down',
-  notInMinime: 'Not in Minime',
-  notUpToDate: 'Not up to date',
-  online: 'Online',
-  notInCluster: 'Not in the cluster',
-  pacemakerSilent: 'Pacemaker not responding',
-};
-
 export const list = {
   context: 'Cluster',
   title: (cluster: string) => `Hosts of ${cluster}`,
@@ -71,23 +41,6 @@ export const free = {
   allTakenHint:
     'Hosts that belong to no cluster appear here. You can add them to a cluster or deploy a new one.',
   open: (cluster: string) => `Open ${cluster}`,
-};
-
-export const add = {
-  title: 'Add host',
-  intro: 'Minime connects over SSH and uses your ~/.ssh/config, agent and keys. It asks for what is missing.',
-  address: 'Address',
-  addressHelp: 'Host name, IP address, or a Host alias from ~/.ssh/config. user@host:port works too.',
-  user: 'User',
-  userHelp: 'Leave empty to use ~/.ssh/config or root. Other users need sudo.',
-  port: 'Port',
-  portHelp: 'Leave empty to use ~/.ssh/config or 22.',
-  portRange: 'A port is a number from 1 to 65535.',
-  key: 'Private key file',
-  keyHelp: 'Leave empty to use the keys of your agent and ~/.ssh.',
-  readOnly: 'Read-only',
-  readOnlyHelp:
-    'For an account without root access. It sees the cluster and its VMs, but cannot change anything.',
 };
 
 export const screens = {

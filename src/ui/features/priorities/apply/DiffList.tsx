@@ -1,5 +1,5 @@
 import { Label } from '@patternfly/react-core';
-import type { DiffLine } from '../model/policyDiff.ts';
+import type { DiffLine } from '../model/orderDiff.ts';
 import { texts } from '../texts/apply.ts';
 import { texts as common } from '../texts/common.ts';
 

@@ -3,8 +3,7 @@ import { useId, useMemo } from 'react';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
-
-import type { DiffLine } from '../model/policyDiff.ts';
+import type { DiffLine } from '../model/orderDiff.ts';
 import { texts } from '../texts/apply.ts';
 import type { Priorities } from '../usePriorities.ts';
 import { DiffList } from './DiffList.tsx';

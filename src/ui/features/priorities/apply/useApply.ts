@@ -1,6 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { DiffLine } from '../model/policyDiff.ts';
+import type { DiffLine } from '../model/orderDiff.ts';
 import { texts } from '../texts/apply.ts';
 import type { Priorities } from '../usePriorities.ts';
 

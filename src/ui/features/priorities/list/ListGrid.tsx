@@ -7,7 +7,7 @@ import {
   type RefObject,
   useEffect,
 } from 'react';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import type { ListRow } from '../model/listRows.ts';
 import { texts } from '../texts/list.ts';
 import type { Outcomes } from '../whatif/outcomes.ts';

@@ -1,8 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { type ReactNode, useCallback, useDeferredValue, useMemo, useState } from 'react';
 import type { Policy, Tier } from '../../../../contract/cluster/policy.ts';
-import { matches } from '../../vms/list/vmList.ts';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import { type ClusterVms, matches } from '../../../store/useClusterVms.ts';
 import type { Change } from '../model/change.ts';
 import { type ListRow, listRows } from '../model/listRows.ts';
 import { GroupDialog } from '../rules/GroupDialog.tsx';

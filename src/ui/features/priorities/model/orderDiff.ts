@@ -3,7 +3,6 @@ import { texts } from '../texts/changes.ts';
 import { texts as common } from '../texts/common.ts';
 import { longestIncreasing } from './longestRun.ts';
 import { matchTiers } from './matchTiers.ts';
-import type { DiffLine } from './policyDiff.ts';
 
 const words = texts.order;
 
@@ -179,4 +178,12 @@ function moveLines(
     const who = words.run(nameOf(first.uuid), nameOf(last.uuid), run.length);
     return [{ part: 'order', about: `vm/${first.uuid}/place`, text: tell(who, run) }];
   });
+}
+
+/** One difference between two policies, in words. */
+export interface DiffLine {
+  part: keyof typeof common.parts;
+  /** What the line is about. If two admins changed the same thing, this is the same in both lines. */
+  about: string;
+  text: string;
 }

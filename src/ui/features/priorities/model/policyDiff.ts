@@ -2,15 +2,7 @@ import type { FailoverSettings, Policy, Thresholds, VmRule } from '../../../../c
 import { formatBytes, formatPercent } from '../../../components/format.ts';
 import { texts } from '../texts/changes.ts';
 import { texts as common } from '../texts/common.ts';
-import { orderDiff } from './orderDiff.ts';
-
-/** One difference between two policies, in words. */
-export interface DiffLine {
-  part: keyof typeof common.parts;
-  /** What the line is about. If two admins changed the same thing, this is the same in both lines. */
-  about: string;
-  text: string;
-}
+import { type DiffLine, orderDiff } from './orderDiff.ts';
 
 /**
  * The differences in words: "web-1: Normal, place 14 → First, place 2". Pure. `moved`: VMs that are known to

@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react';
 import type { GroupRule, Policy } from '../../../../contract/cluster/policy.ts';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
-import type { ClusterVms } from '../../vms/useClusterVms.ts';
+import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import type { Change } from '../model/change.ts';
 import { texts as common } from '../texts/common.ts';
 import { texts } from '../texts/rules.ts';

@@ -1,8 +1,7 @@
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { actionsFor, type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
-
-export type VmAction = PowerAction | 'migrate' | 'start-on';
+import type { VmAction } from '../texts/actions.ts';
 
 /** In the order of a menu: the most destructive action comes last. */
 const vmActions: readonly VmAction[] = [

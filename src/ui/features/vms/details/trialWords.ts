@@ -1,7 +1,8 @@
 import { isSameDay } from 'date-fns';
 import type { Tone } from '../../../components/status/Status.tsx';
 import { momentWord } from '../../../components/time/moment.ts';
-import type { TriedOn, VmRow } from '../../../store/selectors/vms.ts';
+import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
+import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/states.ts';
 
 const words = texts.trials;

@@ -3,8 +3,8 @@ import { useState } from 'react';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { texts } from '../texts/list.ts';
-import { hideableColumns, type VmColumn } from './vmList.ts';
+import { texts, type VmColumn } from '../texts/list.ts';
+import { hideableColumns } from './vmList.ts';
 
 const none: readonly string[] = [];
 

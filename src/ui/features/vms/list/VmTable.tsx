@@ -3,12 +3,12 @@ import { measureElement, useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { VmMenu } from '../actions/VmMenu.tsx';
-import { texts } from '../texts/list.ts';
+import { texts, vmColumns } from '../texts/list.ts';
 import { assignSlots } from './rowSlots.ts';
 import type { Chosen } from './useChosen.ts';
 import { useHiddenColumns } from './VmColumns.tsx';
 import { VmTableRow } from './VmTableRow.tsx';
-import { type VmSort, vmColumns, vmRowKey } from './vmList.ts';
+import { type VmSort, vmRowKey } from './vmList.ts';
 
 /** Height of a folded row in pixels, until it has been measured. */
 const ROW_HEIGHT = 38;

@@ -2,10 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { applySnapshot } from '../../../store/reduce.ts';
 import { selectVmRows } from '../../../store/selectors/vms.ts';
 import { initialState } from '../../../store/state.ts';
+import { matches } from '../../../store/useClusterVms.ts';
 import { failedOver, recovered, unfenced } from '../../../testing/fixtures/failovers.ts';
 import { healthy, troubled } from '../../../testing/fixtures/scenarios.ts';
+import { vmColumns } from '../texts/list.ts';
 import { rowStatus } from '../vmWords.ts';
-import { inView, matches, sortRows, vmColumns } from './vmList.ts';
+import { inView, sortRows } from './vmList.ts';
 
 const state = applySnapshot(initialState(), healthy());
 const rows = selectVmRows(state);

@@ -1,23 +1,9 @@
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import { isRunning } from '../../../../contract/vm/vm.ts';
 import { isMissed, isWaiting } from '../../../store/selectors/leftVms.ts';
-import type { SyncState, VmRow } from '../../../store/selectors/vms.ts';
-
-export const vmViews = ['all', 'running', 'down', 'paused', 'away', 'unprotected', 'not-current'] as const;
-export type VmView = (typeof vmViews)[number];
-
-export const vmColumns = [
-  'name',
-  'state',
-  'protection',
-  'home',
-  'host',
-  'memory',
-  'vcpus',
-  'cpu',
-  'sync',
-] as const;
-export type VmColumn = (typeof vmColumns)[number];
+import type { SyncState } from '../../../store/selectors/vmObstacles.ts';
+import type { VmRow } from '../../../store/selectors/vms.ts';
+import { type VmColumn, type VmView, vmColumns } from '../texts/list.ts';
 
 /** The list would be useless without the first three columns. */
 export const hideableColumns = vmColumns.slice(3);
@@ -58,19 +44,6 @@ export function inView(row: VmRow, view: VmView): boolean {
  */
 export const isAway = (row: VmRow): boolean =>
   row.awaySince !== null || (row.runningOn.length === 1 && row.runningOn[0]?.name !== row.home);
-
-/** True if every word of the filter occurs in the VM's name, hosts or uuid. */
-export function matches(row: VmRow, filter: string): boolean {
-  const words = filter
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== '');
-  if (words.length === 0) return true;
-  const text = [row.name, row.home, ...row.runningOn.map((host) => host.name), row.uuid]
-    .join('\n')
-    .toLowerCase();
-  return words.every((word) => text.includes(word));
-}
 
 /** CPU use of a VM in percent of one core, on the host that the row shows. Null if it is not known. */
 export function cpuOf(row: VmRow, loads: Loads): number | null {

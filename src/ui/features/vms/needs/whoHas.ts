@@ -1,5 +1,6 @@
 import type { VmNeed } from '../../../../contract/vm/vmNeeds.ts';
-import type { TriedOn, VmRow } from '../../../store/selectors/vms.ts';
+import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
+import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.needs;

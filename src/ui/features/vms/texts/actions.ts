@@ -1,6 +1,5 @@
 import { actionWords, type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { count } from '../../../components/format.ts';
-import type { VmAction } from '../actions/targets.ts';
 
 const actions: Readonly<Record<VmAction, string>> = {
   ...actionWords,
@@ -109,3 +108,5 @@ const results = {
 };
 
 export const texts = { actions, menu, confirm, hosts, migrate, start, startVms, results };
+
+export type VmAction = PowerAction | 'migrate' | 'start-on';

@@ -1,5 +1,18 @@
 import { count } from '../../../components/format.ts';
-import type { VmColumn, VmView } from '../list/vmList.ts';
+
+export const vmViews = ['all', 'running', 'down', 'paused', 'away', 'unprotected', 'not-current'] as const;
+
+export const vmColumns = [
+  'name',
+  'state',
+  'protection',
+  'home',
+  'host',
+  'memory',
+  'vcpus',
+  'cpu',
+  'sync',
+] as const;
 
 const views: Record<VmView, string> = {
   all: 'All',
@@ -49,14 +62,6 @@ const newVm = {
 };
 
 /** Selecting VMs. */
-const picker = {
-  label: (label: string, chosen: number) => `${label} (${chosen} selected)`,
-  find: 'Find a VM by name, host or uuid',
-  vms: 'VMs to select, scrollable',
-  more: (vms: number) => `${vms} more: search for them`,
-  unknownVm: (uuid: string) => `unknown VM ${uuid}`,
-};
-
 /** The list of VMs, and the controls that select among them. */
 export const texts = {
   title: (cluster: string) => `Virtual machines of ${cluster}`,
@@ -82,5 +87,7 @@ export const texts = {
   row,
   csv,
   newVm,
-  picker,
 };
+
+export type VmView = (typeof vmViews)[number];
+export type VmColumn = (typeof vmColumns)[number];

@@ -1,9 +1,9 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
 import { isStuck, type Pause, pauseText } from '../../../../contract/vm/vm.ts';
 import { count, formatBytes } from '../../../components/format.ts';
+import type { VmProblem } from '../vmProblem.ts';
 import type { VmStorageRow } from '../vmStorage.ts';
 import type { VmRow } from '../vms.ts';
-import type { VmProblem } from './vmProblems.ts';
 
 /** Number of VMs that a finding names before "and n more". */
 const named = 8;

@@ -10,6 +10,7 @@ import type { ConsoleState } from '../../state.ts';
 import { type Cluster, selectClusters, selectFreeHosts } from '../clusters.ts';
 import type { HostIdentity } from '../hosts.ts';
 import { selectMembershipDoubts } from '../membership.ts';
+import type { PausedOnHost } from '../vmProblem.ts';
 import { vmStorageRows } from '../vmStorage.ts';
 import { selectVmRows, vmRowsOf } from '../vms.ts';
 import { connectionProblem } from './connectionProblem.ts';
@@ -17,7 +18,7 @@ import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { readinessProblems } from './readinessProblems.ts';
 import { syncFindings } from './syncFindings.ts';
-import { type PausedOnHost, RUNNING_TWICE, vmProblems } from './vmProblems.ts';
+import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
 import { watchdogFindings } from './watchdogFindings.ts';
 
 /** One entry in the list of current problems. */

@@ -1,21 +1,8 @@
-import type { Finding } from '../../../../contract/finding.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
-import type { HostIdentity } from '../hosts.ts';
+import type { VmProblem } from '../vmProblem.ts';
 import { storageProblems, type VmStorageRow } from '../vmStorage.ts';
 import type { VmRow } from '../vms.ts';
 import { pausedProblems } from './pausedVms.ts';
-
-export interface VmProblem {
-  finding: Finding;
-  host: HostIdentity | null;
-  /** VMs that the admin can resume. */
-  resume?: PausedOnHost[];
-}
-
-export interface PausedOnHost {
-  node: string;
-  uuids: string[];
-}
 
 /** Id of the finding about a VM that runs on several hosts. */
 export const RUNNING_TWICE = 'vm-running-twice';

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Files, type OpenFile, routeFiles, watchFolder } from '../../../../util/files.ts';
+import type { Files, OpenFile } from '../../../../ports/files.ts';
+import { routeFiles, watchFolder } from '../../../../util/files.ts';
 import { nofollowFiles } from '../../../../util/unfollowing.ts';
 import { endTurn, takeTurn } from './turns.ts';
 

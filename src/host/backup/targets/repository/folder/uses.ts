@@ -1,9 +1,5 @@
 import { dirname, join } from 'node:path';
-import {
-  type ClusterHosts,
-  clusterHostsSchema,
-  pointOfFile,
-} from '../../../../../contract/backups/pointPlace.ts';
+import { clusterHostsSchema, pointOfFile } from '../../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
@@ -13,6 +9,7 @@ import { isMissing, namesIn } from '../../../../util/filesIfThere.ts';
 import { parseJson } from '../../../../util/json.ts';
 import { readWithin } from '../../../../util/readBounded.ts';
 import type { PointPlace } from '../points/manifest.ts';
+import type { PointUse } from '../repository.ts';
 
 /**
  * Holds one file for each VM that runs from a restore point. The file name consists of the VM's UUID, the
@@ -21,16 +18,6 @@ import type { PointPlace } from '../points/manifest.ts';
  */
 const folderName = '.in-use';
 const longestName = 200;
-
-/** A VM that was started directly from a restore point, and reads from it until its disks are copied. */
-export interface PointUse {
-  /** `cluster`: one of its hosts has the VM. Absent if the VM's host belongs to none, or noted this long ago. */
-  user: { uuid: string; name: string; cluster?: ClusterHosts | undefined };
-  /** Folder of the point. */
-  point: string;
-  /** Path of the file that records the use. */
-  mark: string;
-}
 
 const markOf = (repository: string, { uuid, name }: PointPlace, user: string): string =>
   join(repository, folderName, `${user}_${uuid}_${name}`);

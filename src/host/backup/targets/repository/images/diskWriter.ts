@@ -2,18 +2,8 @@ import { openRegular } from '../../../../util/unfollowing.ts';
 import { blockBytes, blockCount, differentBytes, hashBytes, isZero } from '../../../images/blocks.ts';
 import type { Image } from '../../../images/image.ts';
 import { changedParts } from '../points/manifest.ts';
+import type { BlockSink } from '../repository.ts';
 import { HashFile } from './hashList.ts';
-
-/**
- * What the reader on the VM's host needs from the writer, for each disk. Only numbers and bytes, so that a
- * connection can carry the calls when the two are on different hosts.
- */
-export interface BlockSink {
-  /** Current hashes of these blocks in the new point. At first they are those of the last point. */
-  hashes(firstBlock: number, count: number): Promise<Buffer>;
-  /** Consecutive blocks, with their hashes. */
-  write(firstBlock: number, hashes: Buffer, data: Buffer): Promise<void>;
-}
 
 /** Writes one disk of a point that is being made. */
 export class DiskWriter implements BlockSink {

@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
 import { attribute, child, children, parseXml, type XmlNode } from '../../../../util/xml.ts';
-import { type DiskSecret, secretsOfDisks } from '../../devices/diskSecrets.ts';
+import { type DiskSecret, secretsOfDisks } from '../../definitions/diskSecrets.ts';
 import { namesIn } from '../../devices/sysfs.ts';
 import { libvirtPaths } from '../../paths.ts';
 import type { Virsh } from '../../virsh.ts';

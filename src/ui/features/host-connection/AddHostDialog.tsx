@@ -1,10 +1,10 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
-import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
-import { TextField } from '../../../components/fields/TextField.tsx';
-import { useCall } from '../../../store/ConsoleContext.tsx';
-import { texts } from '../texts/index.ts';
+import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { TextField } from '../../components/fields/TextField.tsx';
+import { useCall } from '../../store/ConsoleContext.tsx';
 import { type AddressFields, type AddressProblems, readAddress, splitPasted } from './addressForm.ts';
+import { texts } from './texts.ts';
 
 const words = texts.add;
 

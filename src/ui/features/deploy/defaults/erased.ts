@@ -1,6 +1,6 @@
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
-import { type CommonDevice, commonDevices, isQuorumDisk } from '../defaults/devices.ts';
-import type { DeployDraft } from './draft.ts';
+import type { DeployDraft } from '../draft/draft.ts';
+import { type CommonDevice, commonDevices, isQuorumDisk } from './devices.ts';
 
 /** The details are known only if all hosts see the device. */
 export type ErasedDevice = Pick<CommonDevice, 'path'> & Partial<CommonDevice>;

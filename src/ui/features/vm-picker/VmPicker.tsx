@@ -1,8 +1,7 @@
 import { Checkbox, FormGroup, SearchInput } from '@patternfly/react-core';
 import { useId, useState } from 'react';
-import { matches } from './list/vmList.ts';
-import { texts } from './texts/list.ts';
-import type { ClusterVms } from './useClusterVms.ts';
+import { texts } from '../../components/texts.ts';
+import { type ClusterVms, matches } from '../../store/useClusterVms.ts';
 
 const words = texts.picker;
 
@@ -40,7 +39,7 @@ export function VmPicker({ label, vms, chosen, onChange }: VmPickerProps) {
     <FormGroup role="group" label={words.label(label, chosen.length)} fieldId={id}>
       <SearchInput
         aria-label={words.find}
-        placeholder={texts.placeholder}
+        placeholder={words.placeholder}
         value={filter}
         onChange={(_event, value) => setFilter(value)}
         onClear={() => setFilter('')}

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
-import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
-import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { CallInput } from '../../../../../contract/console-api/consoleApi.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../../../contract/errors.ts';
+import { useCall } from '../../../../store/ConsoleContext.tsx';
 
 /** Where the restore points of a VM are. */
 export type PointsOfVm = Omit<CallInput<'backups.screen'>, 'point'>;

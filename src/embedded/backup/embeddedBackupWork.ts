@@ -4,14 +4,14 @@ import type { WorkOptions } from '../../host/backup/worker/work.ts';
 import { workers } from '../../host/backup/worker/work.ts';
 import type { Host } from '../../host/host.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
-import { guestBoots } from '../backup/guestBoots.ts';
-import { guestViews } from '../backup/guestViews.ts';
-import { plainImages } from '../backup/plainImages.ts';
-import type { EmbeddedCluster } from '../embeddedCluster.ts';
+import type { ClusterParts } from '../clusterParts.ts';
 import { sharedFolder } from '../world/sharedStorage.ts';
+import { guestBoots } from './guestBoots.ts';
+import { guestViews } from './guestViews.ts';
+import { plainImages } from './plainImages.ts';
 
 /** Backs up embedded VMs, with the same program as on real hosts. */
-export function embeddedBackupWork(host: () => Host, cluster: EmbeddedCluster): BackupWork {
+export function embeddedBackupWork(host: () => Host, cluster: ClusterParts): BackupWork {
   const { guests } = cluster;
   const at = (path: string): string => cluster.at(path);
   return {
@@ -43,12 +43,12 @@ export function embeddedBackupWork(host: () => Host, cluster: EmbeddedCluster): 
 }
 
 /** Throws `not-found` unless hosts can have backups in this folder. */
-export function mustBeShared({ options }: EmbeddedCluster, folder: string): void {
+export function mustBeShared({ options }: ClusterParts, folder: string): void {
   if (options.storage === undefined || !`${folder}/`.startsWith(`${sharedFolder}/`)) throw noStorage(folder);
 }
 
 /** Returns the error with folders named as the hosts see them. */
-export function withHostPaths(cluster: EmbeddedCluster, error: unknown): MinimeError {
+export function withHostPaths(cluster: ClusterParts, error: unknown): MinimeError {
   const real = JSON.stringify(cluster.at(sharedFolder)).slice(1, -1);
   const text = JSON.stringify(toErrorInfo(error)).replaceAll(real, sharedFolder);
   return new MinimeError(JSON.parse(text) as ErrorInfo);

@@ -1,7 +1,8 @@
-import type { Retention } from '../../../../contract/backups/backup.ts';
-import type { PointView } from '../../../../contract/backups/backupWork.ts';
-import { keptBy, type RetentionRule, retentionRules } from '../../../../contract/backups/retention.ts';
-import type { CallOutput } from '../../../../contract/console-api/consoleApi.ts';
+import type { Retention } from '../../../../../contract/backups/backup.ts';
+import type { PointView } from '../../../../../contract/backups/backupWork.ts';
+import { keptBy, type RetentionRule, retentionRules } from '../../../../../contract/backups/retention.ts';
+import type { CallOutput } from '../../../../../contract/console-api/consoleApi.ts';
+import type { LaneKind } from '../../texts/timeLine.ts';
 
 /** One restore point on the timeline. */
 export interface Slot {
@@ -15,13 +16,6 @@ export interface Slot {
 
 /** `neutral`: it applies, which is neither good nor bad. */
 export type Mark = 'good' | 'bad' | 'neutral' | undefined;
-
-/** A row below the timeline: what applies to which restore points. */
-export interface Lane {
-  kind: 'consistent' | 'verified' | 'boots' | 'kept' | RetentionRule;
-  /** One for each slot. */
-  marks: Mark[];
-}
 
 export const isDamaged = ({ verified }: Pick<PointView, 'verified'>): boolean =>
   (verified?.problems.length ?? 0) > 0;
@@ -109,4 +103,11 @@ export const lanePath = ({ marks }: Lane, wanted: Mark): string =>
 export function datedSlots(slots: number, most: number): number[] {
   const shown = Math.min(slots, most);
   return Array.from({ length: shown }, (_, index) => Math.floor(((index + 0.5) * slots) / shown));
+}
+
+/** A row below the timeline: what applies to which restore points. */
+export interface Lane {
+  kind: LaneKind;
+  /** One for each slot. */
+  marks: Mark[];
 }

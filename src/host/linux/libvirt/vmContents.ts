@@ -1,15 +1,15 @@
-import { MinimeError } from '../../../../contract/errors.ts';
-import type { PassedDevice } from '../../../../contract/vm/passedDevice.ts';
-import { type Snapshot, unknownSpec, type VmContent, type VmRecord } from '../../../ports/hypervisor.ts';
-import { within } from '../../../util/within.ts';
-import { keyOf } from '../devices/domainDevices.ts';
-import { type DeviceSources, identifyDevices, linuxDevices } from '../devices/passedDevices.ts';
-import type { Snapshots } from '../snapshots/snapshots.ts';
-import type { NvramFiles } from '../state-files/nvramFiles.ts';
-import type { Virsh } from '../virsh.ts';
-import { hashContent, readContent, stampOf } from './content.ts';
-import { type Definition, errorText, readDefinitions } from './definitions.ts';
-import type { KnownDefinitions } from './knownDefinitions.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { PassedDevice } from '../../../contract/vm/passedDevice.ts';
+import { type Snapshot, unknownSpec, type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
+import { within } from '../../util/within.ts';
+import { hashContent, readContent, stampOf } from './definitions/content.ts';
+import { type Definition, errorText, readDefinitions } from './definitions/definitions.ts';
+import { keyOf } from './definitions/domainDevices.ts';
+import type { KnownDefinitions } from './definitions/knownDefinitions.ts';
+import { type DeviceSources, identifyDevices, linuxDevices } from './devices/passedDevices.ts';
+import type { Snapshots } from './snapshots/snapshots.ts';
+import type { NvramFiles } from './state-files/nvramFiles.ts';
+import type { Virsh } from './virsh.ts';
 
 /** State files are small. Storage that takes longer is dead, or we read it next time. */
 const stateFilesMs = 2000;

@@ -1,6 +1,6 @@
+import type { Tone } from '../../components/status/Status.tsx';
+import { texts } from '../../components/texts.ts';
 import type { Health } from '../../store/selectors/problems/problems.ts';
-import { texts } from '../texts.ts';
-import type { Tone } from './Status.tsx';
 
 export const healthTone: Record<Health, Tone> = {
   ok: 'ok',

@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { MinimeError } from '../../../contract/errors.ts';
-import { type HostConfig, hostConfigSchema, hostPaths } from '../../../contract/host-api/manifest.ts';
-import { newerText } from '../../util/storedFile.ts';
+import { MinimeError } from '../../contract/errors.ts';
+import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
+import { hostPaths } from '../../contract/hostPaths.ts';
+import { newerText } from '../util/storedFile.ts';
 
 /**
  * Undefined if this host belongs to no Minime cluster. Rejects with `invalid-input` if the file cannot be

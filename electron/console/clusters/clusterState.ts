@@ -1,7 +1,7 @@
 import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
 import { initialPolicy, type Policy } from '../../../src/contract/cluster/policy.ts';
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
-import { knownCluster } from '../clusters/clusterRef.ts';
+import { isOnline, knownCluster } from './clusterRef.ts';
 
 /** What the console knows about a host of a cluster. */
 export interface KnownHost {
@@ -29,8 +29,6 @@ export interface ClusterState {
   /** Hosts in maintenance. */
   maintenance: ReadonlySet<string>;
 }
-
-export const isOnline = (view: HostView): boolean => view.connection.state === 'online';
 
 /** Throws `not-found` if no host of this cluster is known. */
 export function readClusterState(views: readonly HostView[], clusterId: string): ClusterState {

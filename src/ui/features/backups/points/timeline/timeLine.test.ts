@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { restorePoints } from '../../../testing/fixtures/backups.ts';
+import { restorePoints } from '../../../../testing/fixtures/backups.ts';
 import { bestOf, datedSlots, heightsOf, lanePath, lanesOf, rulesThatKeep, slotsOf } from './timeLine.ts';
 
 const found = restorePoints();

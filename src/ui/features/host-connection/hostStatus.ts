@@ -2,7 +2,7 @@ import type { Member } from '../../../contract/cluster/clusterState.ts';
 import type { ConnectionState } from '../../../contract/console-api/inventory.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
-import { texts } from './texts/index.ts';
+import { texts } from './texts.ts';
 
 const words = texts.status;
 

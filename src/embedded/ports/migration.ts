@@ -1,11 +1,10 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { MigrationOptions } from '../../host/ports/hypervisor.ts';
 import { takeExpected } from '../../host/run-files/expectedVms.ts';
-import type { EmbeddedCluster } from '../embeddedCluster.ts';
+import type { ClusterParts } from '../clusterParts.ts';
 import { sleepOn } from '../time/worldClock.ts';
-import type { Boot } from './boot.ts';
-import { type Domain, domainOf } from './domains.ts';
-import type { Instance } from './guests.ts';
+import type { Boot, Instance } from '../world/boot.ts';
+import { type Domain, domainOf } from '../world/domains.ts';
 
 const steps = 4;
 /** When libvirt notices that the sender of an arriving VM is dead. */
@@ -16,7 +15,7 @@ const deadSenderMs = 15_000;
  * copy of the definition.
  */
 export async function migrate(
-  cluster: EmbeddedCluster,
+  cluster: ClusterParts,
   source: Boot,
   uuid: string,
   target: string,
@@ -39,12 +38,12 @@ export async function migrate(
 }
 
 class Migration {
-  readonly #cluster: EmbeddedCluster;
+  readonly #cluster: ClusterParts;
   readonly #source: Boot;
   readonly #uuid: string;
   readonly #target: string;
 
-  constructor(cluster: EmbeddedCluster, source: Boot, uuid: string, target: string) {
+  constructor(cluster: ClusterParts, source: Boot, uuid: string, target: string) {
     this.#cluster = cluster;
     this.#source = source;
     this.#uuid = uuid;
@@ -118,7 +117,7 @@ class Migration {
 }
 
 /** Asks the target, as its sshd would: see `answerOriginalCommand`. */
-async function isExpected(cluster: EmbeddedCluster, to: Boot, from: string, uuid: string): Promise<boolean> {
+async function isExpected(cluster: ClusterParts, to: Boot, from: string, uuid: string): Promise<boolean> {
   const { host, life } = cluster.program(to);
   try {
     return await takeExpected(host, from, uuid);

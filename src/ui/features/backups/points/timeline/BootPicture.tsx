@@ -1,7 +1,7 @@
-import type { PointView } from '../../../../contract/backups/backupWork.ts';
-import { useNow } from '../../../components/time/clock.ts';
-import { momentWord } from '../../../components/time/moment.ts';
-import { texts } from '../texts/index.ts';
+import type { PointView } from '../../../../../contract/backups/backupWork.ts';
+import { useNow } from '../../../../components/time/clock.ts';
+import { momentWord } from '../../../../components/time/moment.ts';
+import { texts } from '../../texts/index.ts';
 import { type PointsOfVm, useScreen } from './useScreen.ts';
 
 const words = texts.bootScreen;

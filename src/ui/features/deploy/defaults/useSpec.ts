@@ -1,7 +1,7 @@
 import { useMemo } from 'react';
 import { useDeploy } from '../DeployContext.tsx';
+import { type SpecResult, toSpec } from '../draft/toSpec.ts';
 import { type ErasedDevice, erasedDevices } from './erased.ts';
-import { type SpecResult, toSpec } from './toSpec.ts';
 
 export function useSpec(): SpecResult {
   const draft = useDeploy((state) => state.draft);

@@ -1,5 +1,5 @@
-import { type HostAddress, hostAddressSchema } from '../../../../contract/console-api/inventory.ts';
-import { texts } from '../texts/index.ts';
+import { type HostAddress, hostAddressSchema } from '../../../contract/console-api/inventory.ts';
+import { texts } from './texts.ts';
 
 const { portRange } = texts.add;
 

@@ -1,14 +1,14 @@
 import { MinimeError } from '../../../src/contract/errors.ts';
-import type { Members } from '../clusters/members.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { EventHub } from '../events.ts';
+import { readUpdates } from '../inventory/hostUpdates.ts';
+import type { Inventory } from '../inventory/inventory.ts';
+import { loadHistory } from '../inventory/loadHistory.ts';
 import type { OperationContext, Operations } from '../operations/operations.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { SshLinks } from '../sessions/sshLink.ts';
-import { readUpdates } from './hostUpdates.ts';
-import type { Inventory } from './inventory.ts';
-import { loadHistory } from './loadHistory.ts';
+import type { Members } from './members.ts';
 
 export interface HostCallsOptions {
   inventory: Inventory;

@@ -1,11 +1,11 @@
 import { differenceInDays, format } from 'date-fns';
 import type { SVGProps } from 'react';
-import type { Retention } from '../../../../contract/backups/backup.ts';
-import { formatBytes } from '../../../components/format.ts';
-import { useNow } from '../../../components/time/clock.ts';
-import { momentWord } from '../../../components/time/moment.ts';
-import { barsPath } from '../bars.ts';
-import { texts } from '../texts/index.ts';
+import type { Retention } from '../../../../../contract/backups/backup.ts';
+import { formatBytes } from '../../../../components/format.ts';
+import { useNow } from '../../../../components/time/clock.ts';
+import { momentWord } from '../../../../components/time/moment.ts';
+import { barsPath } from '../../bars.ts';
+import { texts } from '../../texts/index.ts';
 import { datedSlots, heightsOf, isDamaged, type Lane, lanePath, lanesOf, type Slot } from './timeLine.ts';
 
 const words = texts.timeLine;

@@ -1,0 +1,39 @@
+import type { HostConfig } from '../contract/host-api/manifest.ts';
+import type { EmbeddedClusterOptions } from './clusterOptions.ts';
+import type { EmbeddedEngine } from './engine/embeddedEngine.ts';
+import type { HostFiles } from './files/hostFiles.ts';
+import type { HostAgents } from './hostAgents.ts';
+import type { BareHosts } from './linux/bareHosts.ts';
+import type { Boot } from './world/boot.ts';
+import type { Domain } from './world/domains.ts';
+import type { EmbeddedHost } from './world/embeddedHost.ts';
+import type { Guests } from './world/guests.ts';
+import type { Heartbeats } from './world/heartbeats.ts';
+import type { Program } from './world/life.ts';
+import type { Network } from './world/network.ts';
+import type { Power } from './world/power.ts';
+import type { SharedDisk } from './world/sharedStorage.ts';
+
+/** An `EmbeddedCluster` as the programs on its hosts see it. */
+export interface ClusterParts {
+  readonly options: EmbeddedClusterOptions;
+  readonly hosts: ReadonlyMap<string, EmbeddedHost>;
+  readonly disks: Map<string, SharedDisk>;
+  readonly network: Network;
+  readonly guests: Guests;
+  readonly engine: EmbeddedEngine;
+  readonly heartbeats: Heartbeats;
+  readonly agents: HostAgents;
+  readonly hostFiles: HostFiles;
+  readonly bare: BareHosts | undefined;
+  host(name: string): EmbeddedHost;
+  configOf(host: string): HostConfig;
+  clusterKeyOf(host: string): Buffer;
+  program(boot: Boot): Program;
+  powerOf(boot: Boot): Power;
+  vmsChanged(boot: Boot): void;
+  adoptDisk(domain: Domain): void;
+  at(path: string): string;
+  reaches(from: Boot, to: string): boolean;
+  tell(host: string, text: string): void;
+}

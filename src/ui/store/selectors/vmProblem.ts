@@ -1,0 +1,14 @@
+import type { Finding } from '../../../contract/finding.ts';
+import type { HostIdentity } from './hosts.ts';
+
+export interface VmProblem {
+  finding: Finding;
+  host: HostIdentity | null;
+  /** VMs that the admin can resume. */
+  resume?: PausedOnHost[];
+}
+
+export interface PausedOnHost {
+  node: string;
+  uuids: string[];
+}

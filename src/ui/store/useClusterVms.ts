@@ -1,0 +1,35 @@
+import { useMemo } from 'react';
+import { texts } from '../components/texts.ts';
+import { useConsole } from './ConsoleContext.tsx';
+import type { Cluster } from './selectors/clusters.ts';
+import { selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
+
+export interface ClusterVms {
+  rows: VmRow[];
+  byUuid: ReadonlyMap<string, VmRow>;
+  /** The name of a VM. If no host reports the VM, the beginning of its uuid. */
+  nameOf: (uuid: string) => string;
+}
+
+export function useClusterVms(cluster: Cluster): ClusterVms {
+  const all = useConsole(selectVmRows);
+  return useMemo(() => {
+    const rows = vmRowsOf(all, cluster.key);
+    const byUuid = new Map(rows.map((row) => [row.uuid, row]));
+    const nameOf = (uuid: string) => byUuid.get(uuid)?.name ?? texts.picker.unknownVm(uuid.slice(0, 8));
+    return { rows, byUuid, nameOf };
+  }, [all, cluster.key]);
+}
+
+/** True if every word of the filter occurs in the VM's name, hosts or uuid. */
+export function matches(row: VmRow, filter: string): boolean {
+  const words = filter
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '');
+  if (words.length === 0) return true;
+  const text = [row.name, row.home, ...row.runningOn.map((host) => host.name), row.uuid]
+    .join('\n')
+    .toLowerCase();
+  return words.every((word) => text.includes(word));
+}
