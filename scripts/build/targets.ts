@@ -22,6 +22,7 @@ const common = [
   'src/contract',
   'src/planner',
   'src/provision',
+  'src/util',
 ];
 
 export const targets: readonly Target[] = [

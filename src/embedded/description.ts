@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { GiB } from '../util/units.ts';
 
-const gib = 1024 ** 3;
 const name = z.string().regex(/^[a-z0-9-]+$/);
 
 /**
@@ -39,7 +39,7 @@ export const clusterDescriptionSchema = z.object({
 });
 export type ClusterDescription = z.infer<typeof clusterDescriptionSchema>;
 
-export const bytesOf = (gibibytes: number): number => Math.round(gibibytes * gib);
+export const bytesOf = (gibibytes: number): number => Math.round(gibibytes * GiB);
 
 /** The same name always gives the same UUID. */
 export function uuidOf(vm: string): string {

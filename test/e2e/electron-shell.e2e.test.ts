@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { within } from '../../src/host/util/within.ts';
+import { withTimeout } from '../../src/util/time.ts';
 import { type Breakage, breakShell, brokenShells, shellCopy } from './electron/breakages.ts';
 import * as checks from './electron/checks.ts';
 import {
@@ -66,7 +66,9 @@ describe(`the checks detect a shell broken on purpose (${testedOn})`, () => {
     const shell = await launchShell({ appFolder, patientMs: 1500 });
     try {
       for (const { name, noticedBy } of breakages) {
-        const noticed = within(noticedBy(shell), 120_000, 'The check has not ended within two minutes.');
+        const noticed = withTimeout(noticedBy(shell), 120_000, {
+          message: 'The check has not ended within two minutes.',
+        });
         const said = await noticed.then(() => 'nothing', String);
         expect({ name, said }).toEqual({ name, said: expect.stringMatching(/: (expected|no event came)/) });
       }

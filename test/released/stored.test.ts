@@ -14,7 +14,7 @@ import { readChannels } from '../../src/host/notify/settings.ts';
 import { judgeDefinitions, judgeRecord, readDiskNote } from '../../src/host/quorum-disk/diskNote.ts';
 import { FileHomeDisk } from '../../src/host/quorum-disk/fileHomeDisk.ts';
 import { decodeDefinition } from '../../src/host/quorum-disk/format.ts';
-import { parseXml, type XmlNode } from '../../src/host/util/xml.ts';
+import { child, parseXml, type XmlElement } from '../../src/util/xml.ts';
 import { lost } from './lost.ts';
 import { Release } from './release.ts';
 
@@ -32,7 +32,9 @@ const unpacked = (data: string): Buffer => gunzipSync(Buffer.from(data, 'base64'
 
 /** A host that can only read the stored CIB and the cluster key. */
 function readingHost(release: Release): Host {
-  const all = [...documentsIn(parseXml(release.text('cib/cib.xml'), 'cib').configuration as XmlNode)];
+  const all = [
+    ...documentsIn(child(parseXml(release.text('cib/cib.xml'), 'cib'), 'configuration') as XmlElement),
+  ];
   const documents = async (prefix: string) => new Map(all.filter(([name]) => name.startsWith(prefix)));
   return { engine: { documents }, clusterKey: async () => release.key } as unknown as Host;
 }

@@ -1,9 +1,9 @@
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { element } from '../../../src/util/xml.ts';
 import { groupId } from './cib/cib.ts';
 import { hasElement } from './cib/compare.ts';
-import { element } from './cib/xml.ts';
 import type { DeployContext, Node } from './context.ts';
 import type { ExecutionResult } from './execute/execute.ts';
 import { executePlan } from './execute/executePlan.ts';

@@ -1,6 +1,7 @@
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import type { FailoverSettings } from '../../../src/contract/cluster/policy.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { firstOf } from '../../../src/util/words.ts';
 
 /** Share of the timeout. A start that took longer than this may time out on a busy host. */
 const WARN_SHARE = 0.75;
@@ -29,14 +30,13 @@ export function startTimeProblems(
     .sort((a, b) => b.seconds - a.seconds);
   const [slowest] = slow;
   if (slowest === undefined) return [];
-  const names = slow.slice(0, MAX_NAMES).map(({ name, seconds }) => `${name} ${Math.round(seconds)} s`);
-  const more = slow.length > MAX_NAMES ? ` and ${slow.length - MAX_NAMES} more` : '';
+  const names = slow.map(({ name, seconds }) => `${name} ${Math.round(seconds)} s`);
   return [
     {
       id: 'start-timeout-short',
       severity: 'warning',
       title: `A start is given up after ${startTimeoutS} s, which is little for ${slow.length === 1 ? slowest.name : `${slow.length} VMs`}.`,
-      cause: `In past failovers it took: ${names.join(', ')}${more}.`,
+      cause: `In past failovers it took: ${firstOf(names, MAX_NAMES)}.`,
       remedy: `Raise it under Priorities, Failover, to at least ${Math.ceil(slowest.seconds / WARN_SHARE / 5) * 5} s.`,
     },
   ];

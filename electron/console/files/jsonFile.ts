@@ -6,6 +6,7 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import { NewerError, readStored, type Stored } from '../../../src/contract/stored/stored.ts';
 import { isSameJson, withUnknownFields } from '../../../src/contract/stored/unknownFields.ts';
+import { oneAtATime } from '../../../src/util/queue.ts';
 
 /**
  * A small JSON document used by one process. Mode 0600, validated when read, replaced atomically when
@@ -105,14 +106,11 @@ function leftAlone<T>(path: string, cause: string, fallback: T): OpenedJsonFile<
 }
 
 function jsonFileAt<T>(path: string): JsonFile<T> {
-  let last: Promise<void> = Promise.resolve();
+  const inTurn = oneAtATime();
   return {
     write(value) {
       const text = `${JSON.stringify(value, null, 2)}\n`;
-      const mine = last.then(() => replaceFile(path, text));
-      // The next write proceeds even if this one fails. Its caller gets the error.
-      last = mine.catch(() => undefined);
-      return mine;
+      return inTurn(() => replaceFile(path, text));
     },
   };
 }

@@ -3,6 +3,7 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import type { HostEntry } from '../../../src/contract/console-api/inventory.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Sections } from '../../../src/contract/host-api/hostState.ts';
+import { type Trigger, throttle } from '../../../src/util/throttle.ts';
 import type { Clock } from '../clock.ts';
 import type { EventHub } from '../events.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
@@ -10,7 +11,6 @@ import type { HostLink } from './hostLink.ts';
 import { createHostSession, type HostSession } from './hostSession.ts';
 import type { ProgramDiffers } from './openVmcl.ts';
 import { Returns } from './returns.ts';
-import { createThrottle } from './throttle.ts';
 
 /** Load changes constantly on every host. Nobody could read more frequent updates. */
 const LOAD_INTERVAL_MS = 1_000;
@@ -48,12 +48,7 @@ export function createSessions(options: SessionsOptions): Sessions {
   const { events, clock, logger, consoleVersion, programDiffers } = options;
   const open = new Map<string, HostSession>();
 
-  const loads = createThrottle<{ at: number; data: Sections['load'] }>(
-    LOAD_INTERVAL_MS,
-    (hostId, { at, data }) => {
-      events.emit('host.section', { hostId, section: 'load', at, data });
-    },
-  );
+  const loads = new Map<string, Trigger<{ at: number; data: Sections['load'] }>>();
 
   const returns = new Returns();
   const views = () => [...open.values()].map((session) => session.view());
@@ -67,12 +62,19 @@ export function createSessions(options: SessionsOptions): Sessions {
   const close = (hostId: string) => {
     open.get(hostId)?.disconnect();
     open.delete(hostId);
-    loads.drop(hostId);
+    loads.get(hostId)?.cancel();
+    loads.delete(hostId);
   };
 
   return {
     open(entry) {
       const hostId = entry.id;
+      loads.set(
+        hostId,
+        throttle(LOAD_INTERVAL_MS, (load) =>
+          events.emit('host.section', { hostId, section: 'load', ...load }),
+        ),
+      );
       const session: HostSession = createHostSession({
         entry,
         consoleVersion,
@@ -92,7 +94,7 @@ export function createSessions(options: SessionsOptions): Sessions {
                 for (const id of returns.noticed(data as Sections['cluster'], views)) open.get(id)?.connect();
               return;
             }
-            loads.push(hostId, { at, data: data as Sections['load'] });
+            loads.get(hostId)?.call({ at, data: data as Sections['load'] });
           },
         },
       });
@@ -120,7 +122,6 @@ export function createSessions(options: SessionsOptions): Sessions {
     },
     dispose() {
       for (const hostId of [...open.keys()]) close(hostId);
-      loads.dispose();
     },
   };
 }

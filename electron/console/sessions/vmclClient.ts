@@ -17,7 +17,7 @@ import {
   hostCalls,
   hostEvents,
 } from '../../../src/contract/host-api/hostProtocol.ts';
-import { giveUpAfter } from '../ssh/giveUpAfter.ts';
+import { timeLimit } from '../../../src/util/time.ts';
 import { BoundedMessageReader } from './messageReader.ts';
 
 const progressSchema = z.object({ message: z.string() });
@@ -170,10 +170,10 @@ function endOf(options: HostCallOptions, label: string, name: string) {
           cause: `vmcl gave no answer to ${name} within ${options.timeoutMs} ms.`,
         }),
       );
-    const stopTimer = options.timeoutMs === undefined ? undefined : giveUpAfter(options.timeoutMs, expire);
+    const limit = options.timeoutMs === undefined ? undefined : timeLimit(options.timeoutMs, expire);
     options.signal?.addEventListener('abort', cancel, { once: true });
     clear = () => {
-      stopTimer?.();
+      limit?.cancel();
       options.signal?.removeEventListener('abort', cancel);
     };
   });

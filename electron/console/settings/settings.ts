@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Settings, settingsSchema } from '../../../src/contract/console-api/inventory.ts';
+import { oneAtATime } from '../../../src/util/queue.ts';
 import type { JsonFile } from '../files/jsonFile.ts';
 
 export const settingsFileSchema = z.object({ format: z.literal(1), settings: settingsSchema });
@@ -17,7 +18,7 @@ export interface SettingsStore {
 
 export function createSettings(initial: SettingsFile, file: JsonFile<SettingsFile>): SettingsStore {
   let settings = initial.settings;
-  let last: Promise<unknown> = Promise.resolve();
+  const inTurn = oneAtATime();
   const save = async (change: SettingsChange): Promise<Settings> => {
     const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
     const next = { ...settings, ...given };
@@ -27,11 +28,7 @@ export function createSettings(initial: SettingsFile, file: JsonFile<SettingsFil
   };
   return {
     get: () => settings,
-    set(change) {
-      // Each change starts from the result of the one before.
-      const mine = last.then(() => save(change));
-      last = mine.catch(() => undefined);
-      return mine;
-    },
+    // Each change starts from the result of the one before.
+    set: (change) => inTurn(() => save(change)),
   };
 }

@@ -1,3 +1,5 @@
+import { coalesce } from '../../util/queue.ts';
+import { minuteMs } from '../../util/units.ts';
 import { BackupKeeper } from '../backup/schedule/keeper.ts';
 import { failover } from '../failover/failover.ts';
 import { rejoin } from '../failover/rejoin.ts';
@@ -15,10 +17,9 @@ import { EngineQuestions } from '../survey/throughEngine.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
-import { coalesce } from '../util/nextTurn.ts';
 import { watchLosses } from './failoverAhead.ts';
 import { heldHomesFolder } from './heldHomes.ts';
-import { HomeCare } from './homeSupervisor.ts';
+import { HomeSupervisor } from './homeSupervisor.ts';
 import { KeptJob } from './keptJob.ts';
 import { regularSync } from './regularSync.ts';
 import { RepeatedJob } from './repeatedJob.ts';
@@ -44,8 +45,6 @@ export interface AgentOptions {
   die: (why: string) => void;
 }
 
-const minuteMs = 60_000;
-
 /** Runs everything that Minime does on a host: starts and stops jobs, and retries those that failed. */
 export class Agent {
   readonly #options: AgentOptions;
@@ -54,7 +53,7 @@ export class Agent {
   #load: RepeatedJob | undefined;
   #backups: { keeper: BackupKeeper; job: RepeatedJob } | undefined;
   #trials: { keeper: TrialKeeper; job: RepeatedJob } | undefined;
-  readonly #homes = new Map<string, HomeCare>();
+  readonly #homes = new Map<string, HomeSupervisor>();
   #watches: Watch[] = [];
   #lookouts: RepeatedJob[] = [];
   #questions: Watch | undefined;
@@ -259,7 +258,7 @@ export class Agent {
       for (const [home, care] of this.#homes) if (!held.includes(home)) void care.stop();
       for (const home of held) {
         if (this.#homes.has(home)) continue;
-        const care = new HomeCare(host, home, this.#jobFor(home));
+        const care = new HomeSupervisor(host, home, this.#jobFor(home));
         this.#homes.set(home, care);
         // The disk may have been mounted again while its job was stopping.
         void care.ended.then(() => {

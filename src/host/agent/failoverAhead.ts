@@ -1,7 +1,7 @@
+import { coalesce } from '../../util/queue.ts';
 import type { Host } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
 import { mkdir, stat, watchFolder } from '../util/files.ts';
-import { coalesce } from '../util/nextTurn.ts';
 
 /** The alert agent of the cluster engine notes here that a host was lost, and then that it was fenced. */
 const eventsFile = 'events.log';

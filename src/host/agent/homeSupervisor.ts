@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { pause } from '../../util/time.ts';
 import type { Host } from '../host.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
-import { pause } from '../util/patience.ts';
 import { heldHomesFolder, homeLock } from './heldHomes.ts';
 import type { KeptJob } from './keptJob.ts';
 
@@ -9,7 +9,7 @@ const lockWaitS = 5;
 const retryMs = 1000;
 
 /** Keeps a job running while the quorum disk of a home host is mounted here. */
-export class HomeCare {
+export class HomeSupervisor {
   readonly #host: Host;
   readonly #home: string;
   readonly #job: KeptJob;

@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../contract/errors.ts';
+import { timeLimit } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
-import { after } from '../util/after.ts';
 
 export interface KeptJobOptions {
   clock: Clock;
@@ -50,7 +50,7 @@ export class KeptJob {
     const current = this.#current;
     if (current === undefined) return;
     current.abort.abort();
-    const late = after(this.#options.clock, stopTimeoutMs, this.#options.onStuck);
+    const late = timeLimit(stopTimeoutMs, this.#options.onStuck, this.#options.clock);
     await current.ended;
     late.cancel();
   }
@@ -78,8 +78,12 @@ export class KeptJob {
     }
     const pause = this.#pauseMs;
     this.#pauseMs = Math.min(2 * pause, pauseMs.longest);
-    after(this.#options.clock, pause, () => {
-      if (this.#wanted && this.#current === undefined) this.#begin();
-    });
+    timeLimit(
+      pause,
+      () => {
+        if (this.#wanted && this.#current === undefined) this.#begin();
+      },
+      this.#options.clock,
+    );
   }
 }

@@ -1,5 +1,5 @@
+import { timeLimit } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
-import { after } from '../util/after.ts';
 
 export interface RepeatedJobOptions {
   clock: Clock;
@@ -31,7 +31,7 @@ export class RepeatedJob {
 
   constructor(options: RepeatedJobOptions) {
     this.#options = options;
-    this.#timer = after(options.clock, options.firstMs, () => void this.#run());
+    this.#timer = timeLimit(options.firstMs, () => void this.#run(), options.clock);
   }
 
   request(): void {
@@ -41,13 +41,13 @@ export class RepeatedJob {
     const latest = clock.elapsed() + requestMs + longestDelayMs;
     const begin = async (): Promise<void> => {
       if (clock.elapsed() < latest && (await isUrgentWork?.()) === true) {
-        after(clock, requestMs, () => void begin());
+        timeLimit(requestMs, () => void begin(), clock);
         return;
       }
       this.#requested = false;
       await this.#run();
     };
-    after(clock, requestMs, () => void begin());
+    timeLimit(requestMs, () => void begin(), clock);
   }
 
   /** Prevents further runs. Does not wait for a run in progress. */
@@ -70,12 +70,12 @@ export class RepeatedJob {
     } while (this.#again && !this.#stopped);
     this.#running = false;
     if (!this.#stopped)
-      this.#timer = after(this.#options.clock, this.#options.everyMs, () => void this.#run());
+      this.#timer = timeLimit(this.#options.everyMs, () => void this.#run(), this.#options.clock);
   }
 
   async #runOnce(): Promise<void> {
     const { clock, run, onFailure, limitMs, onStuck } = this.#options;
-    const late = after(clock, limitMs, onStuck);
+    const late = timeLimit(limitMs, onStuck, clock);
     await run().catch(onFailure);
     late.cancel();
   }

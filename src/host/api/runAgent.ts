@@ -1,9 +1,9 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { pause } from '../../util/time.ts';
 import { Agent } from '../agent/agent.ts';
 import { configOf, type Host } from '../host.ts';
 import { listen } from '../linux/machine/agentSocket.ts';
 import { allSent } from '../notify/send.ts';
-import { pause } from '../util/patience.ts';
 import { serve } from './consoles/consoleServer.ts';
 import { SharedSections } from './consoles/sharedSections.ts';
 import { mounterFor } from './mountForEngine.ts';

@@ -1,6 +1,6 @@
 import type { Finding } from '../../contract/finding.ts';
+import { pause } from '../../util/time.ts';
 import type { JournalState } from '../quorum-disk/replay.ts';
-import { pause } from '../util/patience.ts';
 import { Handover } from './hand-over/handover.ts';
 import type { FailoverWorld } from './model/deps.ts';
 import type { RoundState } from './model/roundState.ts';

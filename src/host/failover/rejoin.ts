@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { pause } from '../../util/time.ts';
 import { prepareDrillEnd } from '../history/drillMark.ts';
 import { fetchMissed } from '../history/fetch.ts';
 import { noteEvent } from '../history/note.ts';
@@ -13,7 +14,6 @@ import { addWanted } from '../sync/run-record/changeWanted.ts';
 import { forgetShutdown } from '../sync/run-record/freeze.ts';
 import { downButWanted } from '../sync/run-record/wantedDown.ts';
 import { sync } from '../sync/sync.ts';
-import { pause } from '../util/patience.ts';
 import { endAlarm } from './alarm.ts';
 import { Handover } from './hand-over/handover.ts';
 import { isWaiting } from './model/again.ts';

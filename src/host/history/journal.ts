@@ -15,7 +15,7 @@ import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/parseCache.ts';
+import { ParseCache } from '../util/parseCache.ts';
 import { newerFile, nextText } from '../util/storedFile.ts';
 
 const journalSchema = z.object({
@@ -51,7 +51,7 @@ export async function readJournal(host: Pick<Host, 'paths'>): Promise<EventJourn
 }
 
 /** Every sync reads the journal several times, and rarely changes it. */
-const known = new Remembered<EventJournal>();
+const known = new ParseCache<EventJournal>();
 
 async function readFrom(path: string): Promise<EventJournal> {
   const text = await readIfExists(path);

@@ -1,12 +1,12 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import { withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { readGuests } from '../quorum-disk/guests.ts';
 import { movedOrNone, ownOnly } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { rememberedHome } from '../sync/guestHome.ts';
-import { withTimeout } from '../util/patience.ts';
 
 type Claim = DispatchCallResult<'vm.home'>['home'];
 
@@ -48,7 +48,7 @@ export async function homeElsewhere(host: Host, uuid: string): Promise<string | 
 /** VMs must be able to leave a host whose quorum disk has failed. */
 async function guestsOrNone(host: Host, disk: DiskKey): Promise<ReadonlyMap<string, string>> {
   try {
-    return await withTimeout(host.clock, askMs, readGuests(disk));
+    return await withTimeout(readGuests(disk), askMs, { clock: host.clock });
   } catch (error) {
     host.log.warn({ error }, 'the quorum disk does not say where VMs belong');
     return new Map();

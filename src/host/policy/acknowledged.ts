@@ -6,6 +6,7 @@ import {
 } from '../../contract/cluster/acknowledgement.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { hourMs } from '../../util/units.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { findingOf } from '../util/findingOf.ts';
@@ -18,7 +19,6 @@ const keptSchema = z.array(acknowledgementSchema);
 
 const what = 'The list of acknowledged problems';
 
-const hourMs = 3600_000;
 /** The cluster engine stores them, and has limited room. The oldest are dropped. */
 const mostKept = 100;
 /** "Until it changes" expires too: after this time, a problem deserves another look. */

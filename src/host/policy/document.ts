@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Policy, policySchema } from '../../contract/cluster/policy.ts';
 import { readStored } from '../../contract/stored/stored.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/parseCache.ts';
+import { ParseCache } from '../util/parseCache.ts';
 import { nextText } from '../util/storedFile.ts';
 
 /**
@@ -37,7 +37,7 @@ export const formatPolicy = (
 ): string =>
   nextText(before, envelopeSchema, { editedAt, editedBy, policy: { ...policy, revision } }, 'The policy');
 
-const known = new Remembered<PolicyReading>();
+const known = new ParseCache<PolicyReading>();
 
 export const parsePolicy = (revision: number, text: string): PolicyReading =>
   known.of(`${revision} ${text}`, () => parse(revision, text));

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { oneAtATime } from '../../util/queue.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { open } from '../util/files.ts';
 import { readBounded, tooBig } from '../util/readBounded.ts';
@@ -24,7 +25,7 @@ export class FileHomeDisk implements HomeDisk {
   /** Number of the next line. Undefined until the journal has been read. */
   #next: number | undefined;
   #torn = false;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = oneAtATime();
   /** Lines that wait for their turn. They are written together, since each write waits for the disk. */
   #waiting: { lines: NewLine[]; written: Promise<void> } | undefined;
 
@@ -95,9 +96,7 @@ export class FileHomeDisk implements HomeDisk {
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     // Later lines must not overtake this work.
     this.#waiting = undefined;
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => undefined);
-    return done;
+    return this.#queue(work);
   }
 
   async #load(): Promise<JournalContent> {

@@ -6,7 +6,7 @@ import { passedDeviceSchema } from '../../contract/vm/passedDevice.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { VmContent } from '../ports/hypervisor.ts';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/parseCache.ts';
+import { ParseCache } from '../util/parseCache.ts';
 
 /**
  * A definition as stored on a quorum disk: one JSON document with an HMAC-SHA256 over everything else in it.
@@ -82,7 +82,7 @@ export function encodeDefinition(definition: Definition, key: Buffer, before?: B
   return Buffer.from(`${JSON.stringify({ ...whole, hmac: sign(whole, key).toString('hex') })}\n`);
 }
 
-const known = new Remembered<Verdict>();
+const known = new ParseCache<Verdict>();
 
 /** Never throws: returns the definition, or the reason why it is not valid. */
 export function decodeDefinition(bytes: Buffer, key: Buffer): Verdict {
@@ -140,6 +140,9 @@ export const fingerprint = ({ content }: Pick<Definition, 'content'>): string =>
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  // JSON drops what is undefined, so the reader would not sign it.
+  const entries = Object.entries(value)
+    .filter(([, item]) => item !== undefined)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${canonical(item)}`).join(',')}}`;
 }

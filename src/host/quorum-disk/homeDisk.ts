@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { withTimeout } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
-import { withTimeout } from '../util/patience.ts';
 import type { JournalContent, JournalLine } from './journalEvents.ts';
 import type { MovedVm } from './movedVms.ts';
 import type { FoundRecord } from './runRecord.ts';
@@ -51,15 +51,15 @@ export interface HomeDisk {
 export function withTimeLimit(clock: Clock, ms: number, disk: HomeDisk): HomeDisk {
   return {
     home: disk.home,
-    definitions: () => withTimeout(clock, ms, disk.definitions()),
-    runRecord: () => withTimeout(clock, ms, disk.runRecord()),
-    moved: () => withTimeout(clock, ms, disk.moved()),
-    guests: () => withTimeout(clock, ms, disk.guests()),
-    lastSync: () => withTimeout(clock, ms, disk.lastSync()),
-    journal: () => withTimeout(clock, ms, disk.journal()),
-    append: (line) => withTimeout(clock, ms, disk.append(line)),
-    beginJournal: (lines) => withTimeout(clock, ms, disk.beginJournal(lines)),
-    handOver: (vm) => withTimeout(clock, ms, disk.handOver(vm)),
+    definitions: () => withTimeout(disk.definitions(), ms, { clock }),
+    runRecord: () => withTimeout(disk.runRecord(), ms, { clock }),
+    moved: () => withTimeout(disk.moved(), ms, { clock }),
+    guests: () => withTimeout(disk.guests(), ms, { clock }),
+    lastSync: () => withTimeout(disk.lastSync(), ms, { clock }),
+    journal: () => withTimeout(disk.journal(), ms, { clock }),
+    append: (line) => withTimeout(disk.append(line), ms, { clock }),
+    beginJournal: (lines) => withTimeout(disk.beginJournal(lines), ms, { clock }),
+    handOver: (vm) => withTimeout(disk.handOver(vm), ms, { clock }),
   };
 }
 

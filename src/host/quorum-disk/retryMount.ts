@@ -1,5 +1,5 @@
+import { pause } from '../../util/time.ts';
 import type { Host } from '../host.ts';
-import { pause } from '../util/patience.ts';
 
 const lookEveryMs = 5000;
 /** By then the engine tries this host again itself (`failure-timeout`). */

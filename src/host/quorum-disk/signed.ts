@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
 import { parseJson } from '../util/json.ts';
-import { Remembered } from '../util/parseCache.ts';
+import { ParseCache } from '../util/parseCache.ts';
 import { canonical } from './format.ts';
 
 /** The kind of a signed text. The signature covers it, so one kind cannot be passed off as another. */
@@ -18,7 +18,7 @@ export function seal(kind: SealedKind, body: object, key: Buffer): string {
   return JSON.stringify({ body: plain, hmac: sign(kind, plain, key).toString('hex') });
 }
 
-const known = new Remembered<Opened>();
+const known = new ParseCache<Opened>();
 
 /** Never throws. `unreadable`: not in this format, for example because it was cut short. */
 export const unseal = (kind: SealedKind, text: string, key: Buffer): Opened =>

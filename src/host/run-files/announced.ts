@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Announced, VmInDoubt } from '../../contract/host-api/survey.ts';
+import { oneAtATime } from '../../util/queue.ts';
 import type { Host } from '../host.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
@@ -104,7 +105,7 @@ export function announcer(
   const rounds = new Map<string, { vms: readonly string[]; inDoubt: readonly Doubt[] }>();
   let left: readonly Doubt[] | undefined;
   let written: string | undefined;
-  let last: Promise<void> = Promise.resolve();
+  const inTurn = oneAtATime();
   const write = async (all: typeof rounds): Promise<void> => {
     left ??= await doubtsLeft(host, kind);
     const note: Note = {
@@ -123,8 +124,6 @@ export function announcer(
     const end = isOver === true ? { leftAt: host.clock.now() } : {};
     rounds.set(id, { vms, inDoubt: inDoubt.map((doubt) => ({ ...doubt, owner: id, ...end })) });
     const all = new Map(rounds);
-    const writing = last.then(() => write(all));
-    last = writing.catch(() => undefined);
-    return writing;
+    return inTurn(() => write(all));
   };
 }

@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
+import { pause } from '../../util/time.ts';
 import type { Host } from '../host.ts';
 import { survey } from '../survey/survey.ts';
-import { pause } from '../util/patience.ts';
 
 /** The other host asks the holder of the VM, which syncs first. */
 const forgetMs = 100_000;

@@ -3,6 +3,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { HostSurvey, SurveyedVm } from '../../contract/host-api/survey.ts';
 import { type SurveyedTrial, surveyedTrials } from '../../contract/vm/trial.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { recentCpuPercent } from '../load/cpuSamples.ts';
 import { LoadReader } from '../load/load.ts';
@@ -12,7 +13,6 @@ import { readAnnounced } from '../run-files/announced.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { type StartingVm, shutDownVms, startingVms } from '../run-files/starting.ts';
 import { readTrials } from '../run-files/trials.ts';
-import { withinClock } from '../util/withinClock.ts';
 import { withFreeDevices } from './freeDevices.ts';
 
 /**
@@ -169,7 +169,7 @@ function reasonNotToTakeVms(
 
 async function answerOf<T>(host: Host, promise: Promise<T>, message: string): Promise<T | MinimeError> {
   try {
-    return await withinClock(host.clock, promise, patienceMs, message);
+    return await withTimeout(promise, patienceMs, { clock: host.clock, message });
   } catch (error) {
     if (error instanceof MinimeError) return error;
     throw error;

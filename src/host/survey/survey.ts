@@ -1,8 +1,8 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { HostSurvey } from '../../contract/host-api/survey.ts';
+import { withTimeout } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Peers } from '../ports/peers.ts';
-import { withTimeout } from '../util/patience.ts';
 
 const firstMs = 3000;
 const againMs = 10_000;
@@ -114,7 +114,7 @@ async function ask(peers: Peers, clock: Clock, host: string, timeoutMs: number):
   try {
     const asked = peers.call(host, 'survey', {}, { timeoutMs });
     // The timeout of the call itself comes first, if it works.
-    const given = await withTimeout(clock, timeoutMs + 1000, asked);
+    const given = await withTimeout(asked, timeoutMs + 1000, { clock });
     // An answer with another host's name would corrupt the plan.
     if (given.host !== host) return { host, unavailable: `it answers as ${given.host}` };
     return { host, survey: given, ahead: given.at - clock.now() };

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { type HostSurvey, hostSurveySchema } from '../../contract/host-api/survey.ts';
+import { pause, withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { ClusterEngine } from '../ports/clusterEngine.ts';
 import { parseJson } from '../util/json.ts';
-import { pause, withTimeout } from '../util/patience.ts';
 import { onlineMembers } from './members.ts';
 import { surveyHost } from './ownSurvey.ts';
 
@@ -45,7 +45,9 @@ export async function surveyThroughEngine(
   const answers: HostSurvey[] = [];
   try {
     // The engine itself may take long, for example while its hosts elect a coordinator.
-    await withTimeout(asker.clock, question.timeoutMs + engineMs, ask(asker, hosts, question, answers));
+    await withTimeout(ask(asker, hosts, question, answers), question.timeoutMs + engineMs, {
+      clock: asker.clock,
+    });
   } catch (error) {
     // Without its engine this host cannot start VMs anyway.
     asker.log.warn({ error, peers: hosts }, 'hosts could not be asked through the cluster engine');

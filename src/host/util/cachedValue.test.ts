@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Part } from './cachedValue.ts';
+import { CachedValue } from './cachedValue.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 it('reads again when it is outdated, too old, or its stamp has changed', async () => {
   let reads = 0;
   let stamp = 'a';
-  const part = new Part(() => Promise.resolve(++reads), { maximumAgeMs: 1000, stamp: () => stamp });
+  const part = new CachedValue(() => Promise.resolve(++reads), { maximumAgeMs: 1000, stamp: () => stamp });
   expect([await part.get(), await part.get()]).toEqual([1, 1]);
   part.invalidate();
   expect(await part.get()).toBe(2);
@@ -21,7 +21,7 @@ it('reads again when it is outdated, too old, or its stamp has changed', async (
 
 it('does not keep a failure', async () => {
   const answers = [Promise.reject(new Error('no')), Promise.resolve('yes')];
-  const part = new Part(() => answers.shift() ?? Promise.reject(new Error('asked too often')));
+  const part = new CachedValue(() => answers.shift() ?? Promise.reject(new Error('asked too often')));
   await expect(part.get()).rejects.toThrow('no');
   expect(await part.get()).toBe('yes');
 });

@@ -1,4 +1,4 @@
-export interface PartOptions {
+export interface CacheOptions {
   /** Milliseconds after which the value is read anew, in case a change was missed. */
   maximumAgeMs?: number;
   /** Cheap to read, and changes when the value may have changed. */
@@ -9,12 +9,12 @@ export interface PartOptions {
  * Caches a value that is expensive to read, until it is marked as outdated. Concurrent readers share one
  * read. Failures are not cached.
  */
-export class Part<T> {
+export class CachedValue<T> {
   readonly #read: () => Promise<T>;
-  readonly #options: PartOptions;
+  readonly #options: CacheOptions;
   #known: { value: Promise<T>; at: number; stamp: string | undefined } | undefined;
 
-  constructor(read: () => Promise<T>, options: PartOptions = {}) {
+  constructor(read: () => Promise<T>, options: CacheOptions = {}) {
     this.#read = read;
     this.#options = options;
   }

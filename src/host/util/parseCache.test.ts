@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Remembered } from './parseCache.ts';
+import { ParseCache } from './parseCache.ts';
 
 it('makes the same of the same text only once', () => {
   const made: string[] = [];
-  const remembered = new Remembered<{ text: string }>();
+  const remembered = new ParseCache<{ text: string }>();
   const read = (text: string): { text: string } =>
     remembered.of(text, () => {
       made.push(text);
@@ -14,14 +14,14 @@ it('makes the same of the same text only once', () => {
 });
 
 it('lets no caller change what the others get', () => {
-  const remembered = new Remembered<{ vms: string[]; bytes: Buffer }>();
+  const remembered = new ParseCache<{ vms: string[]; bytes: Buffer }>();
   const found = remembered.of('a', () => ({ vms: ['db'], bytes: Buffer.from('1') }));
   expect(() => found.vms.push('web')).toThrow(TypeError);
 });
 
 it('keeps neither long texts nor too many', () => {
   let made = 0;
-  const remembered = new Remembered<number>();
+  const remembered = new ParseCache<number>();
   const read = (text: string): number => remembered.of(text, () => ++made);
   const long = 'x'.repeat(100_000);
   expect([read(long), read(long)]).toEqual([1, 2]);
@@ -33,7 +33,7 @@ it('keeps neither long texts nor too many', () => {
 
 it('keeps no large results of short texts', () => {
   let made = 0;
-  const remembered = new Remembered<{ bytes: Buffer }>();
+  const remembered = new ParseCache<{ bytes: Buffer }>();
   const read = (text: string, size: number): void => {
     remembered.of(text, () => ({ bytes: Buffer.alloc(size, ++made) }));
   };

@@ -7,7 +7,7 @@ const mostBytes = 2 * 1024 * 1024;
  * Remembers what a pure function made of a text, because hosts read the same small files again and again. All
  * callers share the result, so it is frozen.
  */
-export class Remembered<T> {
+export class ParseCache<T> {
   readonly #known = new Map<string, T>();
   #bytes = 0;
 

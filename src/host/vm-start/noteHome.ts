@@ -1,8 +1,8 @@
+import { withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { readGuests, writeGuest } from '../quorum-disk/guests.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import { forgetHome, rememberHome } from '../sync/guestHome.ts';
-import { withTimeout } from '../util/patience.ts';
 
 /** A disk that does not answer must not keep VMs from coming here. */
 const earlyMs = 5000;
@@ -27,7 +27,7 @@ export async function noteHome(host: Host, { uuid, home }: { uuid: string; home:
  */
 export async function noteHomeEarly(host: Host, vm: { uuid: string; home: string }): Promise<void> {
   try {
-    await withTimeout(host.clock, earlyMs, noteHome(host, vm));
+    await withTimeout(noteHome(host, vm), earlyMs, { clock: host.clock });
   } catch (error) {
     host.log.info({ error, uuid: vm.uuid }, 'the home of a VM that comes here is noted later');
   }

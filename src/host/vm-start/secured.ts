@@ -2,6 +2,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { isOff } from '../../contract/vm/vm.ts';
+import { coalesce } from '../../util/queue.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
@@ -10,7 +11,6 @@ import { hasFlag } from '../run-files/flags.ts';
 import { addWanted } from '../sync/run-record/changeWanted.ts';
 import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
 import { sync } from '../sync/sync.ts';
-import { coalesce } from '../util/nextTurn.ts';
 import { noteHome } from './noteHome.ts';
 
 type Answer = DispatchCallResult<'vm.secured'>;

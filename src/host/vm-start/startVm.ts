@@ -3,6 +3,7 @@ import type { DispatchCallParams } from '../../contract/host-api/dispatchProtoco
 import { isDisk } from '../../contract/vm/passedDevice.ts';
 import { outdatedDefinition, type StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { withTimeout } from '../../util/time.ts';
 import type { Host } from '../host.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { mustNotHaveOtherFile } from '../protection/portability/sameFile.ts';
@@ -18,7 +19,6 @@ import {
 } from '../run-files/starting.ts';
 import { dropCopy } from '../stale-copies/dropCopy.ts';
 import { rememberAutostart } from '../sync/autostart.ts';
-import { withinClock } from '../util/withinClock.ts';
 import { reasonToKeepArriving } from './arriving.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
@@ -102,7 +102,7 @@ async function startAlone(
         isOnlyCopy = current !== content;
         await mustNotHaveOtherFile(host, uuid, current.xml);
         const define = (): Promise<void> =>
-          withinClock(host.clock, host.hypervisor.define(uuid, content), prepareMs);
+          withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock: host.clock });
         if (!isOnlyCopy) await patiently(host, define);
       }
     } catch (error) {
@@ -122,12 +122,12 @@ async function startAlone(
 }
 
 async function layerAbove({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer | undefined> {
-  return (await withinClock(clock, hypervisor.layersAbove(content), prepareMs))[0];
+  return (await withTimeout(hypervisor.layersAbove(content), prepareMs, { clock }))[0];
 }
 
 /** Undefined if this host has no definition of the VM, or cannot read all of it. */
 const contentHere = ({ clock, hypervisor }: Host, uuid: string): Promise<VmContent | undefined> =>
-  withinClock(clock, hypervisor.content(uuid), prepareMs).catch(() => undefined);
+  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch(() => undefined);
 
 /** Even the home host's definition is outdated if the VM got a snapshot on a host that died before the handover. */
 async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
@@ -156,7 +156,7 @@ const outdated = ({ disk, above }: DiskLayer): MinimeError =>
   });
 
 async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefined> {
-  const vms = await withinClock(host.clock, host.hypervisor.vms(), prepareMs);
+  const vms = await withTimeout(host.hypervisor.vms(), prepareMs, { clock: host.clock });
   return vms.find((vm) => vm.uuid === uuid);
 }
 
@@ -168,7 +168,7 @@ async function mustHaveDisks(host: Host, { spec }: VmRecord, { devices = [] }: V
   );
   const disks = devices.filter((device) => isDisk(device) && used.has(device.at));
   try {
-    await withinClock(host.clock, host.hypervisor.checkDisks(disks), prepareMs);
+    await withTimeout(host.hypervisor.checkDisks(disks), prepareMs, { clock: host.clock });
   } catch (error) {
     if (!(error instanceof MinimeError) || error.kind !== 'conflict') throw error;
     const wayOut = 'If its disks were replaced or moved on purpose, start it once from the console.';
@@ -192,7 +192,7 @@ async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<vo
 async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
   const { hypervisor, clock } = host;
   const silent = 'libvirt does not answer on this host.';
-  const listed = withinClock(clock, hypervisor.vms(), prepareMs, silent);
+  const listed = withTimeout(hypervisor.vms(), prepareMs, { clock, message: silent });
   listed.catch(() => undefined);
   const hasProcess = (await hypervisor.processes()).includes(uuid);
   let vm: VmRecord | undefined;

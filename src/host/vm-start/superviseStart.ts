@@ -1,8 +1,8 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { withTimeout } from '../../util/time.ts';
 import type { Host } from '../host.ts';
-import { withinClock } from '../util/withinClock.ts';
 
 const lookEveryMs = 1000;
 /** After this time without libvirt, another host may take the VM. */
@@ -77,7 +77,7 @@ async function supervised(
   const giveUp = new AbortController();
   const start = begin(giveUp.signal);
   try {
-    await withinClock(host.clock, start, timeoutS * 1000);
+    await withTimeout(start, timeoutS * 1000, { clock: host.clock });
     return { outcome: 'running' };
   } catch (error) {
     const hung = error instanceof MinimeError && error.kind === 'timeout';

@@ -11,6 +11,7 @@ import {
   webServerMessageSchema,
 } from '../../contract/console-api/webLink.ts';
 import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
+import { oneAtATime } from '../../util/queue.ts';
 import { digest, randomToken, sign } from './webCrypto.ts';
 
 const SESSION_ITEM = 'minime-session';
@@ -96,7 +97,7 @@ class WebLink {
   /** The one-use key, until it has been exchanged. */
   #key: string | null;
   /** Messages are handled one at a time, because checking a proof is asynchronous. */
-  #handled: Promise<void> = Promise.resolve();
+  readonly #queue = oneAtATime();
 
   constructor(page: WebPage, first: FirstConnection) {
     this.#page = page;
@@ -150,13 +151,9 @@ class WebLink {
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';
     const proving = new Proving(this.#key ?? this.#page.sessionStorage.getItem(SESSION_ITEM) ?? '');
-    const inTurn = (work: () => Promise<void> | void) => {
-      const turn = this.#handled.then(async () => {
-        if (this.#socket === socket) await work();
-      });
-      // The browser reports what a listener throws. It must not block later messages.
-      this.#handled = turn.catch(() => undefined);
-    };
+    // The browser reports what a listener throws. It must not block later messages.
+    const inTurn = (work: () => Promise<void> | void) =>
+      void this.#queue(async () => (this.#socket === socket ? work() : undefined)).catch(() => undefined);
     socket.addEventListener('open', () => inTurn(async () => this.#send(socket, await proving.hello())));
     socket.addEventListener('message', (message) =>
       inTurn(() =>

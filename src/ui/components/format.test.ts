@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { count, formatBytes } from '../../util/words.ts';
 import {
-  count,
   formatAge,
-  formatBytes,
   formatDuration,
   formatLatency,
   formatPart,

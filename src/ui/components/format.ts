@@ -1,16 +1,4 @@
-const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-
-/** Bytes in binary units, with at most three significant digits. */
-export function formatBytes(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit += 1;
-  }
-  const digits = unit === 0 || value >= 100 ? 0 : 1;
-  return `${value.toFixed(digits).replace(/\.0$/, '')} ${units[unit]}`;
-}
+import { formatBytes } from '../../util/words.ts';
 
 /** "6.2 of 100 MiB": both numbers, with the unit only once if it is the same. */
 export function formatPart(part: number, whole: number): string {
@@ -57,11 +45,6 @@ export const formatForecast = (seconds: number): string => `${Math.round(seconds
 /** How long ago. If the other clock is slightly ahead, the result is still not in the future. */
 export function formatAge(at: number, now: number): string {
   return `${formatSpan(now - at)} ago`;
-}
-
-/** "1 host", "3 hosts". */
-export function count(number: number, singular: string, plural = `${singular}s`): string {
-  return `${number} ${number === 1 ? singular : plural}`;
 }
 
 /** Replaces the middle of a long text by "…", so that it has `most` characters. The beginning keeps more than the end. */

@@ -1,4 +1,4 @@
-import { count } from '../components/format.ts';
+import { count } from '../../util/words.ts';
 import { texts as routeTexts } from '../routes/texts.ts';
 import type { UnfencedHost } from '../store/selectors/failovers.ts';
 

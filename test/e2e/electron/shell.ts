@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { _electron, type ElectronApplication, type Page } from 'playwright-core';
-import { within } from '../../../src/host/util/within.ts';
+import { withTimeout } from '../../../src/util/time.ts';
 import { pageTimeoutMs } from '../../support/pageTimeout.ts';
 
 export const projectFolder = join(import.meta.dirname, '../../..');
@@ -73,7 +73,7 @@ export async function launchShell(options: ShellOptions = {}): Promise<Shell> {
     // Playwright waits forever for an answer from a process that has ended.
     const closed = Promise.race([app.close(), ended]).then(() => ended);
     try {
-      await within(closed, 60_000, 'The shell has not ended within a minute.');
+      await withTimeout(closed, 60_000, { message: 'The shell has not ended within a minute.' });
     } catch (error) {
       app.process().kill('SIGKILL');
       throw new Error(`${String(error)} It wrote:\n${said.join('').slice(-4000)}`);

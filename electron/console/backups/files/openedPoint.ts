@@ -10,6 +10,7 @@ import {
 } from '../../../../src/contract/backups/pointFiles.ts';
 import { errorInfoSchema, MinimeError } from '../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { oneAtATime } from '../../../../src/util/queue.ts';
 import type { RemoteHost, RemoteStream } from '../../ssh/remoteHost.ts';
 
 /** In bytes. Ten thousand folder entries take about 1 MiB, so a longer line is a defect or an attack. */
@@ -22,7 +23,7 @@ export class OpenedPoint {
   readonly #host: string;
   readonly #remote: RemoteStream;
   readonly #answers: AsyncIterator<string>;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
 
   private constructor(host: string, remote: RemoteStream) {
     this.#host = host;
@@ -49,8 +50,7 @@ export class OpenedPoint {
   }
 
   async call<K extends PointFileCall>(name: K, params: PointFileParams<K>): Promise<PointFileResult<K>> {
-    const turn = this.#last.then(() => this.#ask(name, params));
-    this.#last = turn.catch(() => undefined);
+    const turn = this.#inTurn(() => this.#ask(name, params));
     // The map's type pairs each name with its result.
     return pointFileCalls[name].result.parse(await turn) as PointFileResult<K>;
   }

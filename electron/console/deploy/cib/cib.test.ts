@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { documentIdPrefix } from '../../../../src/contract/cluster/documents.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { element, findAll, type XmlElement } from '../../../../src/util/xml.ts';
 import { specOf } from '../testing/specs.ts';
 import {
   elementsOfNode,
@@ -13,7 +14,7 @@ import {
 } from './cib.ts';
 import { containsAll, hasElement } from './compare.ts';
 import { masked } from './shown.ts';
-import { element, findAll, parseXml, toXml, type XmlElement } from './xml.ts';
+import { parseCib, toXml } from './xml.ts';
 
 const timing = { watchdogS: 5, msgwaitS: 10 };
 const nasty = `p<a>&"ss'wörd`;
@@ -34,7 +35,7 @@ const withWatchdog = specOf(3, {
 });
 
 function live(spec: DeploymentSpec): XmlElement {
-  return parseXml(toXml(wholeCib(wantedConfiguration(spec, timing))));
+  return parseCib(toXml(wholeCib(wantedConfiguration(spec, timing))));
 }
 
 describe('the CIB', () => {
@@ -103,7 +104,7 @@ describe('the CIB', () => {
       fc.property(
         fc.string().filter((value) => /^[\x20-\uD7FF]*$/.test(value)),
         (value) => {
-          const there = parseXml(toXml(element('nvpair', { id: 'a', value })));
+          const there = parseCib(toXml(element('nvpair', { id: 'a', value })));
           expect(there.attributes['value']).toBe(value);
         },
       ),

@@ -1,8 +1,8 @@
 import { virtualIpIdPrefix } from '../../../../src/contract/cluster/virtualIp.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { element, findAll, type XmlElement } from '../../../../src/util/xml.ts';
 import { ALERT } from '../hostFiles.ts';
-import { element, findAll, type XmlElement } from './xml.ts';
 
 export interface SbdTiming {
   watchdogS: number;

@@ -1,4 +1,4 @@
-import { findAll, type XmlElement } from './xml.ts';
+import { findAll, type XmlElement } from '../../../../src/util/xml.ts';
 
 /**
  * True if `live` contains everything in `wanted`, with equal attributes. Elements are matched by id, or by

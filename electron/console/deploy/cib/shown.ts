@@ -1,4 +1,4 @@
-import { element, type XmlElement } from './xml.ts';
+import { element, type XmlElement } from '../../../../src/util/xml.ts';
 
 /** The same CIB for the review, with the values of the named parameters replaced. */
 export function masked(root: XmlElement, secretParameters: ReadonlySet<string>): XmlElement {

@@ -1,78 +1,15 @@
-import { XMLBuilder, XMLParser } from 'fast-xml-parser';
-import { z } from 'zod';
-import { xmlBuilderOptions, xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
+import { children, parseAll, writeXml, type XmlElement } from '../../../../src/util/xml.ts';
 
-/** An element without text, since a CIB has none. */
-export interface XmlElement {
-  tag: string;
-  attributes: Record<string, string>;
-  children: XmlElement[];
-}
+export const toXml = (root: XmlElement): string => `${writeXml(root, '\n')}\n`;
 
-export function element(
-  tag: string,
-  attributes: Record<string, string>,
-  children: readonly XmlElement[] = [],
-): XmlElement {
-  return { tag, attributes, children: [...children] };
-}
-
-type Ordered = { [tag: string]: unknown };
-
-const builder = new XMLBuilder({
-  ...xmlBuilderOptions,
-  preserveOrder: true,
-  ignoreAttributes: false,
-  attributeNamePrefix: '',
-  format: true,
-  suppressEmptyNode: true,
-});
-const parser = new XMLParser({
-  ...xmlParserOptions,
-  preserveOrder: true,
-  ignoreAttributes: false,
-  attributeNamePrefix: '',
-  parseAttributeValue: false,
-  processEntities: true,
-  // A password may begin or end with a space.
-  trimValues: false,
-});
-
-/** Indents the output and escapes attribute values. */
-export function toXml(root: XmlElement): string {
-  return `${String(builder.build([toOrdered(root)])).trim()}\n`;
-}
-
-const orderedSchema = z.array(z.record(z.string(), z.unknown()));
-
-/** Returns the root element. Throws if there is none. */
-export function parseXml(text: string): XmlElement {
-  const roots = fromOrdered(orderedSchema.parse(parser.parse(text)));
-  const root = roots.find((one) => !one.tag.startsWith('?'));
+/** A CIB or a part of it, without the comments that an admin may have added. Throws if there is no element. */
+export function parseCib(document: string): XmlElement {
+  const root = parseAll(document).find(({ content }) => content === undefined);
   if (root === undefined) throw new SyntaxError('This XML has no root element.');
-  return root;
+  return onlyElements(root);
 }
 
-/** `root` and all elements below it for which `test` returns true. */
-export function findAll(root: XmlElement, test: (one: XmlElement) => boolean): XmlElement[] {
-  return [...(test(root) ? [root] : []), ...root.children.flatMap((child) => findAll(child, test))];
-}
-
-function toOrdered(one: XmlElement): Ordered {
-  return { [one.tag]: one.children.map(toOrdered), ':@': one.attributes };
-}
-
-function fromOrdered(nodes: readonly Ordered[]): XmlElement[] {
-  return nodes.flatMap((node) => {
-    const tag = Object.keys(node).find((key) => key !== ':@');
-    if (tag === undefined || tag === '#text') return [];
-    const children = orderedSchema.safeParse(node[tag]);
-    return [
-      {
-        tag,
-        attributes: z.record(z.string(), z.string()).catch({}).parse(node[':@']),
-        children: children.success ? fromOrdered(children.data) : [],
-      },
-    ];
-  });
-}
+const onlyElements = (node: XmlElement): XmlElement => ({
+  ...node,
+  children: children(node).map(onlyElements),
+});

@@ -1,7 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
-import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
-import { xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
+import { child, children, element, parseAll, text } from '../../../../src/util/xml.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { type Probe, parseJson, probeOf } from './probe.ts';
 
@@ -58,44 +57,22 @@ async function definitionsOf(probe: Probe): Promise<Pick<HostStorage, 'disks' | 
   }
 }
 
-const parser = new XMLParser({
-  ...xmlParserOptions,
-  ignoreAttributes: false,
-  attributeNamePrefix: '',
-  parseAttributeValue: false,
-  parseTagValue: false,
-  isArray: (name, _path, _isLeaf, isAttribute) => !isAttribute && ['domain', 'pool', 'disk'].includes(name),
-});
-const sourceSchema = z.object({ file: z.string().optional(), pool: z.string().optional() }).catch({});
-const diskSchema = z.object({ device: z.string().default('disk'), source: sourceSchema.default({}) });
-const domainSchema = z.object({
-  name: z.string(),
-  devices: z.object({ disk: z.array(diskSchema) }),
-});
-const poolSchema = z.object({ name: z.string(), target: z.object({ path: z.string().startsWith('/') }) });
-const definitionsSchema = z.object({
-  domain: z.array(z.unknown()).default([]),
-  pool: z.array(z.unknown()).default([]),
-});
-
 /** Reads any number of concatenated domains and pools. Skips those that are invalid or have no disk. */
 export function readDefinitions(xml: string): Pick<HostStorage, 'disks' | 'pools'> {
-  const all = definitionsSchema.parse(parser.parse(xml));
-  const pools = all.pool.flatMap((one) => {
-    const pool = poolSchema.safeParse(one).data;
+  const all = element('all', {}, parseAll(xml));
+  const pools = children(all, 'pool')
+    .map((pool) => ({ name: text(child(pool, 'name')), folder: text(child(pool, 'target', 'path')) }))
     // Pools of disks and logical volumes contain devices, not folders.
-    return pool === undefined || pool.target.path.startsWith('/dev')
-      ? []
-      : [{ name: pool.name, folder: pool.target.path }];
-  });
-  const disks = all.domain.flatMap((one) => {
-    const domain = domainSchema.safeParse(one).data;
-    return (domain?.devices.disk ?? []).flatMap(({ device, source }) => {
+    .filter(({ name, folder }) => name !== '' && folder.startsWith('/') && !folder.startsWith('/dev'));
+  const disks = children(all, 'domain').flatMap((domain) => {
+    const vm = text(child(domain, 'name'));
+    return children(child(domain, 'devices'), 'disk').flatMap((disk) => {
+      const { file, pool } = child(disk, 'source')?.attributes ?? {};
       const folder =
-        source.file === undefined
-          ? pools.find((pool) => pool.name === source.pool)?.folder
-          : folderOf(source.file, domain?.name ?? '');
-      return device !== 'disk' || folder === undefined ? [] : [{ vm: domain?.name ?? '', folder }];
+        file === undefined ? pools.find(({ name }) => name === pool)?.folder : folderOf(file, vm);
+      return vm === '' || (disk.attributes.device ?? 'disk') !== 'disk' || folder === undefined
+        ? []
+        : [{ vm, folder }];
     });
   });
   return { disks, pools };

@@ -1,8 +1,6 @@
-import { XMLParser } from 'fast-xml-parser';
-import { z } from 'zod';
 import type { FenceAgent } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { xmlParserOptions } from '../../../../src/contract/xmlOptions.ts';
+import { attribute, child, children, parseXml, text } from '../../../../src/util/xml.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { isSecretParameter } from '../plan/secretParameters.ts';
 
@@ -10,76 +8,36 @@ import { isSecretParameter } from '../plan/secretParameters.ts';
 const MAX_METADATA = 256 * 1024;
 
 type Parameter = FenceAgent['parameters'][number];
-
-const parser = new XMLParser({
-  ...xmlParserOptions,
-  ignoreAttributes: false,
-  attributeNamePrefix: '',
-  textNodeName: 'text',
-  parseAttributeValue: false,
-  parseTagValue: false,
-  isArray: (name) => ['parameter', 'option'].includes(name),
-});
-
-const text = z.union([z.string(), z.object({ text: z.string() }).transform((value) => value.text)]).catch('');
-const metadataSchema = z.object({
-  'resource-agent': z.object({
-    name: z.string(),
-    shortdesc: z.string().catch(''),
-    parameters: z.object({
-      parameter: z.array(
-        z.object({
-          name: z.string(),
-          required: z.string().optional(),
-          deprecated: z.string().optional(),
-          content: z.object({
-            type: z.string(),
-            default: z.string().optional(),
-            option: z.array(z.object({ value: z.string() })).optional(),
-          }),
-          shortdesc: text,
-        }),
-      ),
-    }),
-  }),
-});
+const types = ['integer', 'boolean', 'select', 'second'] as const;
 
 /** Parameters that Pacemaker or deployment sets, or that are useless in a cluster. */
-const notForForms = new Set([
-  ...[
-    'action',
-    'plug',
-    'port',
-    'nodename',
-    'help',
-    'version',
-    'verbose',
-    'verbose_level',
-    'debug',
-    'debug_file',
-  ],
-  ...['quiet', 'separator', 'plug_separator', 'stonith_status_sleep', 'disable_timeout'],
-]);
+const notForForms = new Set(
+  `action plug port nodename help version verbose verbose_level debug debug_file quiet separator plug_separator
+  stonith_status_sleep disable_timeout`.split(/\s+/),
+);
 
 /** Builds the form of an agent from its metadata. Keeps `plug`, which names the outlet of a host. */
 export function readFenceAgent(xml: string): FenceAgent {
-  const agent = metadataSchema.parse(parser.parse(xml))['resource-agent'];
-  return {
-    name: agent.name,
-    description: agent.shortdesc,
-    parameters: agent.parameters.parameter
-      .filter(({ name, deprecated }) => deprecated !== '1' && (name === 'plug' || !notForForms.has(name)))
-      .map(({ name, required, content, shortdesc }) => ({
+  const agent = parseXml(xml, 'resource-agent');
+  const parameters = children(child(agent, 'parameters'), 'parameter').flatMap((parameter): Parameter[] => {
+    const { name = '', required, deprecated } = parameter.attributes;
+    if (deprecated === '1' || (name !== 'plug' && notForForms.has(name))) return [];
+    const content = child(parameter, 'content');
+    const options = children(content, 'option').map((option) => attribute(option, 'value'));
+    return [
+      {
         name,
-        description: shortdesc,
+        description: text(child(parameter, 'shortdesc')),
         // If `plug` is not set, Pacemaker uses the node name.
         required: required === '1' && name !== 'plug',
         secret: isSecretParameter(name),
-        type: typeOf(content.type),
-        ...(content.default === undefined ? {} : { default: content.default }),
-        ...(content.option === undefined ? {} : { options: content.option.map((option) => option.value) }),
-      })),
-  };
+        type: types.find((type) => type === attribute(content, 'type')) ?? 'string',
+        default: content?.attributes.default,
+        options: options.length === 0 ? undefined : options,
+      },
+    ];
+  });
+  return { name: attribute(agent, 'name'), description: attribute(agent, 'shortdesc'), parameters };
 }
 
 export function requireAgentName(agent: string): void {
@@ -119,17 +77,5 @@ export async function fenceAgentForm(
       },
       { cause: error },
     );
-  }
-}
-
-function typeOf(type: string): Parameter['type'] {
-  switch (type) {
-    case 'integer':
-    case 'boolean':
-    case 'select':
-    case 'second':
-      return type;
-    default:
-      return 'string';
   }
 }

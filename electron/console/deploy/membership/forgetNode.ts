@@ -1,5 +1,5 @@
 import { documentIdPrefix, hostDocuments, isDiskNote } from '../../../../src/contract/cluster/documents.ts';
-import { findAll } from '../cib/xml.ts';
+import { findAll } from '../../../../src/util/xml.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 import { liveCib } from '../plan/inspection.ts';

@@ -1,7 +1,8 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { BlockDevice } from '../../../../src/contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
-import { parseXml, type XmlElement } from '../cib/xml.ts';
+import type { XmlElement } from '../../../../src/util/xml.ts';
+import { parseCib } from '../cib/xml.ts';
 import type { Node } from '../context.ts';
 import type { Distribution } from '../distributions/distribution.ts';
 import { distribution } from '../distributions/families.ts';
@@ -60,5 +61,5 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
 /** Null while Pacemaker does not answer. */
 export async function liveCib(probe: Probe): Promise<XmlElement | null> {
   const answer = await probe.xml('cibadmin', '--query');
-  return answer.code === 0 ? parseXml(answer.stdout) : null;
+  return answer.code === 0 ? parseCib(answer.stdout) : null;
 }

@@ -2,13 +2,12 @@ import type { DeploymentSpec } from '../../../../src/contract/deployment/deploym
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { deviceNamed } from '../../../../src/provision/blockDevices.ts';
+import { MiB } from '../../../../src/util/units.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import type { Inspection } from '../plan/inspection.ts';
 import { type QuorumDiskContent, quorumDiskContent, quorumDiskSource } from '../plan/quorumDisks.ts';
 import { foreignSlots, type PoisonPillContent, poisonPillContent } from '../plan/sbd/poisonPill.ts';
 import { bad, doubtful, good } from './findings.ts';
-
-const MIB = 1024 * 1024;
 
 /** What one host reports about one disk. */
 interface DiskReport {
@@ -40,7 +39,7 @@ export async function checkDevices(
       hosts.map((host) => look(host, source, (probe) => quorumDiskContent(probe, source, wanted), signal)),
     );
     return spec.quorumDisks.kind === 'device'
-      ? judgeDevice(source, `The quorum disk of ${nodeName}`, sights, 32 * MIB)
+      ? judgeDevice(source, `The quorum disk of ${nodeName}`, sights, 32 * MiB)
       : judgeImage(source, nodeName, sights);
   });
   const poisonPills = (spec.fencing.method === 'sbd-disk' ? spec.fencing.devices : []).map(async (device) => {
@@ -48,7 +47,7 @@ export async function checkDevices(
       hosts.map((host) => look(host, device, (probe) => poisonPillContent(probe, device), signal)),
     );
     return [
-      ...judgeDevice(device, 'The poison-pill disk', sights, MIB),
+      ...judgeDevice(device, 'The poison-pill disk', sights, MiB),
       ...sights.slice(0, 1).flatMap((sight) => judgeHeader(device, sight, cluster.nodeNames)),
     ];
   });
@@ -140,8 +139,8 @@ function judgeSight(source: string, what: string, sight: DiskReport, minimum: nu
     return [
       bad('device-unsuitable', `${source} on ${sight.host} cannot be used.`, {
         ...about,
-        cause: sight.readOnly ? 'It is read-only.' : `It has only ${Math.floor(sight.size / MIB)} MiB.`,
-        remedy: `Choose a writable device of at least ${Math.ceil(minimum / MIB)} MiB.`,
+        cause: sight.readOnly ? 'It is read-only.' : `It has only ${Math.floor(sight.size / MiB)} MiB.`,
+        remedy: `Choose a writable device of at least ${Math.ceil(minimum / MiB)} MiB.`,
       }),
     ];
   }

@@ -1,16 +1,16 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
+import { MiB } from '../../../../src/util/units.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
 import { untestedRelease } from '../plan/warnings.ts';
 import { bad, doubtful, good } from './findings.ts';
 
-const MIB = 1024 * 1024;
 /** Space for the packages with some reserve, and the space needed if they are already installed. */
-const ROOM_FOR_PACKAGES = 800 * MIB;
-const ROOM_OTHERWISE = 64 * MIB;
+const ROOM_FOR_PACKAGES = 800 * MiB;
+const ROOM_OTHERWISE = 64 * MiB;
 /** Oldest major version of Node.js that vmcl runs on. */
 const NODE_MAJOR = 18;
 
@@ -96,7 +96,7 @@ export async function checkSpace(probe: Probe, inspection: Inspection): Promise<
     bad('disk-full', `${target} on ${host} is too full.`, {
       host,
       subject: target,
-      cause: `${Math.floor(available / MIB)} MiB are free, ${Math.ceil(needed / MIB)} MiB are needed.`,
+      cause: `${Math.floor(available / MiB)} MiB are free, ${Math.ceil(needed / MiB)} MiB are needed.`,
       remedy: 'Free space on this file system.',
     }),
   );

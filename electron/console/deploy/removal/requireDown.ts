@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { findAll } from '../cib/xml.ts';
+import { findAll } from '../../../../src/util/xml.ts';
 import type { Node } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 import { monitor } from '../plan/engine/engine.ts';

@@ -1,6 +1,6 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { wantedConfiguration } from '../cib/cib.ts';
-import { parseXml, toXml } from '../cib/xml.ts';
+import { parseCib, toXml } from '../cib/xml.ts';
 import { debian } from '../distributions/debian.ts';
 import type { Design } from '../plan/design.ts';
 import { filesOf, manifestOf } from '../plan/files.ts';
@@ -47,7 +47,7 @@ export function deployedCluster(
       devices: [],
       dispatch: { keys: { client: key(nodeName), host: key(nodeName) }, rootLocked: false },
       watchdogs: { devices: ['/dev/watchdog'], driver: null },
-      cib: parseXml(live),
+      cib: parseCib(live),
     };
   });
   const [leader] = inspections;

@@ -1,5 +1,5 @@
 import ssh2 from 'ssh2';
-import { giveUpAfter } from '../giveUpAfter.ts';
+import { timeLimit } from '../../../../src/util/time.ts';
 
 /**
  * Milliseconds for listing the agent's keys. An agent that hangs must not prevent the other login methods.
@@ -9,9 +9,9 @@ const LIST_TIMEOUT = 5_000;
 /** The agent's keys in its own order. Rejects if the agent cannot be reached or does not answer. */
 export function agentKeys(agent: ssh2.BaseAgent): Promise<ssh2.ParsedKey[]> {
   return new Promise((resolve, reject) => {
-    const stopTimer = giveUpAfter(LIST_TIMEOUT, () => reject(new Error('The SSH agent does not answer.')));
+    const limit = timeLimit(LIST_TIMEOUT, () => reject(new Error('The SSH agent does not answer.')));
     agent.getIdentities((error, keys) => {
-      stopTimer();
+      limit.cancel();
       if (error != null) reject(error);
       else resolve((keys ?? []) as ssh2.ParsedKey[]);
     });

@@ -2,8 +2,8 @@ import { constants } from 'node:os';
 import type { Logger } from 'pino';
 import type ssh2 from 'ssh2';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { timeLimit } from '../../../../src/util/time.ts';
 import { cancelled, tooSlow } from '../errors.ts';
-import { giveUpAfter } from '../giveUpAfter.ts';
 import type { ExecOptions } from '../remoteHost.ts';
 import { onExit, openChannel } from './channel.ts';
 import { Collector } from './collector.ts';
@@ -68,7 +68,7 @@ class Execution {
   readonly #timeoutMs: number;
   readonly #out: Collector;
   readonly #err: Collector;
-  readonly #stopTimer: () => void;
+  readonly #limit: { cancel(): void };
   #resolve: (result: RawResult) => void = () => undefined;
   #reject: (error: unknown) => void = () => undefined;
   #exit: number | null = null;
@@ -97,7 +97,7 @@ class Execution {
     this.#err = new Collector(new StartFilter(line.marker, line), limit, (text) =>
       options.onLine?.(text, 'stderr'),
     );
-    this.#stopTimer = giveUpAfter(this.#timeoutMs, this.#onTimeout);
+    this.#limit = timeLimit(this.#timeoutMs, this.#onTimeout);
     options.signal?.addEventListener('abort', this.#onAbort);
     context.lost.addEventListener('abort', this.#onLost);
     this.#listen();
@@ -177,7 +177,7 @@ class Execution {
   #settle(finish: () => void): void {
     if (this.#settled) return;
     this.#settled = true;
-    this.#stopTimer();
+    this.#limit.cancel();
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
     this.#context.lost.removeEventListener('abort', this.#onLost);
     finish();

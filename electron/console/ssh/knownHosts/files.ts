@@ -3,6 +3,7 @@ import { mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { limits } from '../../../../src/contract/limits.ts';
+import { oneAtATime } from '../../../../src/util/queue.ts';
 import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
 import {
@@ -34,7 +35,7 @@ async function readIfPresent(file: string): Promise<string> {
 }
 
 /** Appends run one after the other, so that each sees whether the last one ended the line. */
-let appending: Promise<unknown> = Promise.resolve();
+const inTurn = oneAtATime();
 
 /**
  * Appends a host key in a single O_APPEND write, which cannot be interleaved with those of other programs
@@ -50,9 +51,7 @@ export function appendKnownHost(
   const salt = randomBytes(20);
   const written = options.hashed ? `|1|${salt.toString('base64')}|${hashName(name, salt)}` : name;
   const line = `${written} ${typeOfKey(key)} ${key.toString('base64')}\n`;
-  const appended = appending.then(() => appendLine(file, line));
-  appending = appended.catch(() => undefined); // the caller gets the error; the next append is independent
-  return appended;
+  return inTurn(() => appendLine(file, line));
 }
 
 async function appendLine(file: string, line: string): Promise<void> {

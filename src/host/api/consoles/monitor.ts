@@ -1,4 +1,5 @@
 import type { HostStatus, SectionName, Sections } from '../../../contract/host-api/hostState.ts';
+import { pause } from '../../../util/time.ts';
 import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
@@ -6,7 +7,6 @@ import { folderLocksFile } from '../../run-files/folderLocks.ts';
 import { isStartingVms } from '../../run-files/starting.ts';
 import { collectEvents } from '../../sync/collectEvents.ts';
 import { mkdir, watchFolder } from '../../util/files.ts';
-import { pause } from '../../util/patience.ts';
 import type { SectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
 import { Refresher } from './refresher.ts';

@@ -1,8 +1,8 @@
+import pLimit, { type LimitFunction } from 'p-limit';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallName } from '../../../contract/host-api/hostProtocol.ts';
 import { limits } from '../../../contract/limits.ts';
 import type { Host } from '../../host.ts';
-import { AtOnce } from '../../util/atOnce.ts';
 import type { Handler } from '../register.ts';
 
 /**
@@ -16,7 +16,7 @@ const readCalls: ReadonlySet<HostCallName> = new Set([
 ]);
 
 /** One for all connections to a host, since an account can open any number of them. */
-const turns = new WeakMap<Host, AtOnce>();
+const turns = new WeakMap<Host, LimitFunction>();
 
 /**
  * A handler that refuses if the call could change something. Other calls take turns, so that they leave the agent time
@@ -26,11 +26,11 @@ export function readOnlyHandler<P, R>(host: Host, name: HostCallName, handler: H
   if (!readCalls.has(name)) return () => Promise.reject(new MinimeError(onlyLooks));
   // Costs nothing, and a console without an answer to it takes the host program for broken.
   if (name === 'hello') return handler;
-  const turn = turns.get(host) ?? new AtOnce(limits.readOnlyCallsAtOnce.value);
+  const turn = turns.get(host) ?? pLimit(limits.readOnlyCallsAtOnce.value);
   turns.set(host, turn);
   return (params, context) =>
-    turn.waiting < limits.readOnlyCallsWaiting.value
-      ? turn.run(() => handler(params, context))
+    turn.pendingCount < limits.readOnlyCallsWaiting.value
+      ? turn(() => handler(params, context))
       : Promise.reject(new MinimeError(tooMany));
 }
 

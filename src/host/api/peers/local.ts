@@ -3,9 +3,9 @@ import type {
   DispatchCallParams,
   DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import type { PeerCallOptions } from '../../ports/peers.ts';
-import { withinClock } from '../../util/withinClock.ts';
 import { dispatchHandlers } from './handlers.ts';
 
 /** Calls this host itself, within this process, as another host would call it. */
@@ -16,10 +16,8 @@ export async function callLocally<K extends DispatchCallName>(
   { timeoutMs }: PeerCallOptions,
 ): Promise<DispatchCallResult<K>> {
   const answer = dispatchHandlers(host, await nodeNameOf(host))[name](params);
-  return await withinClock(
-    host.clock,
-    answer,
-    timeoutMs,
-    `${name} has not ended within ${timeoutMs / 1000} s.`,
-  );
+  return await withTimeout(answer, timeoutMs, {
+    clock: host.clock,
+    message: `${name} has not ended within ${timeoutMs / 1000} s.`,
+  });
 }

@@ -1,6 +1,7 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { FailoverSection } from '../../../contract/host-api/hostState.ts';
 import { newerRemedy } from '../../../contract/stored/stored.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { ownOnly, readMoved } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
@@ -8,7 +9,6 @@ import { readActivity } from '../../run-files/activity.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { withTimeout } from '../../util/patience.ts';
 
 const answerMs = 5000;
 
@@ -36,9 +36,9 @@ async function readMovedAway(
   if (config === undefined) return { problems: [] };
   const { nodeName } = config;
   try {
-    const disk = await withTimeout(host.clock, answerMs, diskOf(host, nodeName));
+    const disk = await withTimeout(diskOf(host, nodeName), answerMs, { clock: host.clock });
     if (disk === undefined) return { problems: [] };
-    const found = await withTimeout(host.clock, answerMs, readMoved(disk));
+    const found = await withTimeout(readMoved(disk), answerMs, { clock: host.clock });
     if (found.state === 'good') {
       const own = ownOnly(found.value);
       return { vms: own.map(({ uuid, name, to, at }) => ({ uuid, name, to, at })), problems: [] };

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { QuorumDisksSection, StoredDefinition } from '../../../contract/host-api/hostState.ts';
+import { storageHangs, withTimeout } from '../../../util/time.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { MountedDisk } from '../../ports/quorumDisks.ts';
 import { DefinitionStore, type Stored } from '../../quorum-disk/store.ts';
@@ -9,7 +10,6 @@ import { readLastSync } from '../../quorum-disk/syncMark.ts';
 import { readSyncState } from '../../run-files/syncProgress.ts';
 import { readdir, stat } from '../../util/files.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { within } from '../../util/within.ts';
 import { diskProblems } from './diskProblems.ts';
 
 type DiskState = QuorumDisksSection['disks'][number];
@@ -81,7 +81,10 @@ export class QuorumDisksReader {
     const problems: Finding[] = [];
     try {
       const waited = `The quorum disk of ${disk.home} does not answer.`;
-      this.#known.set(disk.home, await within(this.#ask(disk), answerTimeoutMs, waited));
+      this.#known.set(
+        disk.home,
+        await withTimeout(this.#ask(disk), answerTimeoutMs, { message: waited, remedy: storageHangs }),
+      );
     } catch (error) {
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       problems.push(findingOf(error, { id: 'quorum-disk-no-answer', severity: 'error', host: disk.home }));

@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { settle } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import type { VmContent, VmRecord } from '../../ports/hypervisor.ts';
-import { within } from '../../util/within.ts';
 import { exclusivelyOr } from '../exclusively.ts';
 import type { Progress } from '../progress.ts';
 import { vmToBackUp } from '../sources/hypervisorVms.ts';
@@ -74,7 +74,7 @@ export async function backUp(
       } finally {
         // Does nothing once the point is published. If the repository hangs, the next run removes the
         // unfinished point.
-        await within(writer.abandon(), settleMs, '').catch(() => undefined);
+        await settle(writer.abandon(), settleMs);
       }
     };
     const { atOnce, signal } = options;
@@ -209,7 +209,7 @@ class Backup {
         await job.end();
       } finally {
         // Copying now closes the new image, unless the repository hangs.
-        await within(copying, settleMs, '').catch(() => undefined);
+        await settle(copying, settleMs);
       }
     }
     return [content, await finishing];

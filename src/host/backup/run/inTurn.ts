@@ -1,7 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { settle } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { within } from '../../util/within.ts';
 import { sha256 } from '../targets/repository/points/manifest.ts';
 import type { Repository } from '../targets/repository/repository.ts';
 
@@ -61,11 +61,10 @@ export async function inTurn<T>(
   } finally {
     over.abort();
     // If the repository hangs, the place in the queue expires.
-    await within(
+    await settle(
       renewing.then(() => Promise.all([repository.endTurn(vm, writer), repository.endTurn(vm)])),
       settleMs,
-      '',
-    ).catch(() => undefined);
+    );
   }
 }
 
@@ -91,7 +90,7 @@ async function untilAlone(
     }
     for (const dead of others) await repository.endTurn(vm, dead.writer);
   } catch (error) {
-    await within(repository.endTurn(vm, writer), settleMs, '').catch(() => undefined);
+    await settle(repository.endTurn(vm, writer), settleMs);
     throw error;
   }
 }

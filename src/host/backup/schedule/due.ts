@@ -7,6 +7,7 @@ import type {
   VmBackup,
 } from '../../../contract/backups/backup.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
+import { minuteMs } from '../../../util/units.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
 import { lastDue, mayBegin, nextDue } from './schedule.ts';
 
@@ -42,7 +43,6 @@ export interface Due {
   vm: BackedUpVm;
 }
 
-const minuteMs = 60_000;
 /** A backup may be this late: it may have to wait for those of other VMs, or for a host that was off. */
 const graceMs = 6 * 60 * minuteMs;
 const verifyEveryMs = 7 * 24 * 60 * minuteMs;

@@ -1,10 +1,10 @@
 import type { BackupSettings } from '../../../contract/backups/backup.ts';
 import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { coalesce } from '../../../util/queue.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { backupsDisplay, type ShownBackups, tasksLeft } from '../../run-files/backupStatus.ts';
 import type { ShownFile } from '../../run-files/statusFile.ts';
-import { coalesce } from '../../util/nextTurn.ts';
 import { DeletedVms } from './deletedVms.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
 import { BackupMemory } from './memory.ts';

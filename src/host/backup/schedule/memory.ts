@@ -9,11 +9,11 @@ import {
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
 import { type ErrorInfo, errorInfoSchema } from '../../../contract/errors.ts';
 import type { NewerError } from '../../../contract/stored/stored.ts';
+import { coalesce } from '../../../util/queue.ts';
 import type { Host } from '../../host.ts';
 import { mkdir } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
-import { coalesce } from '../../util/nextTurn.ts';
 import { newerFile, writeStored } from '../../util/storedFile.ts';
 import type { Known } from './due.ts';
 import { noteUse } from './use.ts';

@@ -1,6 +1,7 @@
 import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { firstOf } from '../../../util/words.ts';
 
 /** Failed backups are retried, so admins are notified only after this many failures. */
 const toleratedFailures = 3;
@@ -46,11 +47,8 @@ export function backupProblems(
 const errorOf = (vms: readonly VmBackup[]): VmBackup['error'] =>
   vms.find((vm) => vm.error !== undefined)?.error;
 
-function namesOf(vms: readonly VmBackup[]): string {
-  const names = [...new Set(vms.map(({ name }) => name))];
-  const more = names.length > namedVms ? ` and ${names.length - namedVms} more` : '';
-  return `${names.slice(0, namedVms).join(', ')}${more}`;
-}
+const namesOf = (vms: readonly VmBackup[]): string =>
+  firstOf([...new Set(vms.map(({ name }) => name))], namedVms);
 
 function notBackedUp(host: string, vms: readonly VmBackup[]): Finding[] {
   if (vms.length === 0) return [];

@@ -1,6 +1,6 @@
 import type { RepositoryUse } from '../../../contract/backups/backup.ts';
+import { dayMs } from '../../../util/units.ts';
 
-const dayMs = 86_400_000;
 const keptDays = 30;
 /** Weekly restore points come and go in this time. */
 const measuredMs = 14 * dayMs;

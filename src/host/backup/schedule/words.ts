@@ -1,9 +1,7 @@
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { size } from '../../../util/words.ts';
 
-const mib = 2 ** 20;
-const size = (bytes: number): string =>
-  bytes < 10_000 * mib ? `${(bytes / mib).toFixed(1)} MiB` : `${(bytes / 1024 / mib).toFixed(1)} GiB`;
 const points = (count: number): string => `${count} restore ${count === 1 ? 'point' : 'points'}`;
 
 /** The result of a task as text; the functions below do the same for other tasks. */

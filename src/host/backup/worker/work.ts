@@ -1,3 +1,4 @@
+import pMap from 'p-map';
 import type { Retention } from '../../../contract/backups/backup.ts';
 import type {
   BackupWorkName,
@@ -12,7 +13,6 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
-import { mapAtOnce } from '../../util/atOnce.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { planReplacement, restoreAsNew, restoreDisks } from '../restore/kvm/restore.ts';
@@ -144,7 +144,7 @@ export function workers(platform: Platform): Workers {
       const last = good.at(-1);
       return {
         ...(last === undefined ? {} : { name: last.manifest.vm.name }),
-        points: await mapAtOnce(good, limits.pointsAtOnce.value, (point) => viewOf(point, uses)),
+        points: await pMap(good, (point) => viewOf(point, uses), { concurrency: limits.pointsAtOnce.value }),
         damaged: bad.map(({ name, problem }) => ({ name, at: timeOf(name), problem })),
       };
     },

@@ -1,6 +1,7 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { oneAtATime } from '../../../util/queue.ts';
+import { pause } from '../../../util/time.ts';
 import { clearStrays, type HeldVm } from '../../stale-copies/otherCopies.ts';
-import { pause } from '../../util/patience.ts';
 import { type BoardVm, homeOf, homesToHandOver, isToStart, runsSomewhere } from '../model/board.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { notHandedOver } from '../model/problems.ts';
@@ -35,7 +36,7 @@ export class Handover {
   readonly #items = new Set<Item>();
   readonly #underWay = new Set<Promise<void>>();
   /** Chains the writes, so that only one at a time changes the list of moved VMs. */
-  #removing: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
   /** VMs that run and are on the disk of the host that runs them. Other hosts may still have them defined. */
   #handed: { state: RoundState; vm: BoardVm }[] = [];
   /** VMs that run at home after a start elsewhere failed or was cut off. */
@@ -169,10 +170,9 @@ export class Handover {
       for (const home of homes) report(state, notHandedOver(vm.name, home, host, reasonOf(error)));
       return false;
     }
-    const removed = this.#removing.then(() =>
+    const removed = this.#inTurn(() =>
       Promise.all(homes.map((home) => this.#remove(state, vm, { home, host, belongsTo }))),
     );
-    this.#removing = removed.catch(() => undefined);
     return (await removed).every((done) => done);
   }
 

@@ -1,5 +1,5 @@
+import { pause } from '../../../util/time.ts';
 import type { HeldVm } from '../../stale-copies/otherCopies.ts';
-import { pause } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
 const tellMs = 10_000;

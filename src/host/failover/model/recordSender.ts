@@ -1,7 +1,8 @@
 import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
+import { pause, withTimeout } from '../../../util/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Peers } from '../../ports/peers.ts';
-import { Bell, pause, withTimeout } from '../../util/patience.ts';
+import { Wakeup } from '../../util/wakeup.ts';
 
 const leastMs = 1000;
 const timeoutMs = 5000;
@@ -21,7 +22,7 @@ export interface RecordSenderOptions {
  */
 export class RecordSender {
   readonly #options: RecordSenderOptions;
-  readonly #bells = new Map<string, Bell>();
+  readonly #bells = new Map<string, Wakeup>();
   #latest: FailoverRecord | undefined;
   #closing = false;
   readonly #tasks: Promise<void>[] = [];
@@ -38,7 +39,7 @@ export class RecordSender {
         bell.ring();
         continue;
       }
-      const fresh = new Bell();
+      const fresh = new Wakeup();
       this.#bells.set(host, fresh);
       this.#tasks.push(this.#serve(host, fresh));
     }
@@ -51,7 +52,7 @@ export class RecordSender {
     await Promise.all(this.#tasks);
   }
 
-  async #serve(host: string, bell: Bell): Promise<void> {
+  async #serve(host: string, bell: Wakeup): Promise<void> {
     const { clock } = this.#options;
     let sent: FailoverRecord | undefined;
     for (;;) {
@@ -75,7 +76,7 @@ export class RecordSender {
     try {
       const sending =
         host === self ? save(record) : peers.call(host, 'failover.record', { record }, { timeoutMs });
-      await withTimeout(clock, timeoutMs + 1000, Promise.resolve(sending));
+      await withTimeout(Promise.resolve(sending), timeoutMs + 1000, { clock });
       return true;
     } catch {
       return false;

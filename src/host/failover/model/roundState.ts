@@ -5,7 +5,7 @@ import type { Plan } from '../../../contract/cluster/plan.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostLoss } from '../../../contract/host-api/survey.ts';
-import { Bell } from '../../util/patience.ts';
+import { Wakeup } from '../../util/wakeup.ts';
 import { isWaiting } from './again.ts';
 import type { BoardVm } from './board.ts';
 import type { PastStarts } from './deaths.ts';
@@ -22,7 +22,7 @@ export interface RoundState {
   readonly atHome: boolean;
   policy: Policy;
   readonly notes: Notes;
-  readonly bell: Bell;
+  readonly bell: Wakeup;
   readonly owners: FailoverRecord['owners'];
   readonly begunAt: number;
   /** When this owner began to work. Like `surveyed.at` and `lookedAt`, by the clock that is never set. */
@@ -96,7 +96,7 @@ export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginn
       onProblem: (finding) => report(state, finding),
       onSolved: (finding) => clear(state, finding),
     }),
-    bell: new Bell(),
+    bell: new Wakeup(),
     boardedAt: world.clock.elapsed(),
     losses: new Map(),
     vms: [],

@@ -1,5 +1,5 @@
+import { pause } from '../../../util/time.ts';
 import { survey } from '../../survey/survey.ts';
-import { pause } from '../../util/patience.ts';
 import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
 import { apply } from './apply.ts';

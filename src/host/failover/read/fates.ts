@@ -1,11 +1,11 @@
 import type { Heard } from '../../../contract/cluster/heartbeats.ts';
 import type { HostFate, HostLoss } from '../../../contract/host-api/survey.ts';
+import { withTimeout } from '../../../util/time.ts';
 import type { Host } from '../../host.ts';
 import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { onlineMembers } from '../../survey/members.ts';
 import { trustedRunRecord } from '../../sync/run-record/noteRunning.ts';
-import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld, Fate, FateQuestion } from '../model/deps.ts';
 import { witnessOf } from './witness.ts';
 
@@ -131,7 +131,9 @@ export class Fates {
     const timeoutMs = loss.state === 'member' ? memberMs : hostMs;
     const [answer, reports] = await Promise.all([
       asks.host
-        ? withTimeout(clock, timeoutMs, peers.call(host, 'survey', {}, { timeoutMs })).catch(() => undefined)
+        ? withTimeout(peers.call(host, 'survey', {}, { timeoutMs }), timeoutMs, { clock }).catch(
+            () => undefined,
+          )
         : undefined,
       asks.members || loss.state === 'left' || (loss.state !== 'member' && record === undefined)
         ? this.#askMembers(host)
@@ -154,7 +156,7 @@ export class Fates {
     const members = await onlineMembers(engine);
     const answers = await Promise.allSettled(
       members.map((name) =>
-        withTimeout(clock, memberMs, peers.call(name, 'host.fate', { host }, { timeoutMs: memberMs })),
+        withTimeout(peers.call(name, 'host.fate', { host }, { timeoutMs: memberMs }), memberMs, { clock }),
       ),
     );
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));

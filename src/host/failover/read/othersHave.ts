@@ -1,7 +1,7 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
+import { pause } from '../../../util/time.ts';
 import { survey } from '../../survey/survey.ts';
-import { pause } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { waitingForOthers } from '../model/problems.ts';
 

@@ -1,9 +1,9 @@
 import { type FailoverRecord, nextStamp, type StartAttempt } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { compareVersions, versionOf } from '../../history/store.ts';
 import type { JournalState } from '../../quorum-disk/replay.ts';
 import { onlineMembers } from '../../survey/members.ts';
-import { withTimeout } from '../../util/patience.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import type { HomeContents } from '../read/readHome.ts';
@@ -80,7 +80,9 @@ export async function sendFinalRecord(
     members
       .filter((host) => host !== self)
       .map((host) =>
-        withTimeout(clock, timeoutMs + 1000, peers.call(host, 'failover.record', { record }, { timeoutMs })),
+        withTimeout(peers.call(host, 'failover.record', { record }, { timeoutMs }), timeoutMs + 1000, {
+          clock,
+        }),
       ),
   );
 }
@@ -129,7 +131,7 @@ async function recordsElsewhere(
 ): Promise<FailoverRecord[]> {
   const answers = await Promise.allSettled(
     hosts.map((host) =>
-      withTimeout(clock, timeoutMs + 1000, peers.call(host, 'failover.get', { id }, { timeoutMs })),
+      withTimeout(peers.call(host, 'failover.get', { id }, { timeoutMs }), timeoutMs + 1000, { clock }),
     ),
   );
   return answers

@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { pause } from '../../../util/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ClusterEngine } from '../../ports/clusterEngine.ts';
-import { pause } from '../../util/patience.ts';
 
 const documentName = 'failover-lock';
 const lockSchema = z.object({

@@ -1,7 +1,7 @@
 import type { Finding } from '../../../contract/finding.ts';
+import { pause } from '../../../util/time.ts';
 import { begunMessage } from '../../notify/message.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
-import { pause } from '../../util/patience.ts';
 import { isWaiting } from '../model/again.ts';
 import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
 import { pastStarts } from '../model/deaths.ts';

@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { pause } from '../../util/patience.ts';
+import { pause } from '../../../util/time.ts';
 import { waitingForOwner } from '../model/problems.ts';
 import { clear, type RoundState, report } from '../model/roundState.ts';
 import { takeClusterLock } from './clusterLock.ts';

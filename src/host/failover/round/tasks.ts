@@ -1,5 +1,5 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
-import { pause } from '../../util/patience.ts';
+import { pause } from '../../../util/time.ts';
 import { type RoundState, report } from '../model/roundState.ts';
 
 /** How long to wait for starts in progress when the failover is stopped. */

@@ -1,4 +1,4 @@
-import { pause } from '../../util/patience.ts';
+import { pause } from '../../../util/time.ts';
 import type { RoundState } from '../model/roundState.ts';
 import { agentsToAsk, type TierReadiness } from './schedule.ts';
 

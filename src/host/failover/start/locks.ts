@@ -1,4 +1,4 @@
-import { pause } from '../../util/patience.ts';
+import { pause } from '../../../util/time.ts';
 import { tryLater } from '../model/again.ts';
 import { type BoardVm, type DiskLock, waitsForLock } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';

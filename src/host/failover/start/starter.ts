@@ -1,8 +1,8 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { StartOutcome } from '../../../contract/vm/startOutcome.ts';
+import { withTimeout } from '../../../util/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Peers } from '../../ports/peers.ts';
-import { withTimeout } from '../../util/patience.ts';
 
 /**
  * The other host gives up by itself when the start times out. It then needs this long to check the VM and
@@ -33,7 +33,7 @@ export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Pr
   try {
     const params = { home, belongsTo, definition: definition.toString('base64'), timeoutS, until };
     const asked = peers.call(host, 'vm.start', params, { timeoutMs, signal: dead });
-    return await Promise.race([withTimeout(clock, timeoutMs + 1000, asked), untilDead(dead)]);
+    return await Promise.race([withTimeout(asked, timeoutMs + 1000, { clock }), untilDead(dead)]);
   } catch (error) {
     if (dead.aborted) return { outcome: 'unknown', reason: `${host} died.` };
     const { kind, message, cause } = toErrorInfo(error, { host });

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cablesOf } from '../../../contract/cluster/heartbeats.ts';
+import { pause } from '../../../util/time.ts';
 import type { Host } from '../../host.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { pause } from '../../util/patience.ts';
 import { libvirtPaths } from '../libvirt/paths.ts';
 import { namesInMemory } from '../libvirt/processes/processes.ts';
 import { viewFolders } from './linuxHeartbeats.ts';

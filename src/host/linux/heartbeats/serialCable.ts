@@ -11,9 +11,9 @@ import {
 import { basename, join } from 'node:path';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { portSettings, serialPorts } from '../../../provision/serialPorts.ts';
+import { pause } from '../../../util/time.ts';
 import { systemClock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { pause } from '../../util/patience.ts';
 import { lineOf, longestLine, type Signer, textIn } from './cableLine.ts';
 import { monotonicMs, type View } from './view.ts';
 

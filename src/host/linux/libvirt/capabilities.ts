@@ -1,5 +1,5 @@
+import { attribute, child, children, parseXml, text } from '../../../util/xml.ts';
 import type { HypervisorFacts } from '../../ports/hypervisor.ts';
-import { attribute, child, children, parseXml, text } from '../../util/xml.ts';
 
 /** What `virsh capabilities` reports about this host's own architecture. */
 export function parseCapabilities(xml: string): Omit<HypervisorFacts, 'networks'> {

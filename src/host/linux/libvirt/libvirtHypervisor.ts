@@ -1,21 +1,21 @@
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import type { PassedDevice } from '../../../contract/vm/passedDevice.ts';
 import { systemClock } from '../../ports/clock.ts';
-import {
-  type DefineOptions,
-  type DiskLayer,
-  type Hypervisor,
-  type HypervisorEvent,
-  type HypervisorFacts,
-  type MigrationOptions,
-  type PullOptions,
-  type VmContent,
-  type VmRecord,
-  type VmUsage,
+import type {
+  DefineOptions,
+  DiskLayer,
+  Hypervisor,
+  HypervisorEvent,
+  HypervisorFacts,
+  MigrationOptions,
+  PullOptions,
+  VmContent,
+  VmRecord,
+  VmUsage,
 } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
-import { Part } from '../../util/cachedValue.ts';
+import { CachedValue } from '../../util/cachedValue.ts';
 import { parseCapabilities } from './capabilities.ts';
 import { noteDamage } from './definitions/damageNote.ts';
 import { hasDefinitionFile } from './definitions/definitions.ts';
@@ -66,8 +66,8 @@ export class LibvirtHypervisor implements Hypervisor {
   readonly #migration: Migration;
   readonly #usage = new UsageReader();
   readonly #devices = new DevicePlacer();
-  readonly #listing: Part<Map<string, Listed>>;
-  readonly #facts: Part<HypervisorFacts>;
+  readonly #listing: CachedValue<Map<string, Listed>>;
+  readonly #facts: CachedValue<HypervisorFacts>;
   readonly #watch: LibvirtWatch;
 
   /** Instances with the same `known` share what one of them learns from events. */
@@ -92,11 +92,11 @@ export class LibvirtHypervisor implements Hypervisor {
       reach: reachByTcp,
     });
     this.#lifecycle = new Lifecycle(runner, this.#virsh, runFolder, nvram);
-    this.#listing = new Part(() => readListing(this.#virsh, () => this.processes()), {
+    this.#listing = new CachedValue(() => readListing(this.#virsh, () => this.processes()), {
       maximumAgeMs: listingValidMs,
       stamp: () => String(known.changes),
     });
-    this.#facts = new Part(() => this.#readFacts(), {
+    this.#facts = new CachedValue(() => this.#readFacts(), {
       maximumAgeMs: factsValidMs,
       stamp: () => namesInMemory(libvirtPaths.activeNetworks).join('/'),
     });

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
-import { attributesOf, childrenOf, type Element, parseElements } from '../../backup/restore/kvm/elements.ts';
+import { child, children, parseXml, text } from '../../../util/xml.ts';
 import { withExplainedErrors } from '../../backup/targets/repository/trouble.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { withoutLinks } from '../../util/unfollowing.ts';
@@ -11,13 +11,10 @@ import { numberOf } from './state-files/swtpmOwner.ts';
 
 /** The user that QEMU runs as for this VM: the one in its `<seclabel model='dac'>`, otherwise libvirt's default. */
 export async function userOf(runner: Runner, xml: string): Promise<Owner> {
-  const seclabel = childrenOf(parseElements(xml), 'domain')?.find(
-    (each) =>
-      'seclabel' in each && attributesOf(each).model === 'dac' && attributesOf(each).type === 'static',
+  const seclabel = children(parseXml(xml, 'domain'), 'seclabel').find(
+    ({ attributes }) => attributes.model === 'dac' && attributes.type === 'static',
   );
-  const [label] = childrenOf((seclabel?.seclabel ?? []) as Element[], 'label') ?? [];
-  const text = label?.['#text'];
-  const [user, group] = typeof text === 'string' ? text.split(':') : [];
+  const [user, group] = text(child(seclabel, 'label')).split(':');
   const usual = await qemuOwner();
   if (user === undefined || group === undefined) return usual;
   return {

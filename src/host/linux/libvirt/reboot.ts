@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
+import { pause, withTimeout } from '../../../util/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { pause, withTimeout } from '../../util/patience.ts';
 import type { Virsh } from './virsh.ts';
 
 /** By then virsh is connected, also on a busy host. */
@@ -33,7 +33,7 @@ export async function rebootVm(
   try {
     await pause(clock, connectedMs, { woken: following });
     await virsh.run(['reboot', id]);
-    await withTimeout(clock, withinMs + graceMs, events.ended);
+    await withTimeout(events.ended, withinMs + graceMs, { clock });
   } finally {
     events.stop();
   }

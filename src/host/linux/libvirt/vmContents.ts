@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { PassedDevice } from '../../../contract/vm/passedDevice.ts';
+import { storageHangs, withTimeout } from '../../../util/time.ts';
 import { type Snapshot, unknownSpec, type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
-import { within } from '../../util/within.ts';
 import { hashContent, readContent, stampOf } from './definitions/content.ts';
 import { type Definition, errorText, readDefinitions } from './definitions/definitions.ts';
 import { keyOf } from './definitions/domainDevices.ts';
@@ -65,7 +65,10 @@ export class VmContents {
   /** VMs that may have snapshots, by name or uuid. Undefined if that is not known. */
   async snapshotOwners(): Promise<ReadonlySet<string> | undefined> {
     if (this.#hanging.size > 0) return undefined;
-    return await within(this.#options.snapshots.owners(), stateFilesMs, silent).catch(() => undefined);
+    return await withTimeout(this.#options.snapshots.owners(), stateFilesMs, {
+      message: silent,
+      remedy: storageHangs,
+    }).catch(() => undefined);
   }
 
   /**
@@ -95,7 +98,7 @@ export class VmContents {
     }
     const hash = this.#hash(uuid, definition, owners);
     try {
-      return await within(hash, stateFilesMs, silent);
+      return await withTimeout(hash, stateFilesMs, { message: silent, remedy: storageHangs });
     } catch (error) {
       if (error instanceof MinimeError && error.kind === 'timeout') {
         hanging.add(uuid);

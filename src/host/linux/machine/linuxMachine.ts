@@ -9,7 +9,7 @@ import { blockDevices } from '../../../provision/blockDevices.ts';
 import { nfsMountOf } from '../../../provision/nfs.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../ports/machine.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { Part } from '../../util/cachedValue.ts';
+import { CachedValue } from '../../util/cachedValue.ts';
 import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
@@ -61,17 +61,17 @@ const bootedFile = '/run/minime/booted';
 export class LinuxMachine implements Machine {
   readonly #runner: Runner;
   readonly #bootedFile: string;
-  readonly #addresses: Part<Address[]>;
-  readonly #cards: Part<{ bridges: string[]; cards: string[] }>;
+  readonly #addresses: CachedValue<Address[]>;
+  readonly #cards: CachedValue<{ bridges: string[]; cards: string[] }>;
 
   constructor(runner: Runner, bootedPath: string = bootedFile) {
     this.#runner = runner;
     this.#bootedFile = bootedPath;
-    this.#addresses = new Part(() => this.#readAddresses(), {
+    this.#addresses = new CachedValue(() => this.#readAddresses(), {
       maximumAgeMs: networkValidMs,
       stamp: () => JSON.stringify(networkInterfaces()),
     });
-    this.#cards = new Part(() => this.#readCards(), {
+    this.#cards = new CachedValue(() => this.#readCards(), {
       maximumAgeMs: networkValidMs,
       stamp: () => readdirSync('/sys/class/net').join('/'),
     });

@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { timeLimit } from '../../../util/time.ts';
 import type { Messenger } from '../../ports/messenger.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { timeLimit } from '../../util/timeLimit.ts';
 import { formatMail } from './formatMail.ts';
 import { refusalReason } from './refusalReason.ts';
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { timeLimit } from '../../../util/time.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { timeLimit } from '../../util/timeLimit.ts';
 import { asQemu } from '../libvirt/processes/asQemu.ts';
 
 /** Slower storage would be no use to a VM. */

@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { EngineTrouble } from '../../ports/clusterEngine.ts';
-import type { Part } from '../../util/cachedValue.ts';
+import type { CachedValue } from '../../util/cachedValue.ts';
 import { CorosyncConfError, parseCorosyncConf } from './corosync/corosyncConf.ts';
 
 /** Undefined if the file is invalid. The error is added to `trouble`. */
@@ -22,7 +22,7 @@ export function parseConf(
  * remain.
  */
 export async function answer<T>(
-  part: Part<T>,
+  part: CachedValue<T>,
   name: EngineTrouble['part'],
   trouble: EngineTrouble[],
 ): Promise<T | undefined> {
@@ -35,7 +35,7 @@ export async function answer<T>(
 }
 
 /** False if Pacemaker is stopped or has just started. Any other error is added to `trouble`. */
-export async function hasAnswer(cib: Part<string>, trouble: EngineTrouble[]): Promise<boolean> {
+export async function hasAnswer(cib: CachedValue<string>, trouble: EngineTrouble[]): Promise<boolean> {
   try {
     await cib.get();
     return true;
@@ -47,7 +47,7 @@ export async function hasAnswer(cib: Part<string>, trouble: EngineTrouble[]): Pr
 }
 
 /** Ignores errors: another tool, which we ask as well, reports the reason. */
-export async function optional<T>(part: Part<T>): Promise<T | undefined> {
+export async function optional<T>(part: CachedValue<T>): Promise<T | undefined> {
   try {
     return await part.get();
   } catch {

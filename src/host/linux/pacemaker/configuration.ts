@@ -1,6 +1,6 @@
 import type { BackupDiskSpec } from '../../../contract/backups/backupDisk.ts';
 import type { VirtualIpSpec } from '../../../contract/cluster/virtualIp.ts';
-import { attribute, child, children, parseXml, type XmlNode } from '../../util/xml.ts';
+import { attribute, child, children, parseXml, type XmlElement } from '../../../util/xml.ts';
 import { documentsIn } from './documents.ts';
 import { backupDisksIn } from './resources/backupDisks.ts';
 import { fenceDevicesIn } from './resources/fenceDevices.ts';
@@ -38,7 +38,7 @@ export function parseConfiguration(cib: string): Configuration {
   };
 }
 
-function publishedIn(configuration: XmlNode): Map<string, string> {
+function publishedIn(configuration: XmlElement): Map<string, string> {
   const found = new Map<string, string>();
   for (const node of children(child(configuration, 'nodes'), 'node')) {
     const pairs = children(node, 'instance_attributes').flatMap((set) => children(set, 'nvpair'));
@@ -48,7 +48,7 @@ function publishedIn(configuration: XmlNode): Map<string, string> {
   return found;
 }
 
-function propertiesIn(configuration: XmlNode): Map<string, string> {
+function propertiesIn(configuration: XmlElement): Map<string, string> {
   const sets = children(child(configuration, 'crm_config'), 'cluster_property_set');
   return new Map(
     sets

@@ -1,7 +1,7 @@
 import type { Member, QuorumDiskPlacement } from '../../../contract/cluster/clusterState.ts';
 import type { VirtualIp } from '../../../contract/cluster/virtualIp.ts';
+import { attribute, child, children, parseXml, type XmlElement } from '../../../util/xml.ts';
 import type { ResourceFailure } from '../../ports/clusterEngine.ts';
-import { attribute, child, children, parseXml, type XmlNode } from '../../util/xml.ts';
 import { backupDiskAgent, nameOfBackupDisk } from './resources/backupDisks.ts';
 import { nameOfVirtualIp, virtualIpAgent } from './resources/virtualIps.ts';
 
@@ -68,14 +68,14 @@ export function parseCrmMon(xml: string): PacemakerState {
   };
 }
 
-const is = (node: XmlNode, name: string): boolean => attribute(node, name) === 'true';
+const is = (node: XmlElement, name: string): boolean => attribute(node, name) === 'true';
 
-function stateOf(node: XmlNode): PacemakerNode {
+function stateOf(node: XmlElement): PacemakerNode {
   return { state: nameOfState(node), dc: is(node, 'is_dc') };
 }
 
 /** The worst state wins: a node can be unclean and online at once. */
-function nameOfState(node: XmlNode): PacemakerNode['state'] {
+function nameOfState(node: XmlElement): PacemakerNode['state'] {
   if (is(node, 'unclean')) return 'unclean';
   if (is(node, 'pending')) return 'pending';
   if (!is(node, 'online')) return 'offline';
@@ -83,7 +83,7 @@ function nameOfState(node: XmlNode): PacemakerNode['state'] {
   return is(node, 'maintenance') ? 'maintenance' : 'online';
 }
 
-function quorumDiskOf(resource: XmlNode, failures: readonly ResourceFailure[]): QuorumDiskPlacement {
+function quorumDiskOf(resource: XmlElement, failures: readonly ResourceFailure[]): QuorumDiskPlacement {
   const { on, state, failure } = placementOf(resource, failures);
   return {
     home: attribute(resource, 'id').slice(diskPrefix.length),
@@ -93,7 +93,7 @@ function quorumDiskOf(resource: XmlNode, failures: readonly ResourceFailure[]): 
   };
 }
 
-function placementOf(resource: XmlNode, failures: readonly ResourceFailure[]): Placement {
+function placementOf(resource: XmlElement, failures: readonly ResourceFailure[]): Placement {
   const id = attribute(resource, 'id');
   const node = attribute(child(resource, 'node'), 'name');
   const role = attribute(resource, 'role');
@@ -118,7 +118,7 @@ const unlessCut = (reason: string): string =>
   Buffer.byteLength(reason) < keptReason ? reason : reason.replace(/\s\S*$/, ' …');
 
 /** `op_key` is RESOURCE_OPERATION_INTERVAL. */
-function failuresOf(result: XmlNode): ResourceFailure[] {
+function failuresOf(result: XmlElement): ResourceFailure[] {
   return children(child(result, 'failures'), 'failure').map((failure) => {
     const [, resource = '', operation = ''] = /^(.*)_([a-z-]+)_\d+$/.exec(attribute(failure, 'op_key')) ?? [];
     const at = Date.parse(attribute(failure, 'last-rc-change'));

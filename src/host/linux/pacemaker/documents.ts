@@ -1,7 +1,7 @@
 import { documentIdPrefix } from '../../../contract/cluster/documents.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { attribute, child, children, type XmlElement } from '../../../util/xml.ts';
 import type { Runner, RunResult } from '../../ports/runner.ts';
-import { attribute, child, children, type XmlNode } from '../../util/xml.ts';
 import { toolFailed } from '../runner/childRunner.ts';
 
 /**
@@ -102,7 +102,7 @@ export const documentsPath = (prefix: string): string =>
   `//crm_config/cluster_property_set[starts-with(@id,'${idOf(prefix)}')]`;
 
 /** Documents in Pacemaker's `<configuration>`, by name. */
-export function documentsIn(configuration: XmlNode): Map<string, string> {
+export function documentsIn(configuration: XmlElement): Map<string, string> {
   const found = new Map<string, string>();
   for (const set of children(child(configuration, 'crm_config'), 'cluster_property_set')) {
     const id = attribute(set, 'id');

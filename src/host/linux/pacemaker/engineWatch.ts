@@ -1,3 +1,4 @@
+import { debounce, type Trigger, throttle } from '../../../util/throttle.ts';
 import type { Follow, Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
 
@@ -43,13 +44,13 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
   ];
   // Without stdbuf the tool would buffer its output, because it does not write to a terminal. Its first line,
   // a hint how to quit, shows that Corosync answers.
-  const members = nowAndAtRest(burstMs.members, () => watcher.onMembers());
-  const messages = nowAndAtRest(burstMs.messages, () => watcher.onMessages());
+  const members = throttleAndDebounce(burstMs.members, () => watcher.onMembers());
+  const messages = throttleAndDebounce(burstMs.messages, () => watcher.onMessages());
   const tracking = ['stdbuf', '-oL', 'corosync-cmapctl', '-T', 'runtime.'];
   const runtime = keepFollowing(runner, tracking, (line) =>
     (line !== undefined && pacemakerMessage.test(line) ? messages : members).call(),
   );
-  const linksRest = afterLast(linksRestPausesMs, () => watcher.onLinks());
+  const linksRest = debounce(linksRestPausesMs, () => watcher.onLinks());
   const journal = keepFollowing(
     runner,
     ['journalctl', '--follow', '--lines=0', '--output=cat', '--identifier=corosync'],
@@ -62,7 +63,7 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
   return {
     stop: () => {
       for (const timer of timers) clearInterval(timer);
-      for (const each of [members, messages, linksRest]) each.stop();
+      for (const each of [members, messages, linksRest]) each.cancel();
       runtime.stop();
       journal.stop();
     },
@@ -100,63 +101,15 @@ function keepFollowing(runner: Runner, argv: readonly string[], onLine: (line?: 
   };
 }
 
-interface Echo {
-  call(): void;
-  stop(): void;
-}
-
 /** Acts at once, and again when there have been no calls for a while. */
-function nowAndAtRest(burst: number, act: () => void): Echo {
-  const both = [atMostEvery(burst, act), afterLast(restPausesMs, act)];
+function throttleAndDebounce(burst: number, act: () => void): Trigger {
+  const both = [throttle(burst, act), debounce(restPausesMs, act)];
   return {
     call: () => {
       for (const each of both) each.call();
     },
-    stop: () => {
-      for (const each of both) each.stop();
+    cancel: () => {
+      for (const each of both) each.cancel();
     },
   };
-}
-
-/**
- * Acts after each of these pauses, once there are no more calls. A pause begins when the one before has ended: if the
- * host stands still for a while, all timers that are due fire at once, before the daemons have done anything.
- */
-function afterLast(pausesMs: readonly number[], act: () => void): Echo {
-  let timer: NodeJS.Timeout | undefined;
-  const pause = ([ms, ...more]: readonly number[]): void => {
-    if (ms === undefined) return;
-    timer = setTimeout(() => {
-      pause(more);
-      act();
-    }, ms);
-  };
-  const stop = (): void => clearTimeout(timer);
-  return {
-    call: () => {
-      stop();
-      pause(pausesMs);
-    },
-    stop,
-  };
-}
-
-/** The first call acts at once. Calls during the following pause act together when it ends. */
-function atMostEvery(ms: number, act: () => void): Echo {
-  let timer: NodeJS.Timeout | undefined;
-  let isCalled = false;
-  const call = (): void => {
-    if (timer !== undefined) {
-      isCalled = true;
-      return;
-    }
-    act();
-    timer = setTimeout(() => {
-      timer = undefined;
-      if (!isCalled) return;
-      isCalled = false;
-      call();
-    }, ms);
-  };
-  return { call, stop: () => clearTimeout(timer) };
 }

@@ -1,5 +1,5 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
-import { attribute, children, parseXml } from '../../util/xml.ts';
+import { attribute, children, parseXml } from '../../../util/xml.ts';
 
 type FenceEvent = Fencing['history'][number];
 

@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { attribute, child, children, parseXml, text as textOf } from '../../../util/xml.ts';
 import type { EngineState, FenceOptions } from '../../ports/clusterEngine.ts';
 import type { Runner, RunResult } from '../../ports/runner.ts';
-import { attribute, child, children, parseXml, text as textOf } from '../../util/xml.ts';
 import { toolFailed } from '../runner/childRunner.ts';
 
 /** Throws unless the engine runs on this host, knows `target`, and has lost it. */

@@ -13,7 +13,7 @@ import type {
 } from '../../ports/clusterEngine.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
-import type { Part } from '../../util/cachedValue.ts';
+import type { CachedValue } from '../../util/cachedValue.ts';
 import { answer, hasAnswer, optional, parseConf } from './answers.ts';
 import { composeState, noEngine } from './compose.ts';
 import { factsAttribute, parseConfiguration } from './configuration.ts';
@@ -265,7 +265,7 @@ export class PacemakerEngine implements ClusterEngine {
     const tell = (what: EngineChange): void => {
       for (const { onChange } of [...this.#watchers]) onChange(what);
     };
-    const outdated = (...which: Part<unknown>[]): void => {
+    const outdated = (...which: CachedValue<unknown>[]): void => {
       for (const part of which) part.invalidate();
     };
     parts.outdateAll();

@@ -1,5 +1,5 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
-import { Part } from '../../util/cachedValue.ts';
+import { CachedValue } from '../../util/cachedValue.ts';
 import { type Configuration, parseConfiguration } from './configuration.ts';
 import type { PacemakerState } from './crmMon.ts';
 import type { Documents } from './documents.ts';
@@ -30,29 +30,29 @@ function unlessSame<T>(derive: (cib: string) => Promise<T>): (cib: string) => Pr
 
 /** The answers of the engine's tools. */
 export class EngineParts {
-  readonly conf: Part<string | undefined>;
-  readonly cmap: Part<Map<string, string> | undefined>;
-  readonly stats: Part<Map<string, string> | undefined>;
-  readonly quorum: Part<Awaited<ReturnType<EngineTools['quorum']>>>;
-  readonly cib: Part<string>;
-  readonly pacemaker: Part<PacemakerState>;
-  readonly fenceHistory: Part<Fencing['history'] | undefined>;
-  readonly sbd: Part<SbdAnswer>;
-  readonly configuration: Part<Configuration>;
+  readonly conf: CachedValue<string | undefined>;
+  readonly cmap: CachedValue<Map<string, string> | undefined>;
+  readonly stats: CachedValue<Map<string, string> | undefined>;
+  readonly quorum: CachedValue<Awaited<ReturnType<EngineTools['quorum']>>>;
+  readonly cib: CachedValue<string>;
+  readonly pacemaker: CachedValue<PacemakerState>;
+  readonly fenceHistory: CachedValue<Fencing['history'] | undefined>;
+  readonly sbd: CachedValue<SbdAnswer>;
+  readonly configuration: CachedValue<Configuration>;
   /** By poison-pill disk. */
   readonly #sbdTimes = new Map<string, ReturnType<typeof parseSbdTimes>>();
 
   /** `fencingStamp`: changes whenever a fencing has ended. */
   constructor(tools: EngineTools, documents: Documents, fencingStamp: () => string = () => '') {
-    this.conf = new Part(() => tools.corosyncConf());
-    this.cmap = new Part(() => tools.cmap());
-    this.stats = new Part(() => tools.linkStatistics());
-    this.quorum = new Part(() => tools.quorum());
-    this.cib = new Part(() => documents.cib());
+    this.conf = new CachedValue(() => tools.corosyncConf());
+    this.cmap = new CachedValue(() => tools.cmap());
+    this.stats = new CachedValue(() => tools.linkStatistics());
+    this.quorum = new CachedValue(() => tools.quorum());
+    this.cib = new CachedValue(() => documents.cib());
     const view = unlessSame((cib) => tools.pacemaker(cib));
-    this.pacemaker = new Part(async () => await view(await this.cib.get()));
-    this.fenceHistory = new Part(() => tools.fenceHistory(), { stamp: fencingStamp });
-    this.sbd = new Part(() =>
+    this.pacemaker = new CachedValue(async () => await view(await this.cib.get()));
+    this.fenceHistory = new CachedValue(() => tools.fenceHistory(), { stamp: fencingStamp });
+    this.sbd = new CachedValue(() =>
       readSbd(tools, async (path) => {
         const times = this.#sbdTimes.get(path) ?? (await tools.poisonPillTimes(path));
         // Empty if the disk did not answer.
@@ -61,7 +61,7 @@ export class EngineParts {
       }),
     );
     const configuration = unlessSame(async (cib) => parseConfiguration(cib));
-    this.configuration = new Part(async () => await configuration(await this.cib.get()));
+    this.configuration = new CachedValue(async () => await configuration(await this.cib.get()));
   }
 
   /** A poison-pill disk can be reformatted, which changes its times, only while no engine uses it. */

@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import { knowsNosymfollow } from '../../../contract/host-api/mountVersion.ts';
+import { storageHangs, withTimeout } from '../../../util/time.ts';
 import type { Machine, Mount } from '../../ports/machine.ts';
 import type { MountedDisk, QuorumDisks } from '../../ports/quorumDisks.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { within } from '../../util/within.ts';
 import { checkerOf, checkFileSystem, isUnusedHere } from './checker.ts';
 import * as diskErrors from './diskErrors.ts';
 import { checkOwner, checkWritable, claimDisk } from './diskFiles.ts';
@@ -135,7 +135,10 @@ export class Ext4QuorumDisks implements QuorumDisks {
       await checkOwner(folder, owner);
       await checkWritable(folder);
     };
-    await within(look(), answerTimeoutMs, `The quorum disk of ${home} does not answer.`);
+    await withTimeout(look(), answerTimeoutMs, {
+      message: `The quorum disk of ${home} does not answer.`,
+      remedy: storageHangs,
+    });
   }
 
   async #isUnused({ kind, source }: ConfiguredDisk): Promise<boolean> {

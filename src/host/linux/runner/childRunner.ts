@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { MinimeError } from '../../../contract/errors.ts';
+import { timeLimit } from '../../../util/time.ts';
 import type { Follow, Runner, RunOptions, RunResult } from '../../ports/runner.ts';
-import { timeLimit } from '../../util/timeLimit.ts';
 import { shownCommand } from './shownCommand.ts';
 import { type StartTool, startAsChild, toolEnvironment } from './startTool.ts';
 

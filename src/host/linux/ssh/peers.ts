@@ -5,9 +5,9 @@ import type {
   DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
+import { withTimeout } from '../../../util/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { PeerCallOptions, Peers } from '../../ports/peers.ts';
-import { withinClock } from '../../util/withinClock.ts';
 import { noAnswer, PeerConnection } from './peerConnection.ts';
 import { type OpenTransport, routesToPeer, sshToPeer } from './ssh.ts';
 
@@ -55,7 +55,10 @@ export class SshPeers implements Peers {
     );
     try {
       const message = `${host} has not answered ${name} within ${timeoutMs / 1000} s.`;
-      return await withinClock(this.#options.clock, Promise.race([work, cancelled]), timeoutMs, message);
+      return await withTimeout(Promise.race([work, cancelled]), timeoutMs, {
+        clock: this.#options.clock,
+        message,
+      });
     } finally {
       end.abort();
       work.catch(() => undefined);
@@ -103,7 +106,7 @@ export class SshPeers implements Peers {
       ways.map((way) => async () => {
         const transport = open(sshToPeer(way));
         try {
-          return await withinClock(clock, PeerConnection.open(host, transport), openingMs);
+          return await withTimeout(PeerConnection.open(host, transport), openingMs, { clock });
         } catch (error) {
           transport.stop();
           throw error;

@@ -1,11 +1,11 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import type { Trial } from '../../../contract/vm/trial.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { fingerprint } from '../../quorum-disk/format.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
 import { keepTrial, readTrials } from '../../run-files/trials.ts';
-import { withinClock } from '../../util/withinClock.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';
 import { tryVm } from './tryVm.ts';
 import { vmWork } from './urgentWork.ts';
@@ -39,7 +39,10 @@ export async function drillCheck(
     ]);
     const vm = { home, addresses, definition: verdict, hostFingerprint };
     const trial = tryVm(host, vm, tooLong.signal, vmWork);
-    const done = await withinClock(host.clock, trial, checkMs, 'libvirt does not answer.');
+    const done = await withTimeout(trial, checkMs, {
+      clock: host.clock,
+      message: 'libvirt does not answer.',
+    });
     await keepTrial(host, done);
     return problemsOf(done);
   } catch (error) {

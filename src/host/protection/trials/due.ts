@@ -1,3 +1,4 @@
+import { hourMs } from '../../../util/units.ts';
 import type { KeptTrial } from '../../run-files/trials.ts';
 
 /** A VM of another host that a failover could start here. */
@@ -22,7 +23,6 @@ export interface TrialView {
   now: number;
 }
 
-const hourMs = 3600_000;
 /** After this time a successful trial is repeated, because something may have changed that no mark shows. */
 const provedForMs = 7 * 24 * hourMs;
 /**

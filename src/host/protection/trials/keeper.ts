@@ -1,9 +1,9 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { pause } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
 import { type KeptTrial, keepTrial, keepTrials, readTrials } from '../../run-files/trials.ts';
-import { pause } from '../../util/patience.ts';
 import { isFileRepaired } from '../portability/sameFile.ts';
 import { dropOutdatedTrials, dueTrials, type TrialCandidate } from './due.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';

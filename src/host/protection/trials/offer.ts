@@ -1,10 +1,10 @@
 import type { DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { fingerprint } from '../../quorum-disk/format.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { readRunRecord } from '../../quorum-disk/runRecord.ts';
 import { DefinitionStore } from '../../quorum-disk/store.ts';
-import { withTimeout } from '../../util/patience.ts';
 
 const diskMs = 10_000;
 
@@ -17,9 +17,9 @@ export async function vmsToTry(host: Host): Promise<DispatchCallResult<'trial.vm
   if (disk === undefined) return { vms: [], addresses: [] };
   const addresses = (await host.machine.addresses()).map(({ address }) => address);
   const [stored, record] = await withTimeout(
-    host.clock,
-    diskMs,
     Promise.all([new DefinitionStore(disk).list(), readRunRecord(disk)]),
+    diskMs,
+    { clock: host.clock },
   );
   const wanted = new Set(record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : []);
   return {
@@ -35,6 +35,8 @@ export async function vmsToTry(host: Host): Promise<DispatchCallResult<'trial.vm
 export async function vmToTry(host: Host, uuid: string): Promise<DispatchCallResult<'trial.vm'>> {
   const disk = await diskOf(host, await nodeNameOf(host));
   if (disk === undefined) return {};
-  const verdict = await withTimeout(host.clock, diskMs, new DefinitionStore(disk).readIfThere(uuid));
+  const verdict = await withTimeout(new DefinitionStore(disk).readIfThere(uuid), diskMs, {
+    clock: host.clock,
+  });
   return verdict?.state === 'good' ? { definition: verdict.file.toString('base64') } : {};
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { coalesce } from '../../../util/queue.ts';
 import type { Host } from '../../host.ts';
 import { readActivity } from '../../run-files/activity.ts';
 import { readShown } from '../../run-files/backupStatus.ts';
@@ -7,7 +8,6 @@ import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
 import { startingVms } from '../../run-files/starting.ts';
 import { mkdir, stat, watchFolder } from '../../util/files.ts';
-import { coalesce } from '../../util/nextTurn.ts';
 
 /**
  * With less free memory, a trial could take what a guest needs. QEMU takes about 60 MB for a VM that is

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../components/format.ts';
+import { formatBytes } from '../../../util/words.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { TaskRow } from '../../store/selectors/backups.ts';
 import { SmallChart } from './SmallChart.tsx';

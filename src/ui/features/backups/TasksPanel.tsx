@@ -1,8 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import { formatBytes } from '../../../util/words.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-import { formatBytes, formatSpan } from '../../components/format.ts';
+import { formatSpan } from '../../components/format.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';

@@ -1,5 +1,6 @@
 import type { BackupJob, BackupTask, Retention, VmBackup } from '../../../contract/backups/backup.ts';
-import { count, formatPercent } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
+import { formatPercent } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { momentWord } from '../../components/time/moment.ts';
 import { allDays } from './jobs/jobForm.ts';

@@ -1,6 +1,6 @@
 import { Button, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useState } from 'react';
-import { formatBytes } from '../../components/format.ts';
+import { formatBytes } from '../../../util/words.ts';
 import { type EmbeddedVm, vmBreakages } from './breakages.ts';
 import { texts } from './texts.ts';
 import type { Breaking } from './useBreak.ts';

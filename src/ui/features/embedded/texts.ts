@@ -1,4 +1,4 @@
-import { count } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
 
 /** What an admin can break on a host: the label, and what to watch afterwards. */
 const hostBreakages = {

@@ -1,5 +1,5 @@
 import { listed } from '../../../contract/listed.ts';
-import { count } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
 
 export const historyViews = ['all', 'failovers', 'rejoins', 'not-all', 'hosts', 'changes'] as const;
 

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../components/format.ts';
+import { formatBytes } from '../../../util/words.ts';
 import { Meter } from '../../components/Meter.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts/index.ts';

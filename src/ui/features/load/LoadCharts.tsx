@@ -1,8 +1,9 @@
 import { ToggleGroup, ToggleGroupItem } from '@patternfly/react-core';
 import { useState } from 'react';
 import { type LoadSpan, loadSpanMs, loadSpans } from '../../../contract/host-api/load.ts';
+import { formatBytes } from '../../../util/words.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-import { formatBytes, formatPercent } from '../../components/format.ts';
+import { formatPercent } from '../../components/format.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { Chart, type ChartMark } from './Chart.tsx';

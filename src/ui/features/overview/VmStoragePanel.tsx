@@ -4,7 +4,7 @@ import {
   storageWarningPercent,
   usedPercent,
 } from '../../../contract/host-api/storage.ts';
-import { formatBytes } from '../../components/format.ts';
+import { formatBytes } from '../../../util/words.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Meter } from '../../components/Meter.tsx';

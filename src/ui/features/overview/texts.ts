@@ -1,5 +1,6 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
-import { count, shortenMiddle } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
+import { shortenMiddle } from '../../components/format.ts';
 import type { HeartbeatPlace } from '../../store/selectors/otherHeartbeats.ts';
 import type { QuorumDiskRow } from '../../store/selectors/quorumDisks.ts';
 

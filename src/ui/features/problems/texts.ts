@@ -1,4 +1,4 @@
-import { count } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
 
 const screen = {
   title: 'All problems',

@@ -1,5 +1,5 @@
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
-import { count } from '../../components/format.ts';
+import { count } from '../../../util/words.ts';
 
 const hostKey = {
   title: (host: string) => `Is this the key of ${host}?`,

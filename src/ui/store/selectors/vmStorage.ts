@@ -6,7 +6,7 @@ import {
   type VmStorage,
 } from '../../../contract/host-api/storage.ts';
 import { listed } from '../../../contract/listed.ts';
-import { formatBytes } from '../../components/format.ts';
+import { formatBytes } from '../../../util/words.ts';
 import type { Cluster } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
 import type { VmProblem } from './vmProblem.ts';

@@ -1,4 +1,5 @@
 import { virtualIpIdPrefix } from '../../../../../src/contract/cluster/virtualIp.ts';
+import type { XmlElement } from '../../../../../src/util/xml.ts';
 import {
   elementsOfNode,
   QUICK_ELECTION,
@@ -10,7 +11,7 @@ import {
 } from '../../cib/cib.ts';
 import { containsAll, hasElement, property } from '../../cib/compare.ts';
 import { masked } from '../../cib/shown.ts';
-import { toXml, type XmlElement } from '../../cib/xml.ts';
+import { toXml } from '../../cib/xml.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
 import type { Design } from '../design.ts';

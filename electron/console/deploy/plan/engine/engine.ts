@@ -1,5 +1,6 @@
+import { element, findAll, type XmlElement } from '../../../../../src/util/xml.ts';
 import { QUICK_ELECTION, wholeCib } from '../../cib/cib.ts';
-import { element, findAll, parseXml, toXml, type XmlElement } from '../../cib/xml.ts';
+import { parseCib, toXml } from '../../cib/xml.ts';
 import type { Probe } from '../../facts/probe.ts';
 import type { Design } from '../design.ts';
 import { engineUnits } from '../files.ts';
@@ -120,7 +121,7 @@ export const CRM_MON = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'
 /** The status of the whole cluster, as seen by Pacemaker. Null if Pacemaker does not answer. */
 export async function monitor(probe: Probe): Promise<XmlElement | null> {
   const answer = await probe.xml(...CRM_MON);
-  return answer.code === 0 ? parseXml(answer.stdout) : null;
+  return answer.code === 0 ? parseCib(answer.stdout) : null;
 }
 
 async function offline(probe: Probe, names: readonly string[]): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { property } from '../../cib/compare.ts';
-import { parseXml, toXml } from '../../cib/xml.ts';
+import { parseCib, toXml } from '../../cib/xml.ts';
 import { execute } from '../../execute/execute.ts';
 import { quiesceSteps } from '../../removal/steps.ts';
 import { deployedCluster } from '../../testing/deployedCluster.ts';
@@ -17,7 +17,7 @@ function cluster() {
   const { design, hosts } = deployedCluster(specOf(2));
   const leader = hosts[0];
   if (leader === undefined) throw new Error('the cluster has hosts');
-  let live = toXml(design.hosts[0]?.cib ?? parseXml('<cib/>'));
+  let live = toXml(design.hosts[0]?.cib ?? parseCib('<cib/>'));
   const set = (name: string, value: string) => {
     const pair = `<nvpair id="cib-bootstrap-options-${name}" name="${name}" value="${value}"/>`;
     live = live
@@ -28,7 +28,7 @@ function cluster() {
     if (argv[0] === 'crm_attribute') set(argv[argv.indexOf('--name') + 1] ?? '', argv.at(-1) ?? '');
     if (argv.includes('--query')) return { stdout: live };
     if (argv.includes('--modify')) {
-      const written = parseXml(leader.files.get(CIB_FILE)?.content.toString() ?? '');
+      const written = parseCib(leader.files.get(CIB_FILE)?.content.toString() ?? '');
       for (const name of ['stonith-enabled', 'maintenance-mode']) {
         const value = property(written, name);
         if (value !== undefined) set(name, value);
@@ -46,7 +46,7 @@ function cluster() {
         context,
       ),
     properties: () =>
-      ['stonith-enabled', 'maintenance-mode'].map((name) => property(parseXml(live), name) ?? 'not set'),
+      ['stonith-enabled', 'maintenance-mode'].map((name) => property(parseCib(live), name) ?? 'not set'),
   };
 }
 

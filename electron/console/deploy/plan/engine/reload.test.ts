@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { XmlElement } from '../../../../../src/util/xml.ts';
 import { property } from '../../cib/compare.ts';
-import { parseXml, toXml, type XmlElement } from '../../cib/xml.ts';
+import { parseCib, toXml } from '../../cib/xml.ts';
 import { execute } from '../../execute/execute.ts';
 import { deployedCluster } from '../../testing/deployedCluster.ts';
 import { specOf } from '../../testing/specs.ts';
@@ -28,7 +29,7 @@ function setUp(tokenMs: number, wantedMs: number, deaf?: string) {
   const confOf = (host: (typeof hosts)[number]) => host.files.get(COROSYNC_CONF)?.content.toString() ?? '';
   const loaded = new Map(hosts.map((host) => [host.label, confOf(host)]));
   const tokenIn = (conf: string) => Number(/token: (\d+)/.exec(conf)?.[1]);
-  let live: XmlElement = design.hosts[0]?.cib ?? parseXml('<cib/>');
+  let live: XmlElement = design.hosts[0]?.cib ?? parseCib('<cib/>');
   const waits: number[] = [];
   /** Seconds after which the slowest host resets itself. A host that reboots now uses what its file says. */
   const neededS = () =>
@@ -44,9 +45,9 @@ function setUp(tokenMs: number, wantedMs: number, deaf?: string) {
         for (const one of hosts) if (one.label !== deaf) loaded.set(one.label, confOf(one));
       } else if (argv[0] === 'crm_attribute') {
         const text = toXml(live).replace(new RegExp(`(name="${wait}" value=)"[^"]*"`), `$1"${argv.at(-1)}"`);
-        live = parseXml(text);
+        live = parseCib(text);
       } else if (argv[0] === 'cibadmin') {
-        live = parseXml(`<cib>${host.files.get(CIB_FILE)?.content.toString()}</cib>`);
+        live = parseCib(`<cib>${host.files.get(CIB_FILE)?.content.toString()}</cib>`);
       }
       return undefined;
     };

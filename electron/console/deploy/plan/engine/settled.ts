@@ -1,5 +1,5 @@
+import { findAll, type XmlElement } from '../../../../../src/util/xml.ts';
 import { groupId, quorumDiskId } from '../../cib/cib.ts';
-import { findAll, type XmlElement } from '../../cib/xml.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
 import { liveCib } from '../inspection.ts';

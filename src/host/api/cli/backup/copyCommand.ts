@@ -1,12 +1,14 @@
 import type { Command } from 'commander';
 import { toErrorInfo } from '../../../../contract/errors.ts';
+import { MiB } from '../../../../util/units.ts';
+import { size } from '../../../../util/words.ts';
 import { copyLatest } from '../../../backup/run/copy.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import { type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
 import { findPoints } from './findPoints.ts';
 import { progressLines } from './progressLines.ts';
-import { bytesPerMib, size, toNumber } from './words.ts';
+import { toNumber } from './words.ts';
 
 interface CopyFlags {
   repository: string;
@@ -36,7 +38,7 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
         if (json !== true) print(context, text);
       };
       await untilStopped(async (signal) => {
-        const options = { from: repository, to, limit: limit * bytesPerMib, signal, onProgress };
+        const options = { from: repository, to, limit: limit * MiB, signal, onProgress };
         for (const { good } of found) {
           const of = good[0]?.manifest.vm;
           if (of === undefined) continue;

@@ -11,6 +11,7 @@ import {
   prepareDisk,
 } from '../../../../provision/prepareDisk.ts';
 import { mustBeUnused } from '../../../../provision/unused.ts';
+import { GiB } from '../../../../util/units.ts';
 import { leaveRepository, placeInSettings } from '../../../backup/schedule/leaveRepository.ts';
 import { configOf, type Host } from '../../../host.ts';
 import type { Runner } from '../../../ports/runner.ts';
@@ -29,7 +30,6 @@ const listMs = 60_000;
 /** Pacemaker mounts a disk within seconds. */
 const mountMs = 60_000;
 const lookMs = 500;
-const gibibyte = 2 ** 30;
 
 /** Commands for backup disks: one host at a time mounts such a disk, for the whole cluster. */
 export function addBackupDiskCommands(backup: Command, { host, runner, terminal, finish }: Context): void {
@@ -162,7 +162,7 @@ const nameTaken = (name: string): MinimeError =>
     remedy: 'Choose another name. Nothing was changed.',
   });
 
-const sizeOf = ({ size }: SharedDisk): string => `${(size / gibibyte).toFixed(1)} GiB`;
+const sizeOf = ({ size }: SharedDisk): string => `${(size / GiB).toFixed(1)} GiB`;
 
 const describe = (disk: SharedDisk): string => {
   const use = disk.name === undefined ? '' : `, used as ${formatDiskPlace(disk.name)}`;

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { FileEntry, FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { printableLine } from '../../../../contract/printable.ts';
+import { size } from '../../../../util/words.ts';
 import { bytesOf } from '../../../backup/restore/files/byteNames.ts';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import type { PointFiles } from '../../../backup/restore/files/pointFiles.ts';
@@ -9,7 +10,6 @@ import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
 import { type FindOptions, findPoint } from './findPoints.ts';
-import { size } from './words.ts';
 
 interface FilesFlags extends FindOptions {
   get?: boolean;

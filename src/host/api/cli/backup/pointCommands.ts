@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { size } from '../../../../util/words.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { readBoot } from '../../../backup/targets/repository/points/bootNotes.ts';
@@ -13,7 +14,7 @@ import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
 import { type FindOptions, findPoint, findPoints } from './findPoints.ts';
-import { size, toNumber } from './words.ts';
+import { toNumber } from './words.ts';
 
 interface PointFlags extends FindOptions {
   json?: boolean;

@@ -1,5 +1,5 @@
+import { size } from '../../../../util/words.ts';
 import type { Progress } from '../../../backup/progress.ts';
-import { size } from './words.ts';
 
 const everyMs = 5000;
 

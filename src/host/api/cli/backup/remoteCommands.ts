@@ -5,6 +5,7 @@ import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { mustBeUnused } from '../../../../provision/unused.ts';
+import { size } from '../../../../util/words.ts';
 import { leaveRepository, placeInSettings } from '../../../backup/schedule/leaveRepository.ts';
 import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
 import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
@@ -14,7 +15,6 @@ import { openFolder } from '../../../backup/targets/repository/folder/folderRepo
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { type BackupContext, jsonOption, print } from './context.ts';
-import { size } from './words.ts';
 
 /** Commands for repositories on machines outside the cluster: one runs on that machine, one on the hosts. */
 export function addRemoteCommands(backup: Command, context: BackupContext): void {

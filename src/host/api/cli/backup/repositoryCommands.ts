@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { timeOf } from '../../../../contract/backups/retention.ts';
+import { size } from '../../../../util/words.ts';
 import { missing } from '../../../backup/targets/findPoints.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
@@ -9,7 +10,6 @@ import { withExplainedErrors } from '../../../backup/targets/repository/trouble.
 import { exitCodes } from '../exitCodes.ts';
 import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
 import { type FindOptions, findVm } from './findPoints.ts';
-import { size } from './words.ts';
 
 interface RepositoryFlags extends FindOptions {
   json?: boolean;

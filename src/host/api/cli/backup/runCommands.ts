@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { MiB } from '../../../../util/units.ts';
+import { size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
@@ -10,7 +12,7 @@ import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import { type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
 import { progressLines } from './progressLines.ts';
-import { bytesPerMib, size, toNumber } from './words.ts';
+import { toNumber } from './words.ts';
 
 interface RunFlags {
   repository: string;
@@ -63,8 +65,8 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
           repository,
           full: full === true,
           freeze,
-          limit: limit * bytesPerMib,
-          reserve: reserve * bytesPerMib,
+          limit: limit * MiB,
+          reserve: reserve * MiB,
           signal,
           onProgress: json === true ? () => undefined : report,
           ...(scratch === undefined ? {} : { scratchFolder: scratch }),

@@ -1,14 +1,18 @@
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { ServedImage } from '../../images/image.ts';
 import {
-  attributesOf,
-  childrenOf,
-  type Element,
-  parseElements,
-  setText,
+  attribute,
+  change,
+  child,
+  element,
+  parseAll,
+  withAttributes,
+  withChildren,
   without,
-  writeElements,
-} from './elements.ts';
+  withText,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
+import type { ServedImage } from '../../images/image.ts';
 
 export interface Change {
   /**
@@ -41,72 +45,61 @@ const reconnectS = 300;
  * `storage` if the XML is not a domain.
  */
 export function changeDefinition(xml: string, { copy, disks, nvramPath, isPatient = false }: Change): string {
-  const document = parseElements(xml);
-  const domain = childrenOf(document, 'domain');
-  if (domain === undefined) {
-    throw new MinimeError({ kind: 'storage', message: 'The definition in this restore point is no domain.' });
-  }
-  if (copy !== undefined) identify(domain, copy);
-  for (const element of domain) {
-    // From a new ID the guest learns that it was rolled back or copied, which domain controllers need to
-    // know.
-    if ('genid' in element) element.genid = [];
-  }
-  for (const element of childrenOf(domain, 'os') ?? []) {
-    if (!('nvram' in element)) continue;
-    setText(element, 'nvram', nvramPath);
-    delete attributesOf(element).type;
-  }
-  for (const element of childrenOf(domain, 'devices') ?? []) {
-    if (!('disk' in element)) continue;
-    const target = (element.disk as Element[]).find((each) => 'target' in each);
-    const file = disks.get(String(target === undefined ? '' : attributesOf(target).dev));
-    if (file !== undefined) replaceDisk(element, file, isPatient);
-  }
-  return writeElements(document);
+  const domain = storedDomain(xml);
+  const disk = (one: XmlElement): XmlElement => {
+    const file = disks.get(attribute(child(one, 'target'), 'dev'));
+    return file === undefined ? one : replaceDisk(one, file, isPatient);
+  };
+  const nvram = (one: XmlElement): XmlElement =>
+    withText(withAttributes(one, { type: undefined }), nvramPath);
+  const changed = change(copy === undefined ? domain : asCopy(domain, copy), {
+    // From a new ID the guest learns that it was rolled back or copied, which domain controllers need to know.
+    genid: () => element('genid'),
+    os: (os) => change(os, { nvram }),
+    devices: (devices) => change(devices, { disk }),
+  });
+  return writeXml(changed, '\n');
 }
 
-function identify(domain: Element[], { uuid, name }: { uuid: string; name: string }): void {
-  for (const element of domain) {
-    if ('uuid' in element) setText(element, 'uuid', uuid);
-    if ('name' in element) setText(element, 'name', name);
-  }
+/** Throws `storage` if the definition in a restore point is no domain. */
+export function storedDomain(xml: string): XmlElement {
+  const domain = parseAll(xml).find(({ tag }) => tag === 'domain');
+  if (domain !== undefined) return domain;
+  throw new MinimeError({ kind: 'storage', message: 'The definition in this restore point is no domain.' });
+}
+
+/** With another name and UUID, and without MAC addresses. */
+export function asCopy(domain: XmlElement, { uuid, name }: { uuid: string; name: string }): XmlElement {
   // libvirt refuses a VM whose firmware reports a different UUID.
-  for (const entry of childrenOf(childrenOf(domain, 'sysinfo') ?? [], 'system') ?? []) {
-    if ('entry' in entry && attributesOf(entry).name === 'uuid') setText(entry, 'entry', uuid);
-  }
-  for (const element of childrenOf(domain, 'devices') ?? []) {
-    if ('interface' in element) element.interface = without(element.interface, ['mac']);
-  }
+  const entry = (one: XmlElement): XmlElement =>
+    attribute(one, 'name') === 'uuid' ? withText(one, uuid) : one;
+  return change(domain, {
+    uuid: (one) => withText(one, uuid),
+    name: (one) => withText(one, name),
+    sysinfo: (sysinfo) => change(sysinfo, { system: (system) => change(system, { entry }) }),
+    devices: (devices) => change(devices, { interface: (nic) => without(nic, 'mac') }),
+  });
 }
 
 /** What the definition says about the old image (its chain, a key, a pool) does not apply to the new one. */
-function replaceDisk(disk: Element, { path, format, below }: NewDisk, isPatient: boolean): void {
-  attributesOf(disk).type = 'file';
-  const rest = without(disk.disk, ['source', 'backingStore', 'mirror', 'auth', 'encryption']);
-  let driver = rest.find((each) => 'driver' in each);
-  if (driver === undefined) {
-    driver = { driver: [], ':@': { name: 'qemu' } };
-    rest.unshift(driver);
-  }
-  attributesOf(driver).type = format;
+function replaceDisk(disk: XmlElement, { path, format, below }: NewDisk, isPatient: boolean): XmlElement {
   const waits = isPatient && below !== undefined;
-  if (waits) attributesOf(driver).error_policy ??= 'stop';
-  const lower = below === undefined ? [] : [servedBelow(below, waits)];
-  disk.disk = [...rest, { source: [], ':@': { file: path } }, ...lower];
+  const driver = child(disk, 'driver') ?? element('driver', { name: 'qemu' });
+  const policy = driver.attributes.error_policy ?? (waits ? 'stop' : undefined);
+  return withChildren(
+    withAttributes(without(disk, 'source', 'backingStore', 'mirror', 'auth', 'encryption'), { type: 'file' }),
+    withAttributes(driver, { type: format, error_policy: policy }),
+    element('source', { file: path }),
+    ...(below === undefined ? [] : [servedBelow(below, waits)]),
+  );
 }
 
-const servedBelow = ({ socket, name }: ServedImage, waits: boolean): Element => ({
-  backingStore: [
-    { format: [], ':@': { type: 'raw' } },
-    {
-      source: [
-        { host: [], ':@': { transport: 'unix', socket } },
-        ...(waits ? [{ reconnect: [], ':@': { delay: String(reconnectS) } }] : []),
-      ],
-      ':@': { protocol: 'nbd', name },
-    },
-    { backingStore: [] },
-  ],
-  ':@': { type: 'network' },
-});
+const servedBelow = ({ socket, name }: ServedImage, waits: boolean): XmlElement =>
+  element('backingStore', { type: 'network' }, [
+    element('format', { type: 'raw' }),
+    element('source', { protocol: 'nbd', name }, [
+      element('host', { transport: 'unix', socket }),
+      waits ? element('reconnect', { delay: String(reconnectS) }) : undefined,
+    ]),
+    element('backingStore'),
+  ]);

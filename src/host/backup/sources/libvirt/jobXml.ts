@@ -1,13 +1,12 @@
-import { XMLBuilder } from 'fast-xml-parser';
-import { xmlBuilderOptions } from '../../../../contract/xmlOptions.ts';
-import { attribute, child, children, parseXml } from '../../../util/xml.ts';
-
-const builder = new XMLBuilder({
-  ...xmlBuilderOptions,
-  ignoreAttributes: false,
-  attributeNamePrefix: '@',
-  textNodeName: '#',
-});
+import {
+  attribute,
+  child,
+  children,
+  element,
+  parseXml,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
 
 /** A disk that is backed up. */
 export interface VmDisk {
@@ -67,34 +66,35 @@ export interface JobPlan {
 }
 
 export function backupXml({ socket, scratch, disks, since }: JobPlan): string {
-  const disk = disks.map(({ target }) => ({
-    '@name': target,
-    '@backup': 'yes',
-    '@type': 'file',
-    '@exportname': target,
-    ...(since === undefined
-      ? {}
-      : since.targets.has(target)
-        ? { '@exportbitmap': bitmapOf(target) }
-        : { '@backupmode': 'full' }),
-    scratch: { '@file': scratch(target) },
-  }));
-  const job = {
-    '@mode': 'pull',
-    ...(since === undefined ? {} : { incremental: since.checkpoint }),
-    server: { '@transport': 'unix', '@socket': socket },
-    disks: { disk },
+  const disk = ({ target }: VmDisk): XmlElement => {
+    const mode = since?.targets.has(target)
+      ? { exportbitmap: bitmapOf(target) }
+      : since && { backupmode: 'full' };
+    const attributes = { name: target, backup: 'yes', type: 'file', exportname: target, ...mode };
+    return element('disk', attributes, [element('scratch', { file: scratch(target) })]);
   };
-  return builder.build({ domainbackup: job });
+  return writeXml(
+    element('domainbackup', { mode: 'pull' }, [
+      since && element('incremental', {}, since.checkpoint),
+      element('server', { transport: 'unix', socket }),
+      element('disks', {}, disks.map(disk)),
+    ]),
+  );
 }
 
 /** `createdAt`: Unix milliseconds, for a checkpoint that already existed. */
 export function checkpointXml(name: string, disks: readonly VmDisk[], createdAt?: number): string {
-  const disk = disks.map(({ target, canTrack }) => ({
-    '@name': target,
-    '@checkpoint': canTrack ? 'bitmap' : 'no',
-    ...(canTrack && createdAt !== undefined ? { '@bitmap': name } : {}),
-  }));
-  const creationTime = createdAt === undefined ? {} : { creationTime: Math.floor(createdAt / 1000) };
-  return builder.build({ domaincheckpoint: { name, ...creationTime, disks: { disk } } });
+  const bitmap = createdAt === undefined ? undefined : name;
+  const disk = ({ target, canTrack }: VmDisk): XmlElement =>
+    element('disk', {
+      name: target,
+      ...(canTrack ? { checkpoint: 'bitmap', bitmap } : { checkpoint: 'no' }),
+    });
+  return writeXml(
+    element('domaincheckpoint', {}, [
+      element('name', {}, name),
+      createdAt === undefined ? undefined : element('creationTime', {}, String(Math.floor(createdAt / 1000))),
+      element('disks', {}, disks.map(disk)),
+    ]),
+  );
 }

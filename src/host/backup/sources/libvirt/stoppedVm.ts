@@ -1,9 +1,9 @@
 import { open as openFile } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { settle } from '../../../../util/time.ts';
 import type { Host } from '../../../host.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { within } from '../../../util/within.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';
 import { mustBeOff } from '../mustBeOff.ts';
 import type { Job } from '../source.ts';
@@ -84,7 +84,7 @@ export async function readStopped(
     },
     end: async () => {
       // If the VM's storage hangs, so does the end of the program that reads it.
-      await within(Promise.all(open.map((served) => served.close())), endMs, '').catch(() => undefined);
+      await settle(Promise.all(open.map((served) => served.close())), endMs);
     },
   };
 }

@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../../contract/errors.ts';
+import { withTimeout } from '../../../../util/time.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
 import type { Hypervisor } from '../../../ports/hypervisor.ts';
-import { within } from '../../../util/within.ts';
 
 /** Programs in the guest cannot write while it is frozen. Windows thaws by itself after the same time. */
 const frozenS = 10;
@@ -44,7 +44,7 @@ export async function whileFrozen<T>(
     () => false,
   );
   const [done] = await Promise.allSettled([work()]);
-  const { output } = await within(thaw.run(), thawMs, '').catch(() => {
+  const { output } = await withTimeout(thaw.run(), thawMs).catch(() => {
     throw stillFrozen(uuid);
   });
   if (done.status === 'rejected') throw done.reason;

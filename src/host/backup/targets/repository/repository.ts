@@ -1,6 +1,5 @@
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
-import type { OtherWriter } from './folder/turns.ts';
 import type { ManifestDisk, PointPlace } from './points/manifest.ts';
 
 /**
@@ -169,4 +168,10 @@ export interface PointUse {
   point: string;
   /** Path of the file that records the use. */
   mark: string;
+}
+
+export interface OtherWriter {
+  writer: string;
+  /** The time of its file, which changes as long as the writer is there. Not to be compared with a clock. */
+  sign: number;
 }

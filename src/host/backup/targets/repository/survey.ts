@@ -1,6 +1,7 @@
 import type { PointSummary } from '../../../../contract/backups/backup.ts';
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { timeOf } from '../../../../contract/backups/retention.ts';
+import { dayMs, hourMs } from '../../../../util/units.ts';
 import type { SigningKeys } from './key.ts';
 import { type Point, readPoint } from './points/points.ts';
 import type { Repository } from './repository.ts';
@@ -8,8 +9,6 @@ import { isLost, withExplainedErrors } from './trouble.ts';
 
 /** Growth is estimated from this many of the latest points of each VM. */
 const sampledPoints = 4;
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
 
 export const summaryOf = ({ manifest: { name, consistency, disks } }: Point): PointSummary => ({
   name,

@@ -1,4 +1,4 @@
-import { attribute, children, type XmlNode } from '../../../util/xml.ts';
+import { attribute, children, type XmlElement } from '../../../../util/xml.ts';
 
 /** libvirt finds a secret by its uuid, or else by its usage. The other one is empty. */
 export interface DiskSecret {
@@ -7,13 +7,13 @@ export interface DiskSecret {
 }
 
 /** Secrets of libvirt that the disks among these devices need: for Ceph, iSCSI and encrypted images. */
-export const secretsOfDisks = (devices: XmlNode | undefined): DiskSecret[] =>
+export const secretsOfDisks = (devices: XmlElement | undefined): DiskSecret[] =>
   children(devices, 'disk')
     .flatMap(secretsIn)
     .map((secret) => ({ uuid: attribute(secret, 'uuid'), usage: attribute(secret, 'usage') }));
 
 /** Their place in the XML depends on the version of libvirt. */
-function secretsIn(node: XmlNode): XmlNode[] {
+function secretsIn(node: XmlElement): XmlElement[] {
   const places = ['auth', 'encryption', 'source'].flatMap((name) => children(node, name));
   return [...children(node, 'secret'), ...places.flatMap(secretsIn)];
 }

@@ -1,5 +1,16 @@
 import type { DeviceKind, PassedDevice } from '../../../../contract/vm/passedDevice.ts';
-import { attribute, child, children, parseXml, writeXml, type XmlNode } from '../../../util/xml.ts';
+import {
+  attribute,
+  change,
+  child,
+  children,
+  element,
+  parseXml,
+  withAttributes,
+  withChildren,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
 
 /** A device of the host that the definition of a VM names. */
 export interface DomainDevice {
@@ -18,7 +29,7 @@ const elements = ['hostdev', 'interface'] as const;
 /** All devices that are passed through to the VM, and can be replaced by equal ones of another host. */
 export function devicesIn(xml: string): DomainDevice[] {
   const devices = child(parseXml(xml, 'domain'), 'devices');
-  return elements.flatMap((name) => children(devices, name)).flatMap((element) => deviceOf(element) ?? []);
+  return elements.flatMap((name) => children(devices, name)).flatMap((node) => deviceOf(node) ?? []);
 }
 
 /** NVMe drives that are disks of the VM. libvirt takes these from the host too. */
@@ -29,7 +40,7 @@ export function drivesIn(xml: string): DomainDevice[] {
 }
 
 /** True if the VM takes over a network interface of the host, and gives it its own MAC address. */
-export const takesInterface = (nic: XmlNode): boolean =>
+export const takesInterface = (nic: XmlElement): boolean =>
   attribute(nic, 'type') === 'direct' && attribute(child(nic, 'source'), 'mode') === 'passthrough';
 
 /** The names of network interfaces that the VM takes over. */
@@ -39,12 +50,12 @@ export const interfacesIn = (xml: string): string[] =>
     .map((nic) => attribute(child(nic, 'source'), 'dev'));
 
 /** True if the element passes through a device that only its own host has. */
-export const isIrreplaceable = (hostdev: XmlNode): boolean => deviceOf(hostdev) === undefined;
+export const isIrreplaceable = (hostdev: XmlElement): boolean => deviceOf(hostdev) === undefined;
 
-function deviceOf(element: XmlNode): DomainDevice | undefined {
-  const source = child(element, 'source');
+function deviceOf(node: XmlElement): DomainDevice | undefined {
+  const source = child(node, 'source');
   const address = child(source, 'address');
-  const type = attribute(element, 'type');
+  const type = attribute(node, 'type');
   switch (type === 'hostdev' ? attribute(address, 'type') : type) {
     case 'pci':
       return { kind: 'pci', at: pciAddress(address) };
@@ -58,13 +69,13 @@ function deviceOf(element: XmlNode): DomainDevice | undefined {
 }
 
 /** libvirt writes these numbers in hex, but also accepts decimal ones. */
-export function pciAddress(address: XmlNode | undefined): string {
+export function pciAddress(address: XmlElement | undefined): string {
   const number = (name: string, digits: number): string =>
     Number(attribute(address, name)).toString(16).padStart(digits, '0');
   return `${number('domain', 4)}:${number('bus', 2)}:${number('slot', 2)}.${number('function', 1)}`;
 }
 
-function usbDevice(source: XmlNode | undefined, address: XmlNode | undefined): DomainDevice {
+function usbDevice(source: XmlElement | undefined, address: XmlElement | undefined): DomainDevice {
   const id = (name: string): string =>
     Number(attribute(child(source, name), 'id'))
       .toString(16)
@@ -86,35 +97,24 @@ export const keyOf = ({ kind, at }: Pick<PassedDevice, 'kind' | 'at'>): string =
 /** Replaces devices. `moves`: the new place of each device, by `keyOf` its old one. */
 export function moveDevices(xml: string, moves: ReadonlyMap<string, string>): string {
   if (moves.size === 0) return xml;
-  const domain = parseXml(xml, 'domain');
-  const devices = child(domain, 'devices');
-  const moved = elements.flatMap((name) => {
-    const there = children(devices, name);
-    return there.length === 0 ? [] : [[name, there.map((element) => moveDevice(element, moves))]];
-  });
-  return writeXml('domain', { ...domain, devices: { ...devices, ...Object.fromEntries(moved) } });
+  const move = (one: XmlElement): XmlElement => {
+    const device = deviceOf(one);
+    const to = device === undefined ? undefined : moves.get(keyOf(device));
+    if (device === undefined || to === undefined) return one;
+    const address = withAttributes(
+      child(one, 'source', 'address') ?? element('address'),
+      addressAt(device.kind, to),
+    );
+    return change(one, { source: (source) => withChildren(source, address) });
+  };
+  const devices = (all: XmlElement): XmlElement => change(all, { hostdev: move, interface: move });
+  return writeXml(change(parseXml(xml, 'domain'), { devices }));
 }
 
-function moveDevice(element: XmlNode, moves: ReadonlyMap<string, string>): XmlNode {
-  const device = deviceOf(element);
-  const to = device === undefined ? undefined : moves.get(keyOf(device));
-  if (device === undefined || to === undefined) return element;
-  const source = child(element, 'source');
-  const address = { ...child(source, 'address'), ...addressAt(device.kind, to) };
-  return { ...element, source: { ...source, address } };
-}
-
-function addressAt(kind: DomainDevice['kind'], at: string): XmlNode {
-  switch (kind) {
-    case 'pci': {
-      const [domain, bus, slot, part] = at.split(/[:.]/).map((number) => `0x${number}`);
-      return { '@domain': domain, '@bus': bus, '@slot': slot, '@function': part };
-    }
-    case 'usb': {
-      const [bus, device] = at.split('.');
-      return { '@bus': bus, '@device': device };
-    }
-    case 'mdev':
-      return { '@uuid': at };
-  }
+function addressAt(kind: DomainDevice['kind'], at: string): Record<string, string | undefined> {
+  if (kind === 'mdev') return { uuid: at };
+  const [bus, device] = at.split('.');
+  if (kind === 'usb') return { bus, device };
+  const [domain, pciBus, slot, part] = at.split(/[:.]/).map((number) => `0x${number}`);
+  return { domain, bus: pciBus, slot, function: part };
 }

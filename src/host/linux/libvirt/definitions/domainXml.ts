@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
+import { attribute, child, children, parseXml, text, type XmlElement } from '../../../../util/xml.ts';
 import type { VmDisk, VmHostDevice, VmNic, VmSource, VmSpec } from '../../../ports/hypervisor.ts';
-import { attribute, child, children, parseXml, text, type XmlNode } from '../../../util/xml.ts';
 import { hostThingsOf } from '../needs/hostThings.ts';
 import { damageOf } from './damageNote.ts';
 import { secretsOfDisks } from './diskSecrets.ts';
@@ -67,12 +67,12 @@ const units: Record<string, number> = {
   tib: 2 ** 40,
 };
 
-function bytesOf(memory: XmlNode | undefined): number {
+function bytesOf(memory: XmlElement | undefined): number {
   const unit = units[(attribute(memory, 'unit') || 'KiB').toLowerCase()] ?? 2 ** 10;
   return (Number(text(memory)) || 0) * unit;
 }
 
-function cpuOf(cpu: XmlNode | undefined): VmSpec['cpu'] {
+function cpuOf(cpu: XmlElement | undefined): VmSpec['cpu'] {
   const mode = attribute(cpu, 'mode');
   const model = text(child(cpu, 'model'));
   switch (mode) {
@@ -85,7 +85,7 @@ function cpuOf(cpu: XmlNode | undefined): VmSpec['cpu'] {
   }
 }
 
-function diskOf(disk: XmlNode): VmDisk {
+function diskOf(disk: XmlElement): VmDisk {
   const device = attribute(disk, 'device') || 'disk';
   const source = child(disk, 'source');
   const from = source === undefined ? undefined : sourceOf(attribute(disk, 'type'), source);
@@ -101,14 +101,14 @@ function diskOf(disk: XmlNode): VmDisk {
   };
 }
 
-function imagesBelow(disk: XmlNode): string[] {
+function imagesBelow(disk: XmlElement): string[] {
   const image = child(disk, 'backingStore');
   const source = child(image, 'source');
   const path = attribute(source, 'file') || attribute(source, 'name');
   return image === undefined || path === '' ? [] : [path, ...imagesBelow(image)];
 }
 
-function sourceOf(type: string, source: XmlNode): VmSource | undefined {
+function sourceOf(type: string, source: XmlElement): VmSource | undefined {
   switch (type) {
     case 'file':
       return present('file', attribute(source, 'file'));
@@ -128,7 +128,7 @@ function sourceOf(type: string, source: XmlNode): VmSource | undefined {
 const present = (kind: 'file' | 'block', path: string): VmSource | undefined =>
   path === '' ? undefined : { kind, path };
 
-function nicOf(nic: XmlNode): VmNic {
+function nicOf(nic: XmlElement): VmNic {
   const source = child(nic, 'source');
   switch (attribute(nic, 'type')) {
     case 'bridge':
@@ -142,7 +142,7 @@ function nicOf(nic: XmlNode): VmNic {
   }
 }
 
-function hostDevicesOf(devices: XmlNode | undefined): VmHostDevice[] {
+function hostDevicesOf(devices: XmlElement | undefined): VmHostDevice[] {
   const passed = children(devices, 'hostdev').map((device) => {
     const type = attribute(device, 'type') || attribute(device, 'mode');
     const name = `${type.toUpperCase()} device ${addressOf(child(device, 'source'))}`.trim();
@@ -170,7 +170,7 @@ function hostDevicesOf(devices: XmlNode | undefined): VmHostDevice[] {
   return [...passed, ...cards, ...irreplaceable];
 }
 
-function addressOf(source: XmlNode | undefined): string {
+function addressOf(source: XmlElement | undefined): string {
   const address = child(source, 'address');
   const uuid = attribute(address, 'uuid');
   if (uuid !== '') return uuid;
@@ -184,7 +184,7 @@ function addressOf(source: XmlNode | undefined): string {
   return attribute(child(source, 'adapter'), 'name');
 }
 
-function filesOf(os: XmlNode | undefined, devices: XmlNode | undefined): VmSpec['files'] {
+function filesOf(os: XmlElement | undefined, devices: XmlElement | undefined): VmSpec['files'] {
   const boot = ['kernel', 'initrd', 'dtb'].map((purpose) => ({ purpose, path: text(child(os, purpose)) }));
   // Firmware below /usr belongs to a package. Deployment makes sure that every host has it.
   const loader = { purpose: 'firmware', path: text(child(os, 'loader')) };
@@ -197,7 +197,7 @@ function filesOf(os: XmlNode | undefined, devices: XmlNode | undefined): VmSpec[
   );
 }
 
-function tpmOf(devices: XmlNode | undefined): VmSpec['tpm'] {
+function tpmOf(devices: XmlElement | undefined): VmSpec['tpm'] {
   const backend = attribute(child(child(devices, 'tpm'), 'backend'), 'type');
   if (backend === '') return 'none';
   return backend === 'emulator' ? 'emulated' : 'passthrough';

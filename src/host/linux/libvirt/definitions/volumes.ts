@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
+import { attribute, child, parseXml, text } from '../../../../util/xml.ts';
 import type { VmSource, VmSpec } from '../../../ports/hypervisor.ts';
-import { attribute, child, parseXml, text } from '../../../util/xml.ts';
 import type { Virsh } from '../virsh.ts';
 
 /**

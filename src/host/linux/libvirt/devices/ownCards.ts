@@ -2,7 +2,7 @@ import { readdir, readFile, readlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { TrialDevice } from '../../../../contract/vm/trial.ts';
-import { attribute, child, children, parseXml, type XmlNode } from '../../../util/xml.ts';
+import { attribute, child, children, parseXml, type XmlElement } from '../../../../util/xml.ts';
 import { pciAddress, takesInterface } from '../definitions/domainDevices.ts';
 import { libvirtPaths } from '../paths.ts';
 import type { Virsh } from '../virsh.ts';
@@ -68,7 +68,7 @@ async function givesOwnCards(
   return xml !== undefined && ownCardModes.includes(attribute(forwardOf(xml), 'mode'));
 }
 
-const forwardOf = (xml: string): XmlNode | undefined => child(parseXml(xml, 'network'), 'forward');
+const forwardOf = (xml: string): XmlElement | undefined => child(parseXml(xml, 'network'), 'forward');
 
 /** Undefined if libvirt has no such network: the start of the VM then says so. */
 async function dumped(network: string, virsh: CardSources['virsh']): Promise<string | undefined> {

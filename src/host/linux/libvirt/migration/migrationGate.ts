@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../../contract/errors.ts';
-import { children, parseXml, text } from '../../../util/xml.ts';
+import { children, parseXml, text } from '../../../../util/xml.ts';
 
 /**
  * Lets through only the messages that the client of a live migration sends to the receiving libvirt. With

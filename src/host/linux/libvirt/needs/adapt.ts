@@ -1,7 +1,18 @@
 import { existsSync } from 'node:fs';
 import { BlockList, createServer, isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { attribute, child, children, parseXml, writeXml, type XmlNode } from '../../../util/xml.ts';
+import {
+  attribute,
+  type Changes,
+  change,
+  child,
+  children,
+  parseXml,
+  withAttributes,
+  without,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
 import { fixedPorts, isOnEveryHost } from './hostThings.ts';
 
 /** What a definition is adapted to. */
@@ -31,33 +42,32 @@ export const thisHost: ThisHost = {
  */
 export async function adapt(xml: string, here: ThisHost = thisHost): Promise<string> {
   const domain = parseXml(xml, 'domain');
-  const devices = child(domain, 'devices');
-  const before = { graphics: children(devices, 'graphics'), interface: children(devices, 'interface') };
-  const after = {
-    graphics: await Promise.all(before.graphics.map((one) => adaptScreen(one, here))),
-    interface: before.interface.map((one) => adaptTap(one, here)),
-  };
-  if (JSON.stringify(after) === JSON.stringify(before)) return xml;
-  return writeXml('domain', { ...domain, devices: { ...devices, ...after } });
+  const screens = new Map<XmlElement, XmlElement>();
+  for (const one of children(child(domain, 'devices'), 'graphics'))
+    screens.set(one, await adaptScreen(one, here));
+  const changes: Changes = { graphics: (one) => screens.get(one), interface: (one) => adaptTap(one, here) };
+  const adapted = writeXml(change(domain, { devices: (devices) => change(devices, changes) }));
+  return adapted === writeXml(domain) ? xml : adapted;
 }
 
-async function adaptScreen(graphics: XmlNode, here: ThisHost): Promise<XmlNode> {
-  const moved = (node: XmlNode, name: string): XmlNode =>
-    attribute(node, name) === '' ? node : { ...node, [`@${name}`]: ownAddress(attribute(node, name), here) };
-  const listen = children(graphics, 'listen').map((one) =>
-    attribute(one, 'type') === 'address' ? moved(one, 'address') : one,
-  );
-  const screen = {
-    ...moved(graphics, 'listen'),
-    ...(listen.length === 0 ? {} : { listen: listen.length === 1 ? listen[0] : listen }),
-  };
-  const address = attribute(listen[0], 'address') || attribute(screen, 'listen') || '127.0.0.1';
+async function adaptScreen(graphics: XmlElement, here: ThisHost): Promise<XmlElement> {
+  const moved = (node: XmlElement, name: string): XmlElement =>
+    attribute(node, name) === ''
+      ? node
+      : withAttributes(node, { [name]: ownAddress(attribute(node, name), here) });
+  const screen = change(moved(graphics, 'listen'), {
+    listen: (one) => (attribute(one, 'type') === 'address' ? moved(one, 'address') : one),
+  });
+  const address = attribute(child(screen, 'listen'), 'address') || attribute(screen, 'listen') || '127.0.0.1';
   const fixed = fixedPorts(graphics);
   const free = await Promise.all(
     fixed.map((name) => here.isPortFree(address, Number(attribute(graphics, name)))),
   );
   if (!free.includes(false)) return screen;
-  return { ...screen, ...Object.fromEntries(fixed.map((name) => [`@${name}`, '-1'])), '@autoport': 'yes' };
+  return withAttributes(screen, {
+    ...Object.fromEntries(fixed.map((name) => [name, '-1'])),
+    autoport: 'yes',
+  });
 }
 
 /** This host's address in the same network. Without one, the screen is opened to no other network. */
@@ -76,10 +86,9 @@ function ownAddress(address: string, here: ThisHost): string {
 }
 
 /** libvirt then chooses the name. A device that it does not manage has to exist. */
-function adaptTap(nic: XmlNode, here: ThisHost): XmlNode {
-  const { target: _, ...unnamed } = nic;
+function adaptTap(nic: XmlElement, here: ThisHost): XmlElement {
   const target = child(nic, 'target');
   const isCreated =
     ['bridge', 'network', 'direct'].includes(attribute(nic, 'type')) && attribute(target, 'managed') !== 'no';
-  return isCreated && here.hasInterface(attribute(target, 'dev')) ? unnamed : nic;
+  return isCreated && here.hasInterface(attribute(target, 'dev')) ? without(nic, 'target') : nic;
 }

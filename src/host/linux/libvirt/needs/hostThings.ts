@@ -1,6 +1,6 @@
 import { dirname } from 'node:path/posix';
+import { attribute, child, children, text, type XmlElement } from '../../../../util/xml.ts';
 import type { HostThing } from '../../../ports/hypervisor.ts';
-import { attribute, child, children, text, type XmlNode } from '../../../util/xml.ts';
 import { paths, ports, type Row, selectors, table } from './table.ts';
 
 /** Their text is the admin's own, or is checked with the disks. */
@@ -18,15 +18,13 @@ const notSearched = new Set([
 /** libvirt creates its own folders for each VM. */
 const ofLibvirt = /^\/(var\/lib|var\/log|var\/run|run)\/libvirt\//;
 
-const elementsOf = (node: XmlNode | undefined): [string, XmlNode][] =>
-  Object.keys(node ?? {}).flatMap((name) =>
-    children(node, name).map((one): [string, XmlNode] => [name, one]),
-  );
+const elementsOf = (node: XmlElement | undefined): [string, XmlElement][] =>
+  children(node).map((one) => [one.tag, one]);
 
 const isPort = (name: string): boolean => (ports as readonly string[]).includes(name);
 
 /** The rows of the table that a device falls under. */
-function keysOf(name: string, device: XmlNode): string[] {
+function keysOf(name: string, device: XmlElement): string[] {
   if (isPort(name)) return [`port:${attribute(device, 'type') || 'pty'}`];
   const [place, otherwise] = selectors[name] ?? [];
   if (place === undefined) return [name];
@@ -46,10 +44,13 @@ const rowOf = (key: string): Row =>
 /**
  * What a VM needs of its host that neither a trial start nor the checks of disks and passed-through devices cover. Pure.
  */
-export function hostThingsOf(domain: XmlNode): HostThing[] {
+export function hostThingsOf(domain: XmlElement): HostThing[] {
   const devices = elementsOf(child(domain, 'devices'));
   // QEMU's own elements have a prefix that the definition chooses.
-  const outer = elementsOf(domain).map(([name, node]): [string, XmlNode] => [name.replace(/^.*:/, ''), node]);
+  const outer = elementsOf(domain).map(([name, node]): [string, XmlElement] => [
+    name.replace(/^.*:/, ''),
+    node,
+  ]);
   const keys = [
     ...outer.map(([name]) => `domain/${name}`),
     ...elementsOf(child(domain, 'os')).map(([name]) => `os/${name}`),
@@ -76,12 +77,10 @@ export function hostThingsOf(domain: XmlNode): HostThing[] {
   );
 }
 
-function pathsIn(place: string, node: XmlNode): HostThing[] {
+function pathsIn(place: string, node: XmlElement): HostThing[] {
   const values = [
     [place, text(node)],
-    ...Object.keys(node).flatMap((name) =>
-      name.startsWith('@') ? [[`${place}${name}`, attribute(node, name.slice(1))]] : [],
-    ),
+    ...Object.entries(node.attributes).map(([name, value]) => [`${place}@${name}`, value]),
   ];
   const own = values.flatMap(([at = '', path = '']): HostThing[] => {
     if (!path.startsWith('/')) return [];
@@ -101,7 +100,7 @@ function needed(what: string, path: string, needs: 'exists' | 'folder'): HostThi
 }
 
 /** What depends on more than the kind of the device. */
-function specialOf(name: string, device: XmlNode): HostThing[] {
+function specialOf(name: string, device: XmlElement): HostThing[] {
   const source = child(device, 'source');
   const type = attribute(device, 'type');
   if (isPort(name)) {
@@ -127,21 +126,21 @@ function specialOf(name: string, device: XmlNode): HostThing[] {
     : [];
 }
 
-const isOwnHost = (server: XmlNode): boolean =>
+const isOwnHost = (server: XmlElement): boolean =>
   attribute(server, 'socket') !== '' || /^(localhost|127\.[\d.]+|::1)$/.test(attribute(server, 'name'));
 
 /** These work on every host. */
 export const isOnEveryHost = (address: string): boolean =>
   /^(|localhost|127\.[\d.]+|::1?|0\.0\.0\.0)$/.test(address);
 
-export const fixedPorts = (graphics: XmlNode): string[] =>
+export const fixedPorts = (graphics: XmlElement): string[] =>
   ['port', 'tlsPort', 'websocket'].filter(
     (name) =>
       Number(attribute(graphics, name)) > 0 &&
       (name === 'websocket' || attribute(graphics, 'autoport') !== 'yes'),
   );
 
-const isBound = (graphics: XmlNode): boolean =>
+const isBound = (graphics: XmlElement): boolean =>
   fixedPorts(graphics).length > 0 ||
   ![
     attribute(graphics, 'listen'),
@@ -149,7 +148,7 @@ const isBound = (graphics: XmlNode): boolean =>
   ].every(isOnEveryHost);
 
 /** What looks like a file in options for QEMU. It may be one that QEMU creates, so nothing can be checked. */
-const filesInOptions = (commandline: XmlNode): HostThing[] =>
+const filesInOptions = (commandline: XmlElement): HostThing[] =>
   elementsOf(commandline)
     .flatMap(([, option]) => [...attribute(option, 'value').matchAll(/(?:^|[=:"])(\/[^/,"\s][^,"\s]*)/g)])
     .map(([, path]) => ({ is: 'unknown', what: `the file ${path} in those options` }));

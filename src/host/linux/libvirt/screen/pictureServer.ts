@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { oneAtATime } from '../../../../util/queue.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { Keys, type Pointer, pointerEvents } from './input.ts';
 import { type Picture, readPicture } from './picture.ts';
@@ -62,7 +63,7 @@ class Viewer {
   #pointer: Pointer = { x: 0, y: 0, buttons: 0 };
   readonly #wanted: Pointer[] = [];
   /** Input is sent in order, so that letters are not swapped. */
-  #done: Promise<void> = Promise.resolve();
+  readonly #queue = oneAtATime();
   #ask: () => void = () => undefined;
   /** Resolves when the client requests the next picture. */
   asked = this.#nextAsking();
@@ -126,7 +127,7 @@ class Viewer {
    */
   #inTurn(work: () => Promise<void>): void {
     this.#isActive = true;
-    this.#done = this.#done.then(work).catch(() => undefined);
+    this.#queue(work).catch(() => undefined);
   }
 }
 

@@ -1,4 +1,4 @@
-import { attribute, child, children, parseXml } from '../../../util/xml.ts';
+import { attribute, child, children, parseXml } from '../../../../util/xml.ts';
 
 export interface VncServer {
   at: { path: string } | { host: string; port: number };

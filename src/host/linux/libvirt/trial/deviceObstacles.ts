@@ -1,7 +1,7 @@
 import { isDisk } from '../../../../contract/vm/passedDevice.ts';
 import { lackText, type TrialDevice, type TrialObstacle } from '../../../../contract/vm/trial.ts';
+import { child, children, parseXml } from '../../../../util/xml.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
-import { child, children, parseXml } from '../../../util/xml.ts';
 import { devicesIn } from '../definitions/domainDevices.ts';
 import { type HostDevice, hasData } from '../devices/hostDevices.ts';
 import type { OwnCards } from '../devices/ownCards.ts';

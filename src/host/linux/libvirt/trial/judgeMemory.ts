@@ -1,13 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises';
 import type { TrialDevice, TrialObstacle } from '../../../../contract/vm/trial.ts';
-import { attribute, child, parseXml, type XmlNode } from '../../../util/xml.ts';
+import { attribute, child, parseXml, type XmlElement } from '../../../../util/xml.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
 
 const defaultPageKib = 2048;
 const kibIn: Readonly<Record<string, number>> = { KiB: 1, M: 1024, MiB: 1024, G: 2 ** 20, GiB: 2 ** 20 };
 
 /** KiB per page that `<hugepages>` asks for. */
-export function pageKibOf(huge: XmlNode): number {
+export function pageKibOf(huge: XmlElement): number {
   const page = child(huge, 'page');
   return Number(attribute(page, 'size')) * (kibIn[attribute(page, 'unit') || 'KiB'] ?? 1) || defaultPageKib;
 }

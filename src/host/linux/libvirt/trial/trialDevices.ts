@@ -1,29 +1,33 @@
-import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
+import {
+  attribute,
+  type Changes,
+  change,
+  child,
+  children,
+  element,
+  withAttributes,
+  withChildren,
+  without,
+  type XmlElement,
+} from '../../../../util/xml.ts';
 import { takesInterface } from '../definitions/domainDevices.ts';
 
 export interface TrialDevices {
-  devices: XmlNode;
+  devices: XmlElement;
   /** Empty disks that the caller must create. */
   disks: string[];
   /** Devices that the trial leaves out, in words. */
   leftOut: string[];
 }
 
-/** Returns the device for the trial. Undefined if the trial leaves it out. */
-type Change = (device: XmlNode) => XmlNode | undefined;
-
-const without = (node: XmlNode, names: readonly string[]): XmlNode =>
-  Object.fromEntries(Object.entries(node).filter(([name]) => !names.includes(name)));
-const only = (node: XmlNode, names: readonly string[]): XmlNode =>
-  Object.fromEntries(Object.entries(node).filter(([name]) => names.includes(name)));
+const only = (node: XmlElement | undefined, ...names: string[]): Record<string, string | undefined> =>
+  Object.fromEntries(names.map((name) => [name, node?.attributes[name]]));
 
 /** A port could lead to a file, a socket or a port of the host. */
-const silentPort: Change = (port) => ({
-  ...without(port, ['source', 'log', 'protocol', 'alias', '@tty']),
-  '@type': 'null',
-});
+const silentPort = (port: XmlElement): XmlElement =>
+  withAttributes(without(port, 'source', 'log', 'protocol', 'alias'), { type: 'null', tty: undefined });
 
-const changes: Readonly<Record<string, Change>> = {
+const changes: Changes = {
   interface: trialNic,
   serial: silentPort,
   parallel: silentPort,
@@ -33,7 +37,7 @@ const changes: Readonly<Record<string, Change>> = {
   console: (console) =>
     ['', 'serial'].includes(attribute(child(console, 'target'), 'type')) ? undefined : silentPort(console),
   graphics: trialGraphics,
-  audio: (audio) => ({ '@id': attribute(audio, 'id') || '1', '@type': 'none' }),
+  audio: (audio) => element('audio', { id: attribute(audio, 'id') || '1', type: 'none' }),
   redirdev: (device) => (attribute(device, 'type') === 'spicevmc' ? device : undefined),
   smartcard: () => undefined,
   // Files that remain after QEMU ends, and more devices of the host.
@@ -48,7 +52,7 @@ const changes: Readonly<Record<string, Change>> = {
   // starts.
   filesystem: (folder) => (attribute(child(folder, 'source'), 'socket') === '' ? folder : undefined),
   tpm: trialTpm,
-  vsock: (vsock) => ({ ...without(vsock, ['alias']), cid: { '@auto': 'yes' } }),
+  vsock: (vsock) => withChildren(without(vsock, 'alias'), element('cid', { auto: 'yes' })),
 };
 
 const words: Readonly<Record<string, string>> = {
@@ -67,34 +71,30 @@ const words: Readonly<Record<string, string>> = {
  * itself are left out and not listed, because they are judged separately.
  */
 export function trialDevices(
-  all: XmlNode | undefined,
+  all: XmlElement | undefined,
   place: (index: number) => string,
   ownCardNetworks: ReadonlySet<string>,
 ): TrialDevices {
-  const hasOwnCard = (nic: XmlNode): boolean =>
+  const hasOwnCard = (nic: XmlElement): boolean =>
     attribute(nic, 'type') === 'hostdev' ||
     takesInterface(nic) ||
     ownCardNetworks.has(attribute(child(nic, 'source'), 'network'));
-  const given: XmlNode = {
-    ...without(all ?? {}, ['hostdev']),
-    interface: children(all, 'interface').filter((nic) => !hasOwnCard(nic)),
-  };
-  const devices: Record<string, unknown> = { ...given };
-  const leftOut: string[] = [];
-  for (const [name, change] of Object.entries(changes)) {
-    const there = children(given, name);
-    if (there.length === 0) continue;
-    const changed = there.flatMap((device) => change(device) ?? []);
-    devices[name] = changed;
-    const word = words[name];
-    if (changed.length < there.length && word !== undefined) leftOut.push(word);
-  }
-  const disks: string[] = [];
-  devices.disk = children(given, 'disk').map((disk, index) => {
-    const isDrive = ['cdrom', 'floppy'].includes(attribute(disk, 'device'));
-    if (!isDrive) disks.push(place(index));
-    return trialDisk(disk, isDrive ? undefined : place(index));
+  const given = change(all ?? element('devices'), {
+    hostdev: () => undefined,
+    interface: (nic) => (hasOwnCard(nic) ? undefined : nic),
   });
+  const disks: string[] = [];
+  let index = 0;
+  const disk = (one: XmlElement): XmlElement => {
+    const path = place(index++);
+    if (['cdrom', 'floppy'].includes(attribute(one, 'device'))) return trialDisk(one, undefined);
+    disks.push(path);
+    return trialDisk(one, path);
+  };
+  const devices = change(given, { ...changes, disk });
+  const leftOut = Object.keys(changes).flatMap((tag) =>
+    children(devices, tag).length < children(given, tag).length ? (words[tag] ?? []) : [],
+  );
   return { devices, disks, leftOut };
 }
 
@@ -102,21 +102,14 @@ export function trialDevices(
  * Drives are empty, and every other disk becomes an empty one. We check the VM's own disks separately,
  * without writing to them.
  */
-function trialDisk(disk: XmlNode, path: string | undefined): XmlNode {
-  const driver = only(child(disk, 'driver') ?? {}, [
-    '@iothread',
-    '@queues',
-    '@queue_size',
-    '@iommu',
-    '@packed',
+function trialDisk(disk: XmlElement, path: string | undefined): XmlElement {
+  const tuning = only(child(disk, 'driver'), 'iothread', 'queues', 'queue_size', 'iommu', 'packed');
+  const kept = ['target', 'boot', 'address', 'readonly', 'serial', 'wwn', 'vendor', 'product'];
+  return element('disk', { type: 'file', device: path === undefined ? attribute(disk, 'device') : 'disk' }, [
+    ...children(disk).filter(({ tag }) => kept.includes(tag)),
+    element('driver', { name: 'qemu', type: 'raw', ...tuning }),
+    path === undefined ? undefined : element('source', { file: path }),
   ]);
-  return {
-    ...only(disk, ['target', 'boot', 'address', 'readonly', 'serial', 'wwn', 'vendor', 'product']),
-    '@type': 'file',
-    '@device': path === undefined ? attribute(disk, 'device') : 'disk',
-    driver: { '@name': 'qemu', '@type': 'raw', ...driver },
-    ...(path === undefined ? {} : { source: { '@file': path } }),
-  };
 }
 
 /** Types that need nothing except what the host has. */
@@ -124,32 +117,32 @@ const nicKinds = ['bridge', 'network', 'direct', 'user'];
 /** These types announce the VM to the switch. */
 const announcing = ['802.1Qbg', '802.1Qbh'];
 
-function trialNic(nic: XmlNode): XmlNode | undefined {
+function trialNic(nic: XmlElement): XmlElement | undefined {
   if (!nicKinds.includes(attribute(nic, 'type'))) return undefined;
-  const port = child(nic, 'virtualport');
-  const backend = attribute(child(nic, 'backend'), 'type');
-  const quiet = port === undefined || announcing.includes(attribute(port, 'type'));
-  return {
-    // libvirt assigns a new MAC address.
-    ...without(nic, ['mac', 'target', 'alias', 'script', 'backend', 'portForward', 'virtualport']),
+  // libvirt assigns a new MAC address.
+  const kept = change(without(nic, 'mac', 'target', 'alias', 'script', 'portForward'), {
     // QEMU may have been built without one of its own.
-    ...(backend === '' ? {} : { backend: { '@type': backend } }),
-    source: without(child(nic, 'source') ?? {}, ['@portid']),
+    backend: ({ attributes: { type } }) => (type ? element('backend', { type }) : undefined),
+    source: (source) => withAttributes(source, { portid: undefined }),
     // The id in it would tell a network controller which VM this is.
-    ...(quiet ? {} : { virtualport: only(port, ['@type']) }),
-    link: { '@state': 'down' },
-  };
+    virtualport: ({ attributes: { type } }) =>
+      announcing.includes(type ?? '') ? undefined : element('virtualport', { type }),
+  });
+  return withChildren(kept, element('link', { state: 'down' }));
 }
 
 /** Tests that QEMU supports this type. Nothing can connect to it. */
-function trialGraphics(graphics: XmlNode): XmlNode | undefined {
+function trialGraphics(graphics: XmlElement): XmlElement | undefined {
   const type = attribute(graphics, 'type');
   if (type === 'egl-headless') return graphics;
-  return ['vnc', 'spice'].includes(type) ? { '@type': type, listen: { '@type': 'none' } } : undefined;
+  return ['vnc', 'spice'].includes(type)
+    ? element('graphics', { type }, [element('listen', { type: 'none' })])
+    : undefined;
 }
 
-function trialTpm(tpm: XmlNode): XmlNode | undefined {
-  const backend = child(tpm, 'backend');
-  if (attribute(backend, 'type') !== 'emulator') return undefined;
-  return { ...tpm, backend: without(backend ?? {}, ['@persistent_state', 'source']) };
+function trialTpm(tpm: XmlElement): XmlElement | undefined {
+  if (attribute(child(tpm, 'backend'), 'type') !== 'emulator') return undefined;
+  return change(tpm, {
+    backend: (one) => withAttributes(without(one, 'source'), { persistent_state: undefined }),
+  });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { attribute, child, children, parseXml, text } from '../../../util/xml.ts';
+import { attribute, child, children, parseXml, text } from '../../../../util/xml.ts';
 import { cpuShares, trialDomain } from './trialDomain.ts';
 
 const places = {

@@ -1,5 +1,17 @@
 import { existsSync } from 'node:fs';
-import { attribute, child, children, parseXml, writeXml, type XmlNode } from '../../../util/xml.ts';
+import {
+  attribute,
+  change,
+  child,
+  children,
+  element,
+  parseXml,
+  withAttributes,
+  withChildren,
+  without,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
 import { pageKibOf } from './judgeMemory.ts';
 import { trialDevices } from './trialDevices.ts';
 
@@ -29,79 +41,57 @@ export interface TrialDomain {
   leftOut: string[];
 }
 
-/** Specific to this VM, and irrelevant to whether a host could start it. */
-const dropped = [
-  ...['@id', 'title', 'description', 'metadata', 'genid', 'seclabel'],
-  // libvirt fills this in itself.
-  ...['resource', 'maxMemory'],
-];
+/** Specific to this VM, and irrelevant to whether a host could start it. libvirt fills in the last two itself. */
+const dropped = ['title', 'description', 'metadata', 'genid', 'seclabel', 'resource', 'maxMemory'];
 
 /**
  * Returns a domain with the same requirements as the VM that cannot touch the VM: it has another name and
  * uuid, empty disks, and network cards with their cables unplugged. Pure.
  */
 export function trialDomain(xml: string, places: TrialPlaces): TrialDomain {
-  const domain: Record<string, unknown> = { ...parseXml(xml, 'domain') };
-  for (const name of dropped) delete domain[name];
-  const ofQemu = Object.keys(domain).filter((name) => name.startsWith('qemu:'));
+  const whole = parseXml(xml, 'domain');
   // QEMU options can refer to any files, sockets and devices.
-  for (const name of [...ofQemu, '@xmlns:qemu']) delete domain[name];
+  const ofQemu = children(whole).flatMap(({ tag }) => (tag.startsWith('qemu:') ? tag : []));
+  const domain = withAttributes(without(whole, ...dropped, ...ofQemu), {
+    id: undefined,
+    'xmlns:qemu': undefined,
+  });
   const { devices, disks, leftOut } = trialDevices(
     child(domain, 'devices'),
     places.disk,
     places.ownCardNetworks,
   );
-  const os = withoutFiles(child(domain, 'os'));
-  const changed: XmlNode = {
-    ...domain,
-    name: places.name,
-    uuid: places.uuid,
-    ...memoryOf(domain),
-    ...(places.shares === undefined ? {} : tuningOf(domain, places.shares)),
-    ...sysinfoOf(domain),
-    ...(os === undefined ? {} : { os: { ...os, ...nvramOf(os, places.nvram) } }),
+  const changed = withChildren(
+    change(withLittleMemory(domain), { sysinfo: trialSysinfo, os: (os) => trialOs(os, places.nvram) }),
+    element('name', {}, places.name),
+    element('uuid', {}, places.uuid),
+    ...(places.shares === undefined ? [] : [tuningOf(domain, places.shares)]),
     devices,
-  };
+  );
   return {
-    xml: writeXml('domain', changed),
+    xml: writeXml(changed),
     disks,
-    hasNvram: child(os, 'nvram') !== undefined,
+    hasNvram: child(domain, 'os', 'nvram') !== undefined,
     leftOut: [...leftOut, ...(ofQemu.length === 0 ? [] : ['options for QEMU itself'])],
   };
 }
 
 /**
- * libvirt gives these files to QEMU's user for as long as a VM runs. On shared storage, that would take them
- * away from the VM itself.
+ * Has none of the VM's files. libvirt gives them to QEMU's user for as long as a VM runs. On shared storage, that would
+ * take them away from the VM itself.
  */
-function withoutFiles(os: XmlNode | undefined): XmlNode | undefined {
-  const files = ['kernel', 'initrd', 'dtb', 'cmdline', 'acpi'];
-  return os === undefined
-    ? undefined
-    : Object.fromEntries(Object.entries(os).filter(([name]) => !files.includes(name)));
-}
+const trialOs = (os: XmlElement, nvramPath: string): XmlElement =>
+  change(without(os, 'kernel', 'initrd', 'dtb', 'cmdline', 'acpi'), {
+    nvram: ({ attributes: { template, templateFormat, format } }) =>
+      element('nvram', { template, templateFormat, format }, nvramPath),
+  });
 
-function nvramOf(os: XmlNode, path: string): XmlNode {
-  const nvram = child(os, 'nvram');
-  if (nvram === undefined) return {};
-  const kept = ['@template', '@templateFormat', '@format'].filter((name) => name in nvram);
-  return { nvram: { ...Object.fromEntries(kept.map((name) => [name, nvram[name]])), '#': path } };
-}
-
-/** libvirt refuses a uuid in here that differs from that of the domain. */
-function sysinfoOf(domain: XmlNode): XmlNode {
-  const sysinfo = children(domain, 'sysinfo')
-    // Other types pass files to the firmware.
-    .filter((each) => attribute(each, 'type') === 'smbios')
-    .map((each) => ({
-      ...each,
-      system: {
-        entry: children(child(each, 'system'), 'entry').filter(
-          (entry) => attribute(entry, 'name') !== 'uuid',
-        ),
-      },
-    }));
-  return { sysinfo };
+/** libvirt refuses a uuid in here that differs from that of the domain. Other types pass files to the firmware. */
+function trialSysinfo(sysinfo: XmlElement): XmlElement | undefined {
+  if (attribute(sysinfo, 'type') !== 'smbios') return undefined;
+  const entry = (one: XmlElement): XmlElement | undefined =>
+    attribute(one, 'name') === 'uuid' ? undefined : one;
+  return change(sysinfo, { system: (system) => change(system, { entry }) });
 }
 
 /**
@@ -114,21 +104,19 @@ const [hugeKib, otherKib] = [64 * 1024, 256 * 1024];
  * Removes the options that would allocate all memory at once, and makes the VM small. Whether the host has
  * enough memory is checked separately. A few huge pages are enough to show that the host has them.
  */
-function memoryOf(domain: XmlNode): XmlNode {
-  const backing = child(domain, 'memoryBacking');
-  const { locked: _locked, allocation: _allocation, ...kept } = backing ?? {};
-  const huge = child(backing, 'hugepages');
+function withLittleMemory(domain: XmlElement): XmlElement {
+  const huge = child(domain, 'memoryBacking', 'hugepages');
   const kib = huge === undefined ? otherKib : inPages(pageKibOf(huge));
-  const cpu = child(domain, 'cpu');
-  const numa = child(cpu, 'numa');
-  const cell = children(numa, 'cell').map((one) => ({ ...one, '@memory': String(kib), '@unit': 'KiB' }));
-  const memory = { '@unit': 'KiB', '#': String(kib * Math.max(1, cell.length)) };
-  return {
-    ...(backing === undefined ? {} : { memoryBacking: kept }),
-    ...(numa === undefined ? {} : { cpu: { ...cpu, numa: { ...numa, cell } } }),
-    memory,
-    currentMemory: memory,
-  };
+  const total = String(kib * Math.max(1, children(child(domain, 'cpu', 'numa'), 'cell').length));
+  const cell = (one: XmlElement): XmlElement => withAttributes(one, { memory: String(kib), unit: 'KiB' });
+  const small = change(domain, {
+    memoryBacking: (backing) => without(backing, 'locked', 'allocation'),
+    cpu: (cpu) => change(cpu, { numa: (numa) => change(numa, { cell }) }),
+  });
+  return withChildren(
+    small,
+    ...['memory', 'currentMemory'].map((tag) => element(tag, { unit: 'KiB' }, total)),
+  );
 }
 
 /**
@@ -136,9 +124,8 @@ function memoryOf(domain: XmlNode): XmlNode {
  * memory, so it reads and writes no other. It has no `memtune`: its memory is small already, and libvirt would also limit
  * what QEMU may lock, which some hosts do not permit.
  */
-const tuningOf = (domain: XmlNode, shares: number): XmlNode => ({
-  cputune: { ...child(domain, 'cputune'), shares: String(shares) },
-});
+const tuningOf = (domain: XmlElement, shares: number): XmlElement =>
+  withChildren(child(domain, 'cputune') ?? element('cputune'), element('shares', {}, String(shares)));
 
 /** The scale depends on the version of cgroups: an ordinary VM has 100 in version 2, and 1024 in version 1. */
 export const cpuShares = (isVersion2 = existsSync('/sys/fs/cgroup/cgroup.controllers')): number =>

@@ -6,8 +6,8 @@ import {
   backupDiskSpecSchema,
 } from '../../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { attribute, child, children, type XmlElement } from '../../../../util/xml.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
 import { parametersOf, primitiveXml, Resources } from './resources.ts';
 
 /** Disks with backup repositories are Pacemaker resources, each mounted on one host at a time. */
@@ -93,14 +93,14 @@ export const backupDiskXml = ({ name, uuid }: BackupDiskSpec): string =>
     },
   });
 
-const uuidOf = (primitive: XmlNode): string =>
+const uuidOf = (primitive: XmlElement): string =>
   (parametersOf(primitive).get('device') ?? '').replace(byUuid, '');
 
 /**
  * Backup disks in Pacemaker's `<configuration>`, sorted by name. Resources that Minime did not create are
  * left out.
  */
-export function backupDisksIn(configuration: XmlNode): BackupDiskSpec[] {
+export function backupDisksIn(configuration: XmlElement): BackupDiskSpec[] {
   return children(child(configuration, 'resources'), 'primitive')
     .filter((primitive) => attribute(primitive, 'type') === 'Filesystem')
     .flatMap((primitive) => {

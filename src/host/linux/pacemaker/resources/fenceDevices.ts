@@ -1,17 +1,17 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { FenceDevices } from '../../../../contract/host-api/hostProtocol.ts';
+import { attribute, child, children, type XmlElement } from '../../../../util/xml.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
 
 /** The monitor timeout that deployment sets for fence devices. */
 const askTimeoutMs = 60_000;
 
 /** Ids of the fence resources in Pacemaker's `<configuration>`, including those in groups and clones. */
-export function fenceDevicesIn(configuration: XmlNode): string[] {
+export function fenceDevicesIn(configuration: XmlElement): string[] {
   return stonithIn(child(configuration, 'resources'));
 }
 
-function stonithIn(node: XmlNode | undefined): string[] {
+function stonithIn(node: XmlElement | undefined): string[] {
   const own = children(node, 'primitive').filter((primitive) => attribute(primitive, 'class') === 'stonith');
   const containers = ['group', 'clone'].flatMap((name) => children(node, name));
   return [...own.map((primitive) => attribute(primitive, 'id')), ...containers.flatMap(stonithIn)];

@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { XMLBuilder } from 'fast-xml-parser';
-import { xmlBuilderOptions } from '../../../../contract/xmlOptions.ts';
+import { attribute, children, element, writeXml, type XmlElement } from '../../../../util/xml.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { attribute, children, type XmlNode } from '../../../util/xml.ts';
 import { toolFailed } from '../../runner/childRunner.ts';
 
 /** Exit codes of cibadmin, from Pacemaker's crm/common/results.h. */
@@ -12,16 +10,6 @@ const timeoutMs = 20_000;
 const lookAgainMs = 500;
 /** Short, because the failed stop has already given processes time to end. */
 const stopTimeoutS = 20;
-
-const builder = new XMLBuilder({
-  ...xmlBuilderOptions,
-  ignoreAttributes: false,
-  attributeNamePrefix: '@',
-  suppressEmptyNode: true,
-});
-
-/** An element of the CIB. Attribute names start with `@`, all others are child elements. */
-export const elementXml = (element: Record<string, unknown>): string => builder.build(element);
 
 interface Operation {
   interval: string;
@@ -38,30 +26,27 @@ export interface PrimitiveOptions {
 }
 
 export function primitiveXml(id: string, { type, parameters, meta, operations }: PrimitiveOptions): string {
-  const pairs = (set: string, values: Readonly<Record<string, string>>): unknown => ({
-    '@id': `${id}-${set}`,
-    nvpair: Object.entries(values).map(([key, value]) => ({
-      '@id': `${id}-${set}-${key}`,
-      '@name': key,
-      '@value': value,
-    })),
-  });
-  return elementXml({
-    primitive: {
-      ...{ '@id': id, '@class': 'ocf', '@provider': 'heartbeat', '@type': type },
-      instance_attributes: pairs('instance_attributes', parameters),
-      meta_attributes: pairs('meta_attributes', meta),
-      operations: {
-        op: Object.entries(operations).map(([name, settings]) => ({
-          ...{ '@id': `${id}-${name}`, '@name': name },
-          ...Object.fromEntries(Object.entries(settings).map(([key, value]) => [`@${key}`, value])),
-        })),
-      },
-    },
-  });
+  const pairs = (set: string, values: Readonly<Record<string, string>>): XmlElement =>
+    element(
+      set,
+      { id: `${id}-${set}` },
+      Object.entries(values).map(([name, value]) =>
+        element('nvpair', { id: `${id}-${set}-${name}`, name, value }),
+      ),
+    );
+  const ops = Object.entries(operations).map(([name, rest]) =>
+    element('op', { id: `${id}-${name}`, name, ...rest }),
+  );
+  return writeXml(
+    element('primitive', { id, class: 'ocf', provider: 'heartbeat', type }, [
+      pairs('instance_attributes', parameters),
+      pairs('meta_attributes', meta),
+      element('operations', {}, ops),
+    ]),
+  );
 }
 
-export const parametersOf = (primitive: XmlNode): Map<string, string> =>
+export const parametersOf = (primitive: XmlElement): Map<string, string> =>
   new Map(
     children(primitive, 'instance_attributes')
       .flatMap((set) => children(set, 'nvpair'))

@@ -4,9 +4,9 @@ import {
   virtualIpNameSchema,
 } from '../../../../contract/cluster/virtualIp.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { attribute, child, children, element, writeXml, type XmlElement } from '../../../../util/xml.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { attribute, child, children, type XmlNode } from '../../../util/xml.ts';
-import { elementXml, parametersOf, primitiveXml, Resources } from './resources.ts';
+import { parametersOf, primitiveXml, Resources } from './resources.ts';
 
 /** Virtual IPs are Pacemaker resources, each with at most one location constraint for its preferred host. */
 
@@ -98,20 +98,15 @@ export const virtualIpXml = (
   });
 
 export const constraintXml = (name: string, host: string): string =>
-  elementXml({
-    rsc_location: {
-      '@id': constraintIdOf(name),
-      '@rsc': idOf(name),
-      '@node': host,
-      '@score': preferredScore,
-    },
-  });
+  writeXml(
+    element('rsc_location', { id: constraintIdOf(name), rsc: idOf(name), node: host, score: preferredScore }),
+  );
 
 /**
  * Virtual IPs in Pacemaker's `<configuration>`, sorted by name. Resources that Minime did not create are left
  * out.
  */
-export function virtualIpsIn(configuration: XmlNode): VirtualIpSpec[] {
+export function virtualIpsIn(configuration: XmlElement): VirtualIpSpec[] {
   const constraints = children(child(configuration, 'constraints'), 'rsc_location');
   const found = children(child(configuration, 'resources'), 'primitive').flatMap(
     (primitive): VirtualIpSpec[] => {

@@ -1,9 +1,9 @@
 import { Button, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
-import { formatBytes } from '../../../components/format.ts';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { texts } from '../texts/index.ts';

@@ -3,7 +3,7 @@ import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { format } from 'date-fns';
 import { useEffect, useId, useRef, useState } from 'react';
 import type { FileEntry, Listing } from '../../../../contract/backups/pointFiles.ts';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { texts } from '../texts/index.ts';
 import { shownName } from './fileWords.ts';
 

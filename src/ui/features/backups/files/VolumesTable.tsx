@@ -1,7 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { Volume } from '../../../../contract/backups/pointFiles.ts';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
 import { texts } from '../texts/index.ts';
 import { shownName } from './fileWords.ts';

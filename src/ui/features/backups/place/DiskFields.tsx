@@ -1,9 +1,9 @@
 import { Alert, FormGroup, Radio, Spinner } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
-import { formatBytes } from '../../../components/format.ts';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
 import { texts } from '../texts/index.ts';
 import { confirmationOf, type PlaceForm, type PlaceProblems } from './placeForm.ts';

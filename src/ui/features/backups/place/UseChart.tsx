@@ -1,4 +1,5 @@
-import { formatBytes } from '../../../components/format.ts';
+import { hourMs } from '../../../../util/units.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { useNow } from '../../../components/time/clock.ts';
 import type { Repository } from '../../../store/selectors/backups.ts';
 import { SmallChart } from '../SmallChart.tsx';
@@ -6,7 +7,6 @@ import { texts } from '../texts/index.ts';
 import { curveOf } from './forecast.ts';
 
 const words = texts.repositories;
-const hourMs = 3_600_000;
 
 /** How full a repository was, and how full it will be. Empty until it has been watched for some days. */
 export function UseChart({ repository }: { repository: Repository }) {

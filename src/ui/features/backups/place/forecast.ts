@@ -1,6 +1,6 @@
 import type { RepositoryView } from '../../../../contract/backups/backup.ts';
+import { dayMs } from '../../../../util/units.ts';
 
-const dayMs = 86_400_000;
 /** A forecast for a longer time would mean little. */
 const farDays = 3650;
 

@@ -1,4 +1,4 @@
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 /** The files in a restore point. */
 export const files = {

@@ -1,4 +1,4 @@
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 /** The page with the backups of a cluster. */
 export const page = {

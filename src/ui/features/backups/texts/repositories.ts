@@ -1,5 +1,5 @@
 import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 export type PlaceKind = 'folder' | 'disk' | 'machine';
 

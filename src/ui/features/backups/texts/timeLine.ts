@@ -1,5 +1,5 @@
 import type { RetentionRule } from '../../../../contract/backups/retention.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 export type LaneKind = 'consistent' | 'verified' | 'boots' | 'kept' | RetentionRule;
 

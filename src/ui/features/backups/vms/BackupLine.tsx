@@ -1,7 +1,8 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
+import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
-import { formatBytes, formatSpan } from '../../../components/format.ts';
+import { formatSpan } from '../../../components/format.ts';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status } from '../../../components/status/Status.tsx';

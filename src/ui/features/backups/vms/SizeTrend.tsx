@@ -1,4 +1,4 @@
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { barsPath } from '../bars.ts';
 import { texts } from '../texts/index.ts';
 import { timesUsual } from './trend.ts';

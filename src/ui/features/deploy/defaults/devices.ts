@@ -1,4 +1,5 @@
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
+import { MiB } from '../../../../util/units.ts';
 
 /** A block device that all selected hosts see under the same name. */
 export interface CommonDevice {
@@ -12,8 +13,6 @@ export interface CommonDevice {
    */
   content: string | null;
 }
-
-const MiB = 1024 ** 2;
 
 /** The most persistent names first. The last ones may change with the next boot. */
 const persistentFirst = [

@@ -1,3 +1,4 @@
+import ipaddr from 'ipaddr.js';
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
 
 /** A network that every selected host is on, with the address of each host. */
@@ -56,43 +57,10 @@ function networksOf(host: HostFacts): Map<string, { address: string; interface: 
 
 /** The network of an address. Null if other hosts cannot reach the address. */
 export function networkOf(address: string, prefix: number): string | null {
-  return address.includes(':') ? ipv6Network(address, prefix) : ipv4Network(address, prefix);
-}
-
-function ipv4Network(address: string, prefix: number): string | null {
-  const parts = address.split('.').map(Number);
-  if (parts.length !== 4 || parts.some((part) => !(part >= 0 && part <= 255))) return null;
-  const [a = 0, b = 0] = parts;
-  if (a === 127 || (a === 169 && b === 254) || prefix < 1 || prefix > 31) return null;
-  const bits = parts.reduce((sum, part) => sum * 256 + part, 0);
-  const size = 2 ** (32 - prefix);
-  const base = Math.floor(bits / size) * size;
-  const octet = (power: number) => Math.floor(base / 256 ** power) % 256;
-  return `${[3, 2, 1, 0].map(octet).join('.')}/${prefix}`;
-}
-
-function ipv6Network(address: string, prefix: number): string | null {
-  if (prefix < 1 || prefix > 127) return null;
-  const groups = expandIpv6(address);
-  if (groups === null) return null;
-  const [first = 0] = groups;
-  const loopback = groups.slice(0, 7).every((group) => group === 0) && (groups[7] ?? 0) <= 1;
-  if (loopback || (first & 0xffc0) === 0xfe80) return null;
-  const masked = groups.map((group, index) => {
-    const kept = Math.min(16, Math.max(0, prefix - index * 16));
-    return group & (0xffff << (16 - kept));
-  });
-  return `${masked.map((group) => group.toString(16)).join(':')}/${prefix}`;
-}
-
-function expandIpv6(address: string): number[] | null {
-  const [head = '', tail] = address.split('::');
-  const groups = (text: string) => text.split(':').filter((group) => group !== '');
-  const [left, right] = [groups(head), tail === undefined ? [] : groups(tail)];
-  const missing = 8 - left.length - right.length;
-  if (tail === undefined ? missing !== 0 : missing < 0) return null;
-  const all = [...left, ...Array.from({ length: missing }, () => '0'), ...right].map((group) =>
-    Number.parseInt(group, 16),
-  );
-  return all.some(Number.isNaN) ? null : all;
+  if (!ipaddr.IPv6.isValid(address) && !ipaddr.IPv4.isValidFourPartDecimal(address)) return null;
+  const parsed = ipaddr.parse(address);
+  const [family, longest] = parsed.kind() === 'ipv6' ? [ipaddr.IPv6, 127] : [ipaddr.IPv4, 31];
+  if (prefix < 1 || prefix > longest || ['loopback', 'linkLocal', 'unspecified'].includes(parsed.range()))
+    return null;
+  return `${family.networkAddressFromCIDR(`${address}/${prefix}`).toNormalizedString()}/${prefix}`;
 }

@@ -1,6 +1,6 @@
 import { Checkbox } from '@patternfly/react-core';
 import { choiceWarnings } from '../../../../contract/deployment/choiceWarnings.ts';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import type { ErasedDevice } from '../defaults/erased.ts';
 import { useErased, useSpec } from '../defaults/useSpec.ts';

@@ -1,7 +1,7 @@
 import { FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useState } from 'react';
+import { formatBytes } from '../../../../util/words.ts';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
-import { formatBytes } from '../../../components/format.ts';
 import type { CommonDevice } from '../defaults/devices.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,4 +1,4 @@
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 export const actions = {
   notManaged: 'Not deployed by Minime, so it is read-only here.',

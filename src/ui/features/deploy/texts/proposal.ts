@@ -1,6 +1,6 @@
 import type { DeploymentSpec } from '../../../../contract/deployment/deployment.ts';
 import { listed } from '../../../../contract/listed.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 const purpose = 'They hold what is needed to start the VMs of a host elsewhere.';
 

@@ -1,5 +1,5 @@
 import type { PlanStep } from '../../../../contract/deployment/deployment.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 export const deploy = {
   title: 'Deploy a cluster',

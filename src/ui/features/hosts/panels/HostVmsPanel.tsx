@@ -1,6 +1,6 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';

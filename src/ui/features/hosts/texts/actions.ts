@@ -1,5 +1,5 @@
 import type { FailoverSection } from '../../../../contract/host-api/hostState.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 /** The menu of a host, and the dialogs that it opens. */
 export const actions = {

@@ -1,6 +1,6 @@
 import { GripVerticalIcon } from '@patternfly/react-icons';
 import { type MouseEvent, memo, useEffect, useRef } from 'react';
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import type { VmListRow } from '../model/listRows.ts';
 import { texts } from '../texts/list.ts';

@@ -1,5 +1,6 @@
 import type { FailoverSettings, Policy, Thresholds, VmRule } from '../../../../contract/cluster/policy.ts';
-import { formatBytes, formatPercent } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
+import { formatPercent } from '../../../components/format.ts';
 import { texts } from '../texts/changes.ts';
 import { texts as common } from '../texts/common.ts';
 import { type DiffLine, orderDiff } from './orderDiff.ts';

@@ -1,7 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import type { Policy, Thresholds } from '../../../../contract/cluster/policy.ts';
 import { thresholdsOf } from '../../../../planner/figures.ts';
-import { formatBytes, formatPercent } from '../../../components/format.ts';
+import { GiB } from '../../../../util/units.ts';
+import { formatBytes } from '../../../../util/words.ts';
+import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { ClusterHost } from '../../../store/selectors/clusters.ts';
 import type { Change } from '../model/change.ts';
@@ -19,7 +21,6 @@ interface ThresholdsTabProps {
 
 const words = texts.thresholds;
 
-const GiB = 1024 ** 3;
 /** End of the cluster's slider if no host has reported its memory. */
 const FALLBACK_MEMORY = 64 * GiB;
 

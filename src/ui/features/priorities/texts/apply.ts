@@ -1,4 +1,4 @@
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 const review = {
   title: (changes: number, cluster: string) => `Apply ${count(changes, 'change')} to ${cluster}?`,

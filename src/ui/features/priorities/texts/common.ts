@@ -5,7 +5,7 @@ import type {
   ReadinessCondition,
   VmRule,
 } from '../../../../contract/cluster/policy.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 /** The parts of a policy, named like their tabs. */
 const parts = { order: 'Restart order', rules: 'Rules', thresholds: 'Thresholds', failover: 'Failover' };

@@ -1,6 +1,6 @@
 import type { PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
 import { shorterLease } from '../../../../contract/cluster/storageLocks.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 /** Why a VM stays down, in two words for a narrow column. */
 const briefCauses: Record<PlannedStaysDown['cause'], string> = {

@@ -1,6 +1,6 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
-import { formatBytes } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age, Since } from '../../../components/time/Age.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';

@@ -1,7 +1,8 @@
 import { Td, Tr } from '@patternfly/react-table';
 import { memo, useLayoutEffect, useRef } from 'react';
+import { formatBytes } from '../../../../util/words.ts';
 import { ToggleCell } from '../../../components/fields/ToggleCell.tsx';
-import { formatBytes, shortenMiddle } from '../../../components/format.ts';
+import { shortenMiddle } from '../../../components/format.ts';
 import { Cell } from '../../../components/lists/Cell.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';

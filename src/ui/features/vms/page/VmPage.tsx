@@ -1,8 +1,7 @@
-import { formatBytes } from '../../../components/format.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Screen } from '../../../components/layout/Screen.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-
 import { UnknownPlace } from '../../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';

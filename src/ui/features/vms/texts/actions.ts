@@ -1,5 +1,5 @@
 import { actionWords, type PowerAction } from '../../../../contract/vm/vmPower.ts';
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 const actions: Readonly<Record<VmAction, string>> = {
   ...actionWords,

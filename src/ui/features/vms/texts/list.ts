@@ -1,4 +1,4 @@
-import { count } from '../../../components/format.ts';
+import { count } from '../../../../util/words.ts';
 
 export const vmViews = ['all', 'running', 'down', 'paused', 'away', 'unprotected', 'not-current'] as const;
 

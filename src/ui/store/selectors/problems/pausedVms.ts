@@ -1,6 +1,6 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
 import { isStuck, type Pause, pauseText } from '../../../../contract/vm/vm.ts';
-import { count, formatBytes } from '../../../components/format.ts';
+import { count, firstOf, formatBytes } from '../../../../util/words.ts';
 import type { VmProblem } from '../vmProblem.ts';
 import type { VmStorageRow } from '../vmStorage.ts';
 import type { VmRow } from '../vms.ts';
@@ -55,8 +55,7 @@ function problemOf({ reason, place, storage, rows }: Group): VmProblem {
   const why = one ? pauseText[reason] : pauseText[reason].replace(/^its/, 'their');
   const free = reason === 'no-space' && storage?.space ? `, ${formatBytes(storage.space.free)} free` : '';
   const where = reason === 'fault' || place === undefined ? '' : ` (${place}${free})`;
-  const names = rows.slice(0, named).map(({ name }) => name);
-  const more = rows.length > named ? ` and ${rows.length - named} more` : '';
+  const names = rows.map(({ name }) => name);
   const hosts = [...new Set(rows.map(({ shown }) => shown.host.name))].sort();
   const remedies: Partial<Record<Pause['reason'], string>> = {
     'no-space': `Free space${place === undefined ? '' : ` on ${place}`}, then resume ${one ? 'it' : 'them'}.`,
@@ -72,7 +71,7 @@ function problemOf({ reason, place, storage, rows }: Group): VmProblem {
       title: `${who} paused: ${why}${where}`,
       cause: one
         ? `It stays paused on ${first.shown.host.name} until an admin resumes it.`
-        : `${names.join(', ')}${more}. They stay paused on ${hosts.join(', ')} until an admin resumes them.`,
+        : `${firstOf(names, named)}. They stay paused on ${hosts.join(', ')} until an admin resumes them.`,
       ...(remedies[reason] === undefined ? {} : { remedy: remedies[reason] }),
     },
     ...(reason === 'fault'

@@ -2,6 +2,7 @@ import type { Plan } from '../../../../contract/cluster/plan.ts';
 import type { ClusterReadiness } from '../../../../contract/console-api/consoleApi.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import { listed } from '../../../../contract/listed.ts';
+import { firstOf } from '../../../../util/words.ts';
 import type { Cluster } from '../clusters.ts';
 
 /** Number of VMs that a sentence names before "and n more". */
@@ -23,14 +24,13 @@ function outOfRoom({ hosts }: ClusterReadiness): Finding[] {
     .filter(({ down }) => down.length > 0);
   if (short.length === 0) return [];
   const names = [...new Set(short.flatMap(({ down }) => down))];
-  const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
   const hostNames = short.map(({ host }) => host);
   return [
     {
       id: 'readiness-no-room',
       severity: 'warning',
       title: `Not every VM could be restarted if ${orOf(hostNames)} failed now`,
-      cause: `The other hosts have no room for ${names.slice(0, NAMED).join(', ')}${more}.`,
+      cause: `The other hosts have no room for ${firstOf(names, NAMED)}.`,
       remedy: 'See “If a host failed now” for the reasons. Free memory or CPU, or lower a threshold.',
     },
   ];

@@ -1,4 +1,5 @@
 import { isActive } from '../../../../contract/vm/vm.ts';
+import { firstOf } from '../../../../util/words.ts';
 import type { VmProblem } from '../vmProblem.ts';
 import { storageProblems, type VmStorageRow } from '../vmStorage.ts';
 import type { VmRow } from '../vms.ts';
@@ -97,8 +98,7 @@ function summary(
   remedy: string,
 ): VmProblem[] {
   if (rows.length === 0) return [];
-  const names = rows.slice(0, NAMED).map((row) => row.name);
-  const more = rows.length > NAMED ? ` and ${rows.length - NAMED} more` : '';
+  const names = rows.map((row) => row.name);
   const count =
     id === 'vms-unprotected'
       ? `${rows.length} running ${rows.length === 1 ? 'VM' : 'VMs'}`
@@ -110,7 +110,7 @@ function summary(
         id,
         severity: 'warning',
         title: title(count),
-        cause: `${names.join(', ')}${more}. ${cause}`,
+        cause: `${firstOf(names, NAMED)}. ${cause}`,
         remedy,
       },
     },

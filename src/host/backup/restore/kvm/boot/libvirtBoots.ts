@@ -2,6 +2,7 @@ import { chown, mkdir, open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
+import { MiB } from '../../../../../util/units.ts';
 import type { Host } from '../../../../host.ts';
 import { parseDomain } from '../../../../linux/libvirt/definitions/domainXml.ts';
 import { libvirtPaths } from '../../../../linux/libvirt/paths.ts';
@@ -23,9 +24,8 @@ import { bootCleanup } from './endOfBoot.ts';
 import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
 import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
 
-const mib = 2 ** 20;
 /** Bytes of memory and disk that must stay free for the other VMs and the host itself. */
-const reserve = { memory: 1024 * mib, disk: 2048 * mib };
+const reserve = { memory: 1024 * MiB, disk: 2048 * MiB };
 const lookMs = 5000;
 /** A guest may write more after its login prompt, such as messages of its kernel. */
 const serialBytes = 64 * 1024;
@@ -183,7 +183,7 @@ async function mustHaveRoom(host: Host, { content }: BootedVm): Promise<void> {
   if (free < memory + reserve.memory) {
     throw new MinimeError({
       kind: 'busy',
-      message: `This host has ${Math.floor(free / mib)} MiB of memory free, too little to start the VM for a test.`,
+      message: `This host has ${Math.floor(free / MiB)} MiB of memory free, too little to start the VM for a test.`,
       remedy: 'It is tried again later. Or test it on another host: move the VM there.',
     });
   }
@@ -195,7 +195,7 @@ async function mustHaveDisk(folder: string): Promise<void> {
   if (bavail * bsize >= reserve.disk) return;
   throw new MinimeError({
     kind: 'storage',
-    message: `${folder} has only ${Math.floor((bavail * bsize) / mib)} MiB free, too little for a test boot.`,
+    message: `${folder} has only ${Math.floor((bavail * bsize) / MiB)} MiB free, too little for a test boot.`,
     cause: 'What the VM writes meanwhile is kept there.',
     remedy: 'Make room there.',
   });

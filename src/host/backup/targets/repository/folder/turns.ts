@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
 import { open, rm, stat } from '../../../../util/files.ts';
 import { isMissing, namesIn } from '../../../../util/filesIfThere.ts';
-import type { Turn } from '../repository.ts';
+import type { OtherWriter, Turn } from '../repository.ts';
 import { makeFolders } from './makeFolders.ts';
 
 /**
@@ -25,12 +25,6 @@ const renewableMs = validMs / 2;
 
 /** See `writerOf` in `../../../run/inTurn.ts`. */
 export const writerSchema = z.string().regex(/^[0-9a-f]{32}$/);
-
-export interface OtherWriter {
-  writer: string;
-  /** The time of its file, which changes as long as the writer is there. Not to be compared with a clock. */
-  sign: number;
-}
 
 interface Place {
   vm: string;

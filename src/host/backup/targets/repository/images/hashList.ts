@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
+import { oneAtATime } from '../../../../../util/queue.ts';
 import { blockCount, differentBytes, hashBytes } from '../../../images/blocks.ts';
 import { writeAll } from '../../../images/rawImage.ts';
 import { sha256 } from '../points/manifest.ts';
@@ -33,8 +34,8 @@ export class HashFile {
   readonly #blocks: number;
   /** `written`: what the file holds. */
   #page: { first: number; hashes: Buffer; written: Buffer } | undefined;
-  /** Resolves when the last call has ended: each may have to exchange the page. */
-  #last: Promise<unknown> = Promise.resolve();
+  /** Each call may have to exchange the page. */
+  readonly #inTurn = oneAtATime();
 
   /** `blocks`: how many the disk has. */
   constructor(file: FileHandle, blocks: number) {
@@ -89,12 +90,6 @@ export class HashFile {
     for (const { start, end } of differentBytes(written, hashes))
       await writeAll(this.#file, first * hashBytes + start, hashes.subarray(start, end));
     hashes.copy(written);
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work);
-    this.#last = turn.catch(() => undefined);
-    return turn;
   }
 }
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
+import pMap from 'p-map';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
 import { type PassedDevice, passedDeviceSchema } from '../../../../../contract/vm/passedDevice.ts';
 import type { VmContent } from '../../../../ports/hypervisor.ts';
-import { mapAtOnce } from '../../../../util/atOnce.ts';
 import { parseJson } from '../../../../util/json.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { SigningKeys } from '../key.ts';
@@ -101,7 +101,7 @@ export async function pointsOf(
       points.bad.push({ uuid, name, problem: reasonOf(error), ...untrusted });
     }
   };
-  await mapAtOnce(await repository.pointNames(uuid), limits.pointsAtOnce.value, read);
+  await pMap(await repository.pointNames(uuid), read, { concurrency: limits.pointsAtOnce.value });
   points.good.sort((one, other) => one.manifest.number - other.manifest.number);
   points.bad.sort((one, other) => (one.name < other.name ? -1 : 1));
   return points;

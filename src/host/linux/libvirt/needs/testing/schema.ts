@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attribute, children, parseXml, text, type XmlNode } from '../../../../util/xml.ts';
+import { attribute, children, parseXml, text, type XmlElement } from '../../../../../util/xml.ts';
 import { paths, ports, selectors, table } from '../table.ts';
 
 const pathTypes = ['absFilePath', 'absDirPath', 'filePath', 'dirPath', 'vmwarePath'];
@@ -10,12 +10,12 @@ const notWalked = ['backingStore', 'mirror', 'dataStore', 'privateData'];
 interface Part {
   kind: 'element' | 'attribute' | 'value' | 'ref';
   name: string;
-  node: XmlNode;
+  node: XmlElement;
 }
 
 /** libvirt's RELAX NG schema of a domain. */
 class Schema {
-  readonly #defines = new Map<string, XmlNode[]>();
+  readonly #defines = new Map<string, XmlElement[]>();
 
   constructor(folder: string) {
     const files = new Set(['domain.rng']);
@@ -30,31 +30,29 @@ class Schema {
     }
   }
 
-  get domain(): XmlNode[] {
+  get domain(): XmlElement[] {
     return this.named(this.#defines.get('domain') ?? [], 'element', 'domain');
   }
 
   /** What a pattern may consist of, through all choices and references, down to the next elements and attributes. */
-  parts(nodes: readonly XmlNode[], open: readonly string[] = []): Part[] {
+  parts(nodes: readonly XmlElement[], open: readonly string[] = []): Part[] {
     return nodes.flatMap((parent) =>
-      Object.keys(parent).flatMap((kind) =>
-        children(parent, kind).flatMap((node): Part[] => {
-          const name = attribute(node, 'name');
-          if (kind === 'element' || kind === 'attribute') return [{ kind, name, node }];
-          if (kind === 'value') return [{ kind, name: text(node), node }];
-          if (kind !== 'ref') return this.parts([node], open);
-          const inner = open.includes(name) ? [] : this.parts(this.#defines.get(name) ?? [], [...open, name]);
-          return [{ kind, name, node }, ...inner];
-        }),
-      ),
+      children(parent).flatMap((node): Part[] => {
+        const [kind, name] = [node.tag, attribute(node, 'name')];
+        if (kind === 'element' || kind === 'attribute') return [{ kind, name, node }];
+        if (kind === 'value') return [{ kind, name: text(node), node }];
+        if (kind !== 'ref') return this.parts([node], open);
+        const inner = open.includes(name) ? [] : this.parts(this.#defines.get(name) ?? [], [...open, name]);
+        return [{ kind, name, node }, ...inner];
+      }),
     );
   }
 
-  named(nodes: readonly XmlNode[], kind: Part['kind'], name: string): XmlNode[] {
+  named(nodes: readonly XmlElement[], kind: Part['kind'], name: string): XmlElement[] {
     return this.parts(nodes).flatMap((part) => (part.kind === kind && part.name === name ? [part.node] : []));
   }
 
-  names(nodes: readonly XmlNode[], kind: Part['kind']): string[] {
+  names(nodes: readonly XmlElement[], kind: Part['kind']): string[] {
     return [
       ...new Set(
         this.parts(nodes).flatMap((part) => (part.kind === kind && part.name !== '' ? part.name : [])),
@@ -63,7 +61,7 @@ class Schema {
   }
 
   /** `place`: "backend/@model". */
-  valuesAt(nodes: readonly XmlNode[], place: string): string[] {
+  valuesAt(nodes: readonly XmlElement[], place: string): string[] {
     const found = place
       .split('/')
       .reduce(
@@ -75,8 +73,8 @@ class Schema {
   }
 
   /** The places in an element at which the schema expects a path. */
-  pathsIn(nodes: readonly XmlNode[], place: string): string[] {
-    const isPath = (some: readonly XmlNode[]): boolean =>
+  pathsIn(nodes: readonly XmlElement[], place: string): string[] {
+    const isPath = (some: readonly XmlElement[]): boolean =>
       this.names(some, 'ref').some((name) => pathTypes.includes(name));
     return [
       ...(isPath(nodes) ? [place] : []),
@@ -94,7 +92,7 @@ class Schema {
 export function missingInTable(folder: string): { walked: string[]; missing: string[] } {
   const schema = new Schema(folder);
   const { domain } = schema;
-  const below = (nodes: XmlNode[]): [string, XmlNode[]][] =>
+  const below = (nodes: XmlElement[]): [string, XmlElement[]][] =>
     schema.names(nodes, 'element').map((name) => [name, schema.named(nodes, 'element', name)]);
   const devices = below(schema.named(domain, 'element', 'devices'));
   const isPort = (name: string): boolean => (ports as readonly string[]).includes(name);

@@ -1,10 +1,10 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { PassedDevice } from '../../../../../contract/vm/passedDevice.ts';
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
+import { attribute, child, children, element, parseXml, type XmlElement } from '../../../../../util/xml.ts';
 import type { TrialOrigin, VmContent, VmDisk } from '../../../../ports/hypervisor.ts';
 import type { Runner } from '../../../../ports/runner.ts';
 import { mountedAs } from '../../../../util/proc.ts';
-import { attribute, child, children, parseXml, type XmlNode } from '../../../../util/xml.ts';
 import { parseDomain } from '../../definitions/domainXml.ts';
 import { mountAt } from '../../definitions/realPath.ts';
 import { findVolumes } from '../../definitions/volumes.ts';
@@ -53,7 +53,7 @@ export async function judgeDisks(
       const [known] = disksStillUsed(devices, [disk]);
       const difference = known === undefined ? undefined : await differenceOf(known, sources.disks);
       return known === undefined || difference === undefined
-        ? await ofDisk(sources, disk, elements[index] ?? {}, origin)
+        ? await ofDisk(sources, disk, elements[index] ?? element('disk'), origin)
         : [anotherDisk(disk.target, known, difference)];
     }),
     ...files.filter(({ purpose }) => bootFiles.includes(purpose)).map((file) => ofFile(runner, file)),
@@ -66,7 +66,7 @@ export async function judgeDisks(
 }
 
 /** UEFI variables in a file are kept with the definition. These are where all hosts must reach them. */
-async function ofNvram(runner: Runner, nvram: XmlNode | undefined): Promise<TrialObstacle[] | undefined> {
+async function ofNvram(runner: Runner, nvram: XmlElement | undefined): Promise<TrialObstacle[] | undefined> {
   const path = attribute(child(nvram, 'source'), 'dev');
   if (path !== '') return await ofFile(runner, { purpose: 'UEFI variables', path });
   return attribute(nvram, 'type') === 'network' ? undefined : [];
@@ -90,7 +90,7 @@ async function ofFile(
 async function ofDisk(
   sources: JudgeSources,
   disk: VmDisk,
-  element: XmlNode,
+  element: XmlElement,
   origin: TrialOrigin,
 ): Promise<TrialObstacle[] | undefined> {
   const { target, source, optional } = disk;
@@ -114,7 +114,7 @@ type LocalDisk = VmDisk & { source: { kind: 'file' | 'block'; path: string } };
 async function ofImage(
   { runner, disks }: JudgeSources,
   { target, device, source: { kind, path } }: LocalDisk,
-  element: XmlNode,
+  element: XmlElement,
   origin: TrialOrigin,
 ): Promise<TrialObstacle[]> {
   let image: ImageView;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { parseXml, type XmlElement } from '../../../../../util/xml.ts';
 import type { RunOptions, RunResult } from '../../../../ports/runner.ts';
-import { parseXml, type XmlNode } from '../../../../util/xml.ts';
 import { imageOf, judgeNetworkDisk } from './networkDisk.ts';
 import type { Secret } from './secrets.ts';
 
-const disk = (source: string, more = ''): XmlNode =>
+const disk = (source: string, more = ''): XmlElement =>
   parseXml(`<disk type='network'>${more}${source}<target dev='vdb'/></disk>`, 'disk');
 const ceph = disk(
   "<source protocol='rbd' name='vms/data'><host name='192.0.2.31' port='6789'/></source>",
@@ -16,7 +16,7 @@ const iscsi = disk(
 );
 
 async function judge(
-  which: XmlNode,
+  which: XmlElement,
   { secret = { value: 'a2V5' }, answer = {}, listens = true }: Partial<Answers> = {},
 ) {
   const asked: { command: string; input: string | undefined }[] = [];

@@ -1,6 +1,6 @@
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
+import { attribute, child, children, type XmlElement } from '../../../../../util/xml.ts';
 import type { Runner } from '../../../../ports/runner.ts';
-import { attribute, child, children, type XmlNode } from '../../../../util/xml.ts';
 import type { Reach } from '../../migration/migrationRoute.ts';
 import { leisurely } from './image.ts';
 import { type Secrets, secretOfServer } from './secrets.ts';
@@ -25,7 +25,7 @@ export interface NetworkSources {
  * | iSCSI, NBD | the server listens. We do not log in: some servers take one client at a time, and that is the VM |
  */
 export async function judgeNetworkDisk(
-  disk: XmlNode,
+  disk: XmlElement,
   { runner, reach, secrets }: NetworkSources,
 ): Promise<TrialObstacle[] | undefined> {
   const source = child(disk, 'source');
@@ -76,14 +76,14 @@ interface Server {
   port: string;
 }
 
-const serversOf = (source: XmlNode | undefined, port: number): Server[] =>
+const serversOf = (source: XmlElement | undefined, port: number): Server[] =>
   children(source, 'host').map((each) => ({
     host: attribute(each, 'name'),
     port: attribute(each, 'port') || String(port),
   }));
 
 /** The disk in QEMU's terms, as libvirt passes it to QEMU. Undefined for what we do not know. */
-export function imageOf(disk: XmlNode, hasSecret: boolean): object | undefined {
+export function imageOf(disk: XmlElement, hasSecret: boolean): object | undefined {
   const source = child(disk, 'source');
   const [protocol, name] = [attribute(source, 'protocol'), attribute(source, 'name')];
   const [first, ...rest] = name.split('/');

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
-import { attribute, child, children, parseXml, type XmlNode } from '../../../../util/xml.ts';
+import { attribute, child, children, parseXml, type XmlElement } from '../../../../../util/xml.ts';
 import { type DiskSecret, secretsOfDisks } from '../../definitions/diskSecrets.ts';
 import { namesIn } from '../../devices/sysfs.ts';
 import { libvirtPaths } from '../../paths.ts';
@@ -60,7 +60,7 @@ const secretsOf = (xml: string): DiskSecret[] => secretsOfDisks(child(parseXml(x
 const nameOf = ({ uuid, usage }: DiskSecret): string => uuid || usage;
 
 /** What the disk needs to be reached, but not to be decrypted. */
-export const secretOfServer = (disk: XmlNode): string | undefined =>
-  [disk, child(disk, 'source') ?? {}]
+export const secretOfServer = (disk: XmlElement | undefined): string | undefined =>
+  [disk, child(disk, 'source')]
     .flatMap((place) => children(child(place, 'auth'), 'secret'))
     .map((secret) => attribute(secret, 'uuid') || attribute(secret, 'usage'))[0];

@@ -2,7 +2,7 @@ import { Button } from '@patternfly/react-core';
 import type { ReactNode } from 'react';
 import type { PointView } from '../../../../../contract/backups/backupWork.ts';
 import type { RetentionRule } from '../../../../../contract/backups/retention.ts';
-import { formatBytes } from '../../../../components/format.ts';
+import { formatBytes } from '../../../../../util/words.ts';
 import { Status } from '../../../../components/status/Status.tsx';
 import { Age } from '../../../../components/time/Age.tsx';
 import { useNow } from '../../../../components/time/clock.ts';

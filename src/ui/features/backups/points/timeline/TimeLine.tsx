@@ -1,7 +1,7 @@
 import { differenceInDays, format } from 'date-fns';
 import type { SVGProps } from 'react';
 import type { Retention } from '../../../../../contract/backups/backup.ts';
-import { formatBytes } from '../../../../components/format.ts';
+import { formatBytes } from '../../../../../util/words.ts';
 import { useNow } from '../../../../components/time/clock.ts';
 import { momentWord } from '../../../../components/time/moment.ts';
 import { barsPath } from '../../bars.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from '../../contract/limits.ts';
+import { limits } from '../contract/limits.ts';
 import { attribute, child, parseXml, text, writeXml } from './xml.ts';
 
 const nested = (levels: number): string =>
   `<domain>${'<a>'.repeat(levels - 1)}${'</a>'.repeat(levels - 1)}</domain>`;
-const rewritten = (xml: string): string => writeXml('domain', parseXml(xml, 'domain'));
+const rewritten = (xml: string): string => writeXml(parseXml(xml, 'domain'));
 
 describe('XML of another program', () => {
   it('has its character references decoded, once', () => {
@@ -27,6 +27,12 @@ describe('XML of another program', () => {
   it('is written back with the same values', () => {
     const xml = '<domain a="true" b="1&#10;2&#9;&amp;&quot;"><c>x&#13;&lt;</c></domain>';
     expect(rewritten(xml)).toBe(xml);
+  });
+
+  it('keeps its order, its comments and the meaning of CDATA', () => {
+    const xml = '<domain><a/><!-- R&D <b> --><b>007</b><a/></domain>';
+    expect(rewritten(xml)).toBe(xml);
+    expect(rewritten('<domain><![CDATA[<&#65;>]]></domain>')).toBe('<domain>&lt;&amp;#65;&gt;</domain>');
   });
 
   it('may be as deep as libvirt allows, and is refused past the limit with that reason', () => {

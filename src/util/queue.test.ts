@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { coalesce } from './nextTurn.ts';
+import { coalesce } from './queue.ts';
 
 describe('work requested by many callers', () => {
   it('runs once for all who ask before it begins, and once more for all who ask while it runs', async () => {

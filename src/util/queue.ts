@@ -1,18 +1,22 @@
+import pLimit from 'p-limit';
+
+export type Queue = <T>(work: () => Promise<T>) => Promise<T>;
+
+/** Runs work in the order in which it came. Work that fails does not hold up the next. */
+export const oneAtATime = (): Queue => pLimit(1);
+
 /**
  * Combines simultaneous requests for the same work into one run. A request during a run waits for the next
  * run, so its result is never older than the request.
  */
 export function coalesce<T>(work: () => Promise<T>): () => Promise<T> {
+  const inTurn = oneAtATime();
   let waiting: Promise<T> | undefined;
-  let last: Promise<unknown> = Promise.resolve();
   return () => {
-    if (waiting !== undefined) return waiting;
-    const turn = last.then(() => {
+    waiting ??= inTurn(() => {
       waiting = undefined;
       return work();
     });
-    waiting = turn;
-    last = turn.catch(() => undefined);
-    return turn;
+    return waiting;
   };
 }

@@ -1,0 +1,82 @@
+import { MinimeError } from '../contract/errors.ts';
+
+/** The clock of a host, which may be virtual. `sleep` rejects when the signal is aborted. */
+interface Sleeper {
+  sleep(ms: number, signal?: AbortSignal): Promise<void>;
+}
+
+/** Without a reason, `abort` would create an error with a stack trace for each timer that is never needed. */
+export const noLongerNeeded = 'no longer needed';
+
+/** A process that was suspended loses at most one of these parts of a time limit. */
+const parts = 5;
+
+/**
+ * Calls `expired` after this time, unless cancelled before. Without a clock it counts parts of the real time: after the
+ * machine has stood still, timers come first, and the process must read an answer that has arrived before it gives up.
+ */
+export function timeLimit(ms: number, expired: () => void, clock?: Sleeper): { cancel(): void } {
+  if (clock !== undefined) {
+    const waiting = new AbortController();
+    // The timer may already have fired when it was cancelled.
+    clock.sleep(ms, waiting.signal).then(
+      () => waiting.signal.aborted || expired(),
+      () => undefined,
+    );
+    return { cancel: () => waiting.abort(noLongerNeeded) };
+  }
+  let left = parts;
+  const timer = setInterval(() => {
+    if (--left > 0) return;
+    clearInterval(timer);
+    expired();
+  }, ms / parts);
+  return { cancel: () => clearInterval(timer) };
+}
+
+/** Rejects with `timeout` if the work takes longer. The work continues: access to dead storage cannot be interrupted. */
+export function withTimeout<T>(
+  work: Promise<T>,
+  ms: number,
+  { clock, ...texts }: { clock?: Sleeper; message?: string; remedy?: string } = {},
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const message = `No answer within ${Math.round(ms / 1000)} s.`;
+    const limit = timeLimit(ms, () => reject(new MinimeError({ kind: 'timeout', message, ...texts })), clock);
+    void work.then(resolve, reject).then(() => limit.cancel());
+  });
+}
+
+/** The remedy for a timeout of work that reads or writes a disk. */
+export const storageHangs =
+  'Check the storage and the path to it; what hangs there continues automatically once it answers.';
+
+/** Waits at most this long for a clean-up whose failure changes nothing. Never rejects. */
+export const settle = (work: Promise<unknown>, ms: number): Promise<unknown> =>
+  withTimeout(work, ms).catch(() => undefined);
+
+/** Waits for this time, or until woken or aborted, whichever comes first. Never rejects. */
+export async function pause(
+  clock: Sleeper,
+  ms: number,
+  { signal, woken }: { signal?: AbortSignal; woken?: Promise<void> } = {},
+): Promise<void> {
+  if (signal?.aborted === true) return;
+  const waiting = new AbortController();
+  const abort = (): void => waiting.abort(noLongerNeeded);
+  signal?.addEventListener('abort', abort);
+  const slept = clock.sleep(ms, waiting.signal).catch(() => undefined);
+  try {
+    await (woken === undefined ? slept : Promise.race([slept, woken]));
+  } finally {
+    signal?.removeEventListener('abort', abort);
+    abort();
+  }
+}
+
+/** Resolves when the signal is aborted, at once if it is already. */
+export const aborted = (signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (signal.aborted) resolve();
+    else signal.addEventListener('abort', () => resolve(), { once: true });
+  });
