@@ -5,13 +5,13 @@ import {
   parseDiskPlace,
 } from '../../../src/contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { blockDevices } from '../../../src/provision/blockDevices.ts';
 import {
   type FormattingHost,
   findDisks,
   notMounted,
   prepareDisk,
-} from '../../../src/provision/prepareDisk.ts';
+} from '../../../src/host/backup/targets/cluster-disk/prepareDisk.ts';
+import { blockDevices } from '../../../src/provision/blockDevices.ts';
 import { mustBeUnused } from '../../../src/provision/unused.ts';
 import { ask, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, type KnownCluster } from '../clusters/clusterRef.ts';

@@ -4,9 +4,8 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import type { VmContent, VmRecord } from '../../ports/hypervisor.ts';
 import { exclusivelyOr } from '../exclusively.ts';
 import type { Progress } from '../progress.ts';
-import { vmToBackUp } from '../sources/hypervisorVms.ts';
+import { vmToBackUp } from '../sources/libvirt/definition.ts';
 import { mustNotDelayFailover } from '../sources/libvirt/guard.ts';
-import { allBlocks, changedBlocks } from '../sources/pieces.ts';
 import type { DiskView, Job } from '../sources/source.ts';
 import { openRepository } from '../targets/openRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
@@ -19,6 +18,7 @@ import type { Platform } from '../worker/platform.ts';
 import { copyDisk } from './copyDisk.ts';
 import { inTurn, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
+import { allBlocks, changedBlocks } from './pieces.ts';
 
 /** After an interruption, how long copying may take to close its files. */
 const settleMs = 10_000;

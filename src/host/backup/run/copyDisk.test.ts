@@ -3,11 +3,11 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../ports/clock.ts';
 import { blockBytes, hashesOf } from '../images/blocks.ts';
-import { changedBlocks } from '../sources/pieces.ts';
 import type { BlockSink } from '../targets/repository/repository.ts';
 import { MemoryDisk } from '../testing/memoryDisk.ts';
 import { copyDisk } from './copyDisk.ts';
 import { Limiter } from './limiter.ts';
+import { changedBlocks } from './pieces.ts';
 
 it('many scattered changes share a few buffers, and each arrives as it was read', async () => {
   const blocks = 300;

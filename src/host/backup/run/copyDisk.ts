@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import { blockBytes, differentBlocks, hashBytes, hashesOf, isZero } from '../images/blocks.ts';
-import { type BlockSource, type Piece, piecesOf, type Selection } from '../sources/pieces.ts';
 import type { BlockSink } from '../targets/repository/repository.ts';
 import type { Limiter } from './limiter.ts';
+import { type BlockSource, type Piece, piecesOf, type Selection } from './pieces.ts';
 
 export interface CopyOptions {
   limiter: Limiter;

@@ -1,5 +1,5 @@
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import type { BlockSource } from './pieces.ts';
+import type { BlockSource } from '../run/pieces.ts';
 
 /** A disk as it was at one moment. */
 export interface DiskView extends BlockSource {

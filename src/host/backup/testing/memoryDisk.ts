@@ -1,6 +1,6 @@
 import { blockBytes, blockCount, isZero } from '../images/blocks.ts';
 import type { Extent } from '../images/nbd/client.ts';
-import type { BlockSource } from '../sources/pieces.ts';
+import type { BlockSource } from '../run/pieces.ts';
 
 /** A disk in memory that tracks changed blocks, like QEMU for a running VM. */
 export class MemoryDisk {

@@ -5,7 +5,7 @@ import type { VmContent } from '../../ports/hypervisor.ts';
 import { qemuImages } from '../images/images.ts';
 import { copyDisk } from '../run/copyDisk.ts';
 import { Limiter } from '../run/limiter.ts';
-import { allBlocks, changedBlocks } from '../sources/pieces.ts';
+import { allBlocks, changedBlocks } from '../run/pieces.ts';
 import { openFolder } from '../targets/repository/folder/folderRepository.ts';
 import { makeRepository } from '../targets/repository/folder/place.ts';
 import { readChecked } from '../targets/repository/images/readChecked.ts';

@@ -8,12 +8,12 @@ import type { BackupContext } from './context.ts';
 import { addCopyCommand } from './copyCommand.ts';
 import { addFilesCommand } from './filesCommand.ts';
 import { addFinishCommand } from './finishCommand.ts';
+import { addWorkCommand } from './hiddenCommands.ts';
 import { addPointCommands } from './pointCommands.ts';
 import { addRemoteCommands } from './remoteCommands.ts';
 import { addRepositoryCommands } from './repositoryCommands.ts';
-import { addRestoreCommand } from './restoreCommand.ts';
+import { addRestoreCommand } from './restoreCommands.ts';
 import { addServeVmCommand } from './serveVmCommand.ts';
-import { addWorkCommand } from './workCommand.ts';
 
 /** `vmcl backup …`, except those that make backups. */
 export function addOtherCommands(backup: Command, context: BackupContext): void {

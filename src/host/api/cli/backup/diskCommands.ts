@@ -3,21 +3,21 @@ import type { Command } from 'commander';
 import { backupDiskNameSchema, formatDiskPlace } from '../../../../contract/backups/backupDisk.ts';
 import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { mustBeUnused } from '../../../../provision/unused.ts';
+import { GiB } from '../../../../util/units.ts';
 import {
   type FormattingHost,
   findDisks,
   notFree,
   notMounted,
   prepareDisk,
-} from '../../../../provision/prepareDisk.ts';
-import { mustBeUnused } from '../../../../provision/unused.ts';
-import { GiB } from '../../../../util/units.ts';
-import { leaveRepository, placeInSettings } from '../../../backup/schedule/leaveRepository.ts';
+} from '../../../backup/targets/cluster-disk/prepareDisk.ts';
 import { configOf, type Host } from '../../../host.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { adminHere } from '../admin.ts';
 import type { Terminal } from '../context.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { leaveRepository, placeInSettings } from './leaveRepository.ts';
 
 interface Context {
   host: Host;

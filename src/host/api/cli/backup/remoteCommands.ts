@@ -6,7 +6,6 @@ import { formatMachinePlace, type MachinePlace } from '../../../../contract/back
 import { MinimeError } from '../../../../contract/errors.ts';
 import { mustBeUnused } from '../../../../provision/unused.ts';
 import { size } from '../../../../util/words.ts';
-import { leaveRepository, placeInSettings } from '../../../backup/schedule/leaveRepository.ts';
 import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
 import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
 import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
@@ -15,6 +14,7 @@ import { openFolder } from '../../../backup/targets/repository/folder/folderRepo
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { type BackupContext, jsonOption, print } from './context.ts';
+import { leaveRepository, placeInSettings } from './leaveRepository.ts';
 
 /** Commands for repositories on machines outside the cluster: one runs on that machine, one on the hosts. */
 export function addRemoteCommands(backup: Command, context: BackupContext): void {

@@ -1,7 +1,7 @@
-import type { SharedDisk } from '../contract/console-api/calls/backupCalls.ts';
-import { MinimeError } from '../contract/errors.ts';
-import type { HostDisks } from '../contract/host-api/blockDevice.ts';
-import { deviceNamed } from './blockDevices.ts';
+import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import type { HostDisks } from '../../../../contract/host-api/blockDevice.ts';
+import { deviceNamed } from '../../../../provision/blockDevices.ts';
 import { BACKUP_DISK_LABEL, sharedDisks } from './sharedDisks.ts';
 
 /** A host of the cluster. All of them must see the disk. */

@@ -1,6 +1,6 @@
-import { isSamePlace } from '../../../provision/unused.ts';
-import { adminHere } from '../../api/cli/admin.ts';
-import type { Host } from '../../host.ts';
+import { isSamePlace } from '../../../../provision/unused.ts';
+import type { Host } from '../../../host.ts';
+import { adminHere } from '../admin.ts';
 
 /**
  * Runs `leave`, after which the hosts of the cluster cannot use a repository any more, and removes it from the backup
@@ -18,15 +18,15 @@ export async function leaveRepository(
     return;
   }
   // Other backup commands do not need this, and should not wait for it.
-  const { forgetRepository, mustBeWithoutJobs } = await import('./settings.ts');
-  const { requireQuorum } = await import('./clusterDisks.ts');
+  const { forgetRepository, mustBeWithoutJobs } = await import('../../../backup/schedule/settings.ts');
+  const { requireQuorum } = await import('../../../backup/schedule/clusterDisks.ts');
   await mustBeWithoutJobs(host, place);
   if (leave === undefined) return;
   // Without it, the settings here may be old, and cannot be changed.
   await requireQuorum(host);
   await leave();
   await forgetRepository(host, place, await adminHere(host));
-  await (await import('../../history/note.ts')).allTold(host);
+  await (await import('../../../history/note.ts')).allTold(host);
 }
 
 /**
@@ -35,7 +35,7 @@ export async function leaveRepository(
  */
 export async function placeInSettings(host: Host, place: string): Promise<string | undefined> {
   if ((await host.config()) === undefined) return undefined;
-  const { readBackupSettings } = await import('./settings.ts');
+  const { readBackupSettings } = await import('../../../backup/schedule/settings.ts');
   const { repositories } = (await readBackupSettings(host)).settings;
   return repositories.find(({ folder }) => isSamePlace(folder, place))?.folder;
 }

@@ -1,7 +1,7 @@
-import type { SharedDisk } from '../contract/console-api/calls/backupCalls.ts';
-import type { BlockDevice, HostDisks } from '../contract/host-api/blockDevice.ts';
-import { hostPaths } from '../contract/hostPaths.ts';
-import { deviceNamed } from './blockDevices.ts';
+import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { BlockDevice, HostDisks } from '../../../../contract/host-api/blockDevice.ts';
+import { hostPaths } from '../../../../contract/hostPaths.ts';
+import { deviceNamed } from '../../../../provision/blockDevices.ts';
 
 /** File system label of every Minime backup disk, in any cluster. */
 export const BACKUP_DISK_LABEL = 'minime-bd';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { BlockDevice } from '../contract/host-api/blockDevice.ts';
+import type { BlockDevice } from '../../../../contract/host-api/blockDevice.ts';
 import { sharedDisks } from './sharedDisks.ts';
 
 const id = '/dev/disk/by-id/wwn-0x5000c500a1b2c3d4';

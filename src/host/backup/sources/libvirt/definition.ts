@@ -1,8 +1,8 @@
-import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
-import { MinimeError } from '../../../contract/errors.ts';
-import { isOff } from '../../../contract/vm/vm.ts';
-import type { Host } from '../../host.ts';
-import type { VmRecord } from '../../ports/hypervisor.ts';
+import { disksFromPoints } from '../../../../contract/backups/pointPlace.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { isOff } from '../../../../contract/vm/vm.ts';
+import type { Host } from '../../../host.ts';
+import type { VmRecord } from '../../../ports/hypervisor.ts';
 
 /** The VM of this host with this name or UUID. Rejects if there is none, or if it cannot be backed up now. */
 export async function vmToBackUp(host: Host, name: string): Promise<VmRecord> {
