@@ -1,22 +1,25 @@
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
 import { pino } from 'pino';
+import { addBackupCommands } from '../../src/host/api/cli/backup/commands.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { vmclProgram } from '../../src/host/api/cli/program.ts';
+import { backupCommand } from '../../src/host/api/cli/runProgram.ts';
+import { addScreenCommand } from '../../src/host/api/cli/screenCommand.ts';
 import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
-import { addLinuxCommands } from '../../src/host/linuxCommands.ts';
 import { linuxHost } from '../../src/host/linuxHost.ts';
 import { commentsOf } from './comments.ts';
 import { code, page, table } from './markdown.ts';
 
 /** `vmcl` as a Linux host assembles it. No command is run. */
-async function wholeProgram(): Promise<Command> {
+function wholeProgram(): Command {
   const runner = new ChildRunner();
   const host = linuxHost('', pino({ enabled: false }), runner);
   const terminal = { input: new PassThrough(), output: new PassThrough(), error: new PassThrough() };
   const finish = (): void => undefined;
   const program = vmclProgram(host, finish, terminal);
-  await addLinuxCommands(program, { host, runner, terminal, finish }, 'all');
+  addBackupCommands(backupCommand(program), { host, runner, terminal, finish });
+  addScreenCommand(program, { runner, terminal, finish, clock: host.clock });
   return program;
 }
 
@@ -58,7 +61,7 @@ function sectionOf(command: Command): string[] {
 }
 
 export async function commandPage(): Promise<string> {
-  const commands = leavesOf(await wholeProgram()).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+  const commands = leavesOf(wholeProgram()).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
   const meaningOf = commentsOf('src/host/api/cli/exitCodes.ts');
   return page(
     'vmcl',

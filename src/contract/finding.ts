@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { FindingId } from './findingIds.ts';
 
 /**
  * A statement about a host, a VM or a cluster: a preflight result, a reason why a VM is unprotected, a
@@ -6,7 +7,7 @@ import { z } from 'zod';
  */
 export const findingSchema = z.object({
   /** The kind of finding. Programs should go by this, not by the texts. */
-  id: z.string(),
+  id: z.string() as unknown as z.ZodType<FindingId, FindingId>,
   /** How serious it is. */
   severity: z.enum(['ok', 'info', 'warning', 'error']),
   /** Node name or address of the host it concerns. Absent if it concerns the whole cluster. */

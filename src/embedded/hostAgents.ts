@@ -42,7 +42,7 @@ export class HostAgents {
       watch: (listener) => program.host.hypervisor.watch(listener),
       tell,
       die: (why) => {
-        tell(`the agent ends itself: ${why}`);
+        tell(`ending the agent: ${why}`);
         program.life.end();
       },
     });

@@ -1,16 +1,18 @@
 import { join } from 'node:path';
 import { hostPaths } from '../contract/hostPaths.ts';
+import { workProcesses } from './backup/worker/workProcess.ts';
 import type { Host, Log } from './host.ts';
 import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
 import { readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
-import { orderAgent } from './linux/machine/agentSocket.ts';
+import { agentBySocket } from './linux/machine/agentSocket.ts';
 import { LinuxMachine } from './linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
 import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
-import type { BackupWork } from './ports/backupWork.ts';
+import { SshPeers } from './linux/ssh/peers.ts';
+import { openProcess } from './linux/ssh/ssh.ts';
 import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Peers } from './ports/peers.ts';
@@ -52,17 +54,10 @@ export function linuxHost(
     peers: peersOf(() => host),
     heartbeats: linuxHeartbeats(runFolder),
     messenger: linuxMessenger(runner),
-    backupWork,
+    backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
-    agent: {
-      startMoves: () => orderAgent('start-moves'),
-      cancelMoves: () => orderAgent('cancel-moves'),
-      startOwnVms: () => orderAgent('start-own-vms'),
-      startVmsOf: (home) => orderAgent(`start-vms-of ${home}`),
-      lookAtBackups: () => orderAgent('look-at-backups'),
-      cancelBackupTask: (id) => orderAgent(`cancel-backup-task ${id}`),
-    },
+    agent: agentBySocket,
     paths: {
       state: hostPaths.state,
       run: runFolder,
@@ -74,37 +69,15 @@ export function linuxHost(
   return host;
 }
 
-const backupWork: BackupWork = {
-  do: async (name, params, options) => {
-    const { workProcesses } = await import('./backup/worker/workProcess.ts');
-    const command = [process.execPath, process.argv[1] ?? '', 'backup', 'work'];
-    return await workProcesses(command).do(name, params, options);
-  },
-};
-
-/** Loaded only if needed: what calls the other hosts, and what answers them, which is most of the program. */
-function peersOf(host: () => Host): Peers {
-  const load = async (): Promise<Peers> => {
-    const { SshPeers } = await import('./linux/ssh/peers.ts');
-    const { openProcess } = await import('./linux/ssh/ssh.ts');
-    return new SshPeers({
-      config: () => readHostConfig(),
-      clock: systemClock,
-      open: openProcess,
-      local: async (_self, name, params, options) =>
-        (await import('./api/peers/local.ts')).callLocally(host(), name, params, options),
-    });
-  };
-  let loaded: Promise<Peers> | undefined;
-  const peers = (): Promise<Peers> => {
-    loaded ??= load();
-    return loaded;
-  };
-  return {
-    call: async (to, name, params, options) => await (await peers()).call(to, name, params, options),
-    warmUp: async () => await (await peers()).warmUp(),
-  };
-}
+/** What answers the other hosts is most of the program, and a backup needs it only if it asks this host itself. */
+const peersOf = (host: () => Host): Peers =>
+  new SshPeers({
+    config: () => readHostConfig(),
+    clock: systemClock,
+    open: openProcess,
+    local: async (_self, name, params, options) =>
+      (await import('./api/peers/local.ts')).callLocally(host(), name, params, options),
+  });
 
 const pacemaker = (runner: Runner): ClusterEngine =>
   new PacemakerEngine({

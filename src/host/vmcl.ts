@@ -1,18 +1,18 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
+import type { Command } from 'commander';
 import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/hostPaths.ts';
 import { printable } from '../contract/printable.ts';
-import { emptyProgram, runProgram } from './api/cli/runProgram.ts';
+import { backupCommand, emptyProgram, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
-import { addBackupCommands, addLinuxCommands, loadBackups } from './linuxCommands.ts';
 import { linuxHost } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
-import { isAgent, isBackupRun, runner } from './tools.ts';
+import { isAgent, runner } from './tools.ts';
 
 /** The build inserts this from package.json. */
 declare const VMCL_VERSION: string;
@@ -99,7 +99,9 @@ if (isAgent || isShutdown) {
   // still move or stop its VMs.
   useDiskProcesses(hostPaths.quorumDisks, startDiskProcess, isShutdown ? shutdownDiskLimitMs : undefined);
   // Both look after VMs, so an error in one task, such as an answer to a console, must not end them.
-  process.on('unhandledRejection', (reason) => log.error({ error: reason }, 'a task failed'));
+  process.on('unhandledRejection', (reason) =>
+    log.error({ error: reason }, 'caught an unhandled error of a task'),
+  );
 }
 if (isAgent) feedWatchdog(runner);
 const nvram = isAgent ? useNvramProcesses(startDiskProcess) : undefined;
@@ -111,22 +113,30 @@ const terminal = { input, output, error };
 const mine = host();
 const context = { host: mine, runner, terminal, finish };
 
+/** Backups and the rest each take a tenth of a second to load, and Pacemaker waits for `vmcl disk`. */
+const backups = () => import('./api/cli/backup/commands.ts');
+
 async function run(): Promise<void> {
   const argv = process.argv.slice(2);
-  const wanted = isBackupRun ? 'run' : argv.includes('backup') ? 'all' : 'own';
+  const addBackups = async (program: Command): Promise<void> => {
+    const backup = backupCommand(program);
+    if (argv.includes('backup')) (await backups()).addBackupCommands(backup, context);
+  };
   if (argv[0] === 'backup') {
     const program = emptyProgram(mine, terminal);
-    await addBackupCommands(program, context, wanted);
-    await runProgram(program, argv, { host: mine, terminal, finish });
+    await addBackups(program);
+    await runProgram(program, argv, context);
     return;
   }
-  const { runVmcl } = await import('./api/cli/run.ts');
+  const { runVmcl, addScreenCommand, carryCables } = await import('./linuxCommands.ts');
   await runVmcl(mine, argv, terminal, finish, {
     another: () => host(mine.engine),
-    besideAgent: async (signal) =>
-      (await import('./linux/heartbeats/cables.ts')).carryCables(mine, runner, signal),
-    serveBackups: async (disk) => (await loadBackups(context)).serveDisk(disk),
-    addMore: (program) => addLinuxCommands(program, context, wanted),
+    besideAgent: (signal) => carryCables(mine, runner, signal),
+    serveBackups: async (disk) => (await backups()).serveBackupDisk(context, disk),
+    addMore: async (program) => {
+      await addBackups(program);
+      addScreenCommand(program, { ...context, clock: mine.clock });
+    },
   });
 }
 void run();

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { plan } from './plan.ts';
-import { readiness } from './readiness.ts';
+import { eachReadiness } from './readiness.ts';
 import { host, hostsOf, policy, vm } from './testing/cluster.ts';
+
+const readiness = (input: Parameters<typeof eachReadiness>[0]) => [...eachReadiness(input)];
 
 describe('readiness', () => {
   const hosts = [host('n2', 12), host('n1', 8), host('n3', 8)];

@@ -4,14 +4,10 @@ import type { ClusterInput } from './input.ts';
 import { planFailure, SEARCH_LIMIT } from './plan.ts';
 
 /**
- * Returns, for every host, the plan if it failed now. Leaves out VMs that run nowhere, since they are not a
+ * For every host, the plan if it failed now. Leaves out VMs that run nowhere, since they are not a
  * consequence of the failure. Throws `invalid-input` if a host name or a VM UUID occurs twice.
+ * Yields one host at a time, since callers must not block until all are done.
  */
-export function readiness(input: ClusterInput): Readiness[] {
-  return [...eachReadiness(input)];
-}
-
-/** The same, one host at a time, for callers that must not block until all are done. */
 export function* eachReadiness(input: ClusterInput): Generator<Readiness, void> {
   const cluster = readCluster(input);
   const searchLimit = input.searchLimit ?? SEARCH_LIMIT;

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { TestCore } from '../../electron/console/testing/testCore.ts';
 import type { CallOutput } from '../../src/contract/console-api/consoleApi.ts';
 import type { EmbeddedAction, EmbeddedSite } from '../../src/contract/console-api/embedded.ts';
-import { readGuestDisk } from '../../src/embedded/world/guestDisks.ts';
+import { readGuestDisk } from '../../src/embedded/testing/breakage.ts';
 import { launchInProcess } from './inProcess.ts';
 
 /** Real SSH, host program and console core. Only time runs faster. */

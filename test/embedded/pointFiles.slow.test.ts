@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readGuestDisk } from '../../src/embedded/world/guestDisks.ts';
+import { readGuestDisk } from '../../src/embedded/testing/breakage.ts';
 import { StartedSite } from './startedSite.ts';
 
 const folder = '/shared/backup';

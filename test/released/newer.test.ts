@@ -12,7 +12,7 @@ import { noBackups } from '../../src/contract/backups/backup.ts';
 import { failoverRecordSchema } from '../../src/contract/cluster/failover.ts';
 import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { manifestSchema } from '../../src/contract/host-api/manifest.ts';
-import { newerFileProblems } from '../../src/host/api/sections/newerFiles.ts';
+import { newerFileProblems } from '../../src/host/api/sections/system.ts';
 import { BackupMemory } from '../../src/host/backup/schedule/memory.ts';
 import { setBackupSettings } from '../../src/host/backup/schedule/settings.ts';
 import { readMarker } from '../../src/host/backup/targets/repository/folder/place.ts';

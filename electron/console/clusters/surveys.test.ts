@@ -34,8 +34,8 @@ describe('a survey built from the last reports of the hosts', () => {
         protection: {
           protected: false,
           findings: [
-            { id: 'w', severity: 'warning', title: 'A warning.' },
-            { id: 'e', severity: 'error', title: 'Disk vda is not on shared storage.' },
+            { id: 'link-down', severity: 'warning', title: 'A warning.' },
+            { id: 'no-quorum', severity: 'error', title: 'Disk vda is not on shared storage.' },
           ],
         },
       }),

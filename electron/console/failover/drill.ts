@@ -7,6 +7,7 @@ import {
 } from '../../../src/contract/cluster/failover.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
+import type { FindingId } from '../../../src/contract/findingIds.ts';
 import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
 import { until } from '../host-power/until.ts';
@@ -190,7 +191,7 @@ const returnedFirst = (target: string): Finding => ({
 
 const place = (host: string | null): string => (host === null ? 'down' : `on ${host}`);
 
-const good = (id: string, title: string, host: string): Finding => ({ id, severity: 'ok', host, title });
+const good = (id: FindingId, title: string, host: string): Finding => ({ id, severity: 'ok', host, title });
 
 function refused(target: string, { title, cause, remedy }: Finding): MinimeError {
   return new MinimeError({

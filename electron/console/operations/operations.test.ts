@@ -53,7 +53,7 @@ describe('an operation', () => {
         step('a', { detail: 'corosync' });
         clock.set(300);
         step('a', { state: 'done' });
-        finding({ id: 'x', severity: 'info', title: 'Found' });
+        finding({ id: 'space', severity: 'info', title: 'Found' });
         await Promise.resolve();
       }),
     );
@@ -63,7 +63,7 @@ describe('an operation', () => {
       startedAt: 100,
       endedAt: 300,
       clusterName: 'demo',
-      findings: [{ id: 'x' }],
+      findings: [{ id: 'space' }],
       steps: [
         {
           id: 'a',

@@ -1,10 +1,9 @@
-import { MinimeError } from '../../../src/contract/errors.ts';
+import { type ErrorInfo, MinimeError } from '../../../src/contract/errors.ts';
 import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { SCREEN_PREAMBLE } from '../../../src/contract/vm/vmScreen.ts';
 import { vmNames } from '../clusters/vmNames.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
-import { consoleFailure } from './consoleFailure.ts';
 import { journalArguments } from './journal.ts';
 import type { StreamOpeners } from './streams.ts';
 
@@ -79,4 +78,38 @@ function noScreen(host: string, vm: string, thrown: unknown): unknown {
     message: `The screen of ${vm} cannot be shown.`,
     ...(cause === undefined ? {} : { cause }),
   });
+}
+
+/** Explains why virsh ended, judging by its output in the terminal. Pure. */
+export function consoleFailure(error: ErrorInfo, vm: string): ErrorInfo {
+  if (error.kind !== 'tool-failed') return error;
+  const { host, cause = '' } = error;
+  const about = { ...(host === undefined ? {} : { host }), cause };
+  if (/active console session exists/i.test(cause)) {
+    return {
+      ...about,
+      kind: 'busy',
+      message: `The serial console of ${vm} is in use.`,
+      cause: 'It can be open in one place only.',
+      remedy: 'Take it over. Whoever uses it now is disconnected.',
+    };
+  }
+  if (/character device/i.test(cause)) {
+    return {
+      ...about,
+      kind: 'not-found',
+      message: `${vm} has no serial console.`,
+      remedy:
+        "Add <console type='pty'/> to its devices (virsh edit), then shut it down and start it. Its guest has to use the console, too: Linux does with console=ttyS0.",
+    };
+  }
+  if (/stream had I\/O failure/i.test(cause)) {
+    return {
+      ...about,
+      kind: 'conflict',
+      message: `The serial console of ${vm} was taken away.`,
+      cause: 'Someone else has taken it over, or the VM has stopped.',
+    };
+  }
+  return { ...error, message: `The serial console of ${vm} has closed.` };
 }

@@ -5,8 +5,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { STREAM_WINDOW } from '../../../src/contract/console-api/outflow.ts';
 import type { StreamReply } from '../../../src/contract/console-api/stream.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { consoleFailure } from './consoleFailure.ts';
 import { journalArguments } from './journal.ts';
+import { consoleFailure } from './openers.ts';
 import type { HostStream } from './pageStream.ts';
 import { createStreams, type StreamOpeners } from './streams.ts';
 

@@ -103,6 +103,13 @@ export const chosenVmsSchema = z.discriminatedUnion('kind', [
 ]);
 export type ChosenVms = z.infer<typeof chosenVmsSchema>;
 
+/** How a VM is backed up. A job has these options, and they reach `backUp` as they are. */
+export const backupOptionsSchema = z.object({
+  /** Maximum read rate of a backup in MiB per second. 0 means no limit. */
+  limit: count.max(100_000),
+});
+export type JobOptions = z.infer<typeof backupOptionsSchema>;
+
 export const backupJobSchema = z.object({
   /** Unique among the jobs. */
   name: nameSchema,
@@ -116,8 +123,7 @@ export const backupJobSchema = z.object({
   vms: chosenVmsSchema,
   schedule: scheduleSchema,
   retention: retentionSchema,
-  /** Maximum read rate of a backup in MiB per second. 0 means no limit. */
-  limit: count.max(100_000),
+  ...backupOptionsSchema.shape,
   /**
    * `blocks`: once a week, the latest restore point of each VM is read in full and compared with what was
    * backed up, and so is the one whose last verification was longest ago. `boot`: the latest is also started,
@@ -126,9 +132,6 @@ export const backupJobSchema = z.object({
   verify: z.enum(['no', 'blocks', 'boot']),
 });
 export type BackupJob = z.infer<typeof backupJobSchema>;
-
-/** How many backups all hosts together write to a repository at a time, unless an admin has set it. */
-export const defaultAtOnce = 4;
 
 export const repositorySchema = z.object({
   /** Unique among the repositories. Jobs refer to it. */

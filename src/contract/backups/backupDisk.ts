@@ -68,3 +68,16 @@ export function diskOfCommand(command: string): string | undefined {
   const name = parseDiskPlace(command.split(' ').at(-1) ?? '');
   return name !== undefined && command === serveDiskCommand(name) ? name : undefined;
 }
+
+export const sharedDiskSchema = z.object({
+  /** Path under /dev/disk/by-id, which is the same on all hosts. */
+  device: z.string(),
+  size: z.number(),
+  /** `backups`: Minime formatted the disk, for this cluster or another one. */
+  holds: z.enum(['nothing', 'backups']),
+  /** UUID of its file system. */
+  uuid: z.string().optional(),
+  /** Name of the backup disk. Absent unless this cluster already uses it. */
+  name: z.string().optional(),
+});
+export type SharedDisk = z.infer<typeof sharedDiskSchema>;

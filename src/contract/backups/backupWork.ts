@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
-import { folderSchema, pointSummarySchema, repositoryPlaceSchema, retentionSchema } from './backup.ts';
+import {
+  backupOptionsSchema,
+  folderSchema,
+  pointSummarySchema,
+  repositoryPlaceSchema,
+  retentionSchema,
+} from './backup.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 
 /**
@@ -188,7 +194,7 @@ export const backupWork = {
   },
   /** Makes a new restore point, then deletes those that the retention no longer keeps. */
   'back-up': {
-    params: ofVm.extend({ limit: count, ...atOnce, retention: retentionSchema.optional() }),
+    params: ofVm.extend({ ...backupOptionsSchema.shape, ...atOnce, retention: retentionSchema.optional() }),
     result: z.object({ point: pointSummarySchema, read: bytes, ...afterwards }),
   },
   /**

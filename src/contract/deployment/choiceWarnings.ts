@@ -12,7 +12,7 @@ export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): F
     ...(fencing.method !== 'agent' && fencing.watchdog === 'none'
       ? [
           {
-            id: 'no-watchdog',
+            id: 'no-watchdog' as const,
             severity: 'warning' as const,
             title: `${names}: no watchdog (test machines only).`,
             cause: 'If a host hangs so badly that SBD stops, nothing resets it.',
@@ -22,7 +22,7 @@ export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): F
     ...(links === 1
       ? [
           {
-            id: 'single-link',
+            id: 'single-link' as const,
             severity: 'warning' as const,
             title: 'There is only one heartbeat link.',
             cause: 'When this network fails, the hosts treat each other as failed, and one side is fenced.',
@@ -34,7 +34,7 @@ export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): F
       ? []
       : [
           {
-            id: 'unencrypted-heartbeat',
+            id: 'unencrypted-heartbeat' as const,
             severity: 'error' as const,
             title: 'Anyone on the heartbeat network can take over the hosts.',
             cause:

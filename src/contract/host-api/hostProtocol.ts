@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { backupSettingsSchema } from '../backups/backup.ts';
-import { backupDiskNameSchema, backupDiskSpecSchema } from '../backups/backupDisk.ts';
+import { backupDiskNameSchema, backupDiskSpecSchema, sharedDiskSchema } from '../backups/backupDisk.ts';
 import { backupRequestSchema } from '../backups/backupRequest.ts';
 import { backupWork } from '../backups/backupWork.ts';
 import { newAcknowledgementSchema } from '../cluster/acknowledgement.ts';
@@ -267,6 +267,13 @@ export const hostCalls = {
    * `cluster`. Safe to repeat. Rejects with `conflict` if another disk has that name.
    */
   'backupDisk.add': { params: z.object({ spec: backupDiskSpecSchema, by }), result: empty },
+  /** Disks that all hosts see and that can hold backups. */
+  'backupDisk.list': { params: empty, result: z.object({ disks: z.array(sharedDiskSchema) }) },
+  /** Formats a disk if it is empty, adds it to the cluster, and makes a repository on it. Can be repeated. */
+  'backupDisk.make': {
+    params: z.object({ device: z.string().max(500), name: backupDiskNameSchema, by }),
+    result: z.object({ folder: z.string() }),
+  },
   /** Unmounts a backup disk and removes it from the cluster. Its content stays. */
   'backupDisk.remove': { params: z.object({ name: backupDiskNameSchema, by }), result: empty },
   /** Changes the backup settings. Rejects with `conflict` if `revision` is outdated. */

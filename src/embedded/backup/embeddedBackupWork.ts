@@ -1,13 +1,12 @@
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
-import type { WorkOptions } from '../../host/backup/worker/work.ts';
-import { workers } from '../../host/backup/worker/work.ts';
+import { type WorkOptions, workers } from '../../host/backup/worker/work.ts';
 import type { Host } from '../../host/host.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import { sharedFolder } from '../world/sharedStorage.ts';
 import { guestBoots } from './guestBoots.ts';
-import { guestViews } from './guestViews.ts';
+import { embeddedSource } from './guestViews.ts';
 import { plainImages } from './plainImages.ts';
 
 /** Backs up embedded VMs, with the same program as on real hosts. */
@@ -25,7 +24,7 @@ export function embeddedBackupWork(host: () => Host, cluster: ClusterParts): Bac
       for (const each of [folder, toFolder, into]) mustBeShared(cluster, each);
       const platform = {
         host: host(),
-        disks: guestViews(host(), guests, at),
+        source: embeddedSource(host(), guests, at),
         images: plainImages(at),
         boots: guestBoots(host(), guests),
       };

@@ -3,8 +3,9 @@ import { MinimeError } from '../../contract/errors.ts';
 import { blockBytes, blockCount } from '../../host/backup/images/blocks.ts';
 import type { Images } from '../../host/backup/images/images.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
-import { mustNotDelayFailover } from '../../host/backup/sources/libvirt/guard.ts';
-import type { DiskView, VmDisks } from '../../host/backup/sources/source.ts';
+import { mustNotDelayFailover } from '../../host/backup/sources/guards.ts';
+import { hypervisorVms } from '../../host/backup/sources/libvirt/definition.ts';
+import type { BackupSource, DiskView } from '../../host/backup/sources/source.ts';
 import type { Host } from '../../host/host.ts';
 import type { Guests } from '../world/guests.ts';
 import { dataOf } from './plainImages.ts';
@@ -15,9 +16,10 @@ const lookMs = 2000;
  * The disks of embedded guests as they are at one moment, with their changes since the last one, like QEMU
  * tracks them.
  */
-export const guestViews = (host: Host, guests: Guests, at: Images['at']): VmDisks => ({
-  begin: async (vm, { last }) => {
-    const disk = vm.spec.disks[0];
+export const embeddedSource = (host: Host, guests: Guests, at: Images['at']): BackupSource => ({
+  ...hypervisorVms(host.hypervisor),
+  snapshot: async (vm, { last }) => {
+    const disk = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid)?.spec.disks[0];
     const guest = disk?.source?.kind === 'file' ? guests.on(disk.source.path) : undefined;
     if (disk === undefined || guest === undefined)
       throw new MinimeError({ kind: 'storage', message: `The disk of ${vm.name} is not there.` });
@@ -34,7 +36,7 @@ export const guestViews = (host: Host, guests: Guests, at: Images['at']): VmDisk
       consistent: vm.state !== 'running' || guest.agentAfterMs !== null,
       open: async (_target, what) =>
         viewOf(content, (block) =>
-          what === 'changes' ? Number(changed?.has(block)) : 2 * Number(!content.blocks.has(block)),
+          what === 'changes' ? changed?.has(block) === true : content.blocks.has(block),
         ),
       watch: async (_lastProgress, signal) => {
         for (;;) {
@@ -66,7 +68,7 @@ async function contentOf(path: string): Promise<Content> {
   }
 }
 
-const viewOf = ({ size, blocks }: Content, flagsOf: (block: number) => number): DiskView => ({
+const viewOf = ({ size, blocks }: Content, isWanted: (block: number) => boolean): DiskView => ({
   size,
   read: async (offset, length) => {
     const data = Buffer.alloc(length);
@@ -74,10 +76,10 @@ const viewOf = ({ size, blocks }: Content, flagsOf: (block: number) => number): 
       blocks.get((offset + done) / blockBytes)?.copy(data, done);
     return data;
   },
-  status: async (offset, length) =>
+  extents: async (offset, length) =>
     Array.from({ length: blockCount(length) }, (_, index) => ({
       length: blockBytes,
-      flags: flagsOf(offset / blockBytes + index),
+      wanted: isWanted(offset / blockBytes + index),
     })),
   close: async () => undefined,
   destroy: () => undefined,

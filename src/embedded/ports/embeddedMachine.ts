@@ -1,4 +1,5 @@
 import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
+import { MinimeError } from '../../contract/errors.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount } from '../../host/ports/machine.ts';
 import { mountOf } from '../../host/util/proc.ts';
 import type { WorldClock } from '../time/worldClock.ts';
@@ -109,6 +110,10 @@ export class EmbeddedMachine implements Machine {
   /** Embedded hosts have nothing but folders. */
   async blockDevices(): Promise<[]> {
     return [];
+  }
+
+  async formatXfs(device: string): Promise<never> {
+    throw new MinimeError({ kind: 'not-found', message: `There is no device ${device}.` });
   }
 
   async networkCards(): Promise<{ bridges: string[]; cards: string[] }> {

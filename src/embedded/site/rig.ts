@@ -1,8 +1,10 @@
 import * as nodeFiles from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Host } from '../../host/host.ts';
 import { readPolicy, setPolicy } from '../../host/policy/policy.ts';
 import { sync } from '../../host/sync/sync.ts';
+import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
 import { uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';
 import { type SavedBareHosts, savedBareHostsSchema } from '../linux/bareHosts.ts';
@@ -12,7 +14,6 @@ import type { Boot } from '../world/boot.ts';
 import { GuestDisks } from '../world/guestDisks.ts';
 import { policyOf, type SiteDesign } from './design.ts';
 import { SavedFile } from './savedFile.ts';
-import { Tampering } from './tampering.ts';
 import { captureWorld, restoreWorld, type WorldState, worldStateSchema } from './worldState.ts';
 
 export interface RigOptions {
@@ -159,5 +160,54 @@ export class Rig {
     const isFirst = boot.host === design.description.hosts[0]?.name;
     if (isFirst && (await readPolicy(host)) === null) await setPolicy(host, policyOf(design), 'Minime');
     await sync(host);
+  }
+}
+
+/** Definitions that were tampered with on quorum disks, with their previous texts. */
+class Tampering {
+  readonly #cluster: EmbeddedCluster;
+  /** By VM name. */
+  readonly #changed = new Map<string, ChangedDefinition[]>();
+
+  constructor(cluster: EmbeddedCluster) {
+    this.#cluster = cluster;
+  }
+
+  get vms(): string[] {
+    return [...this.#changed.keys()];
+  }
+
+  /** False if there was no definition to change. */
+  async tamper(vm: string): Promise<boolean> {
+    if (this.#changed.has(vm)) return true;
+    const changed = await changeDefinition(this.#cluster, vm, tamperedText);
+    if (changed.length > 0) this.#changed.set(vm, changed);
+    return changed.length > 0;
+  }
+
+  async restore(vm: string): Promise<void> {
+    for (const { path, before } of this.#changed.get(vm) ?? []) {
+      if (await isTampered({ path, before })) await overwrite(this.#cluster, path, before);
+    }
+    this.#changed.delete(vm);
+  }
+
+  /**
+   * Forgets definitions that are no longer tampered with: sync rewrites one whose signature is invalid, and a
+   * failover may delete it.
+   */
+  async look(): Promise<void> {
+    for (const [vm, definitions] of this.#changed) {
+      const still = await Promise.all(definitions.map(isTampered));
+      if (!still.includes(true)) this.#changed.delete(vm);
+    }
+  }
+}
+
+async function isTampered({ path, before }: ChangedDefinition): Promise<boolean> {
+  try {
+    return (await readFile(path, 'utf8')) === tamperedText(before);
+  } catch {
+    return false;
   }
 }

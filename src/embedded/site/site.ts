@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
+import { z } from 'zod';
 import type { EmbeddedAction } from '../../contract/console-api/embedded.ts';
 import type { EmbeddedReport, EmbeddedServer } from '../../contract/console-api/embeddedProtocol.ts';
 import { MinimeError } from '../../contract/errors.ts';
@@ -9,11 +10,11 @@ import { Processes } from '../ssh/processes.ts';
 import { SshHost } from '../ssh/sshHost.ts';
 import { RealClock } from '../time/realClock.ts';
 import { labTiming } from '../timing.ts';
-import type { Boot } from '../world/boot.ts';
+import type { Boot, Guest } from '../world/boot.ts';
+import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import { act } from './act.ts';
 import { type SiteDesign, siteDesignSchema } from './design.ts';
-import { type Ports, portsSchema } from './ports.ts';
-import { reportOf } from './report.ts';
+import { faultsOf } from './faults.ts';
 import { Rig } from './rig.ts';
 import { SavedFile } from './savedFile.ts';
 
@@ -187,4 +188,61 @@ function parsedKey(text: string): ssh2.ParsedKey {
     message: 'The key of the console is no key.',
     cause: parsed.message,
   });
+}
+
+/** What the next start of a site needs from the last one. */
+const portsSchema = z.object({
+  /** Last known time of the site, in Unix milliseconds, since its clock must never go back. */
+  clock: z.number(),
+  /** Ports by host, so that an address stays the same unless another program has taken the port. */
+  hosts: z.record(z.string(), z.number().int()),
+});
+type Ports = z.infer<typeof portsSchema>;
+
+/** The current state, as reported to the console. */
+function reportOf({ speed }: SiteDesign, rigs: readonly Rig[]): EmbeddedReport {
+  return {
+    speed,
+    bare: rigs.some(({ cluster }) => cluster.bare !== undefined),
+    ready: rigs.every(({ begun }) => begun),
+    clusters: rigs.map(({ cluster: { id, options } }) => ({ id, name: options.description.name })),
+    hosts: rigs.flatMap(({ cluster }) => {
+      const clusterId = cluster.id;
+      return [...cluster.hosts.values()].map((host) => ({
+        name: host.name,
+        clusterId,
+        power: powerOf(host),
+      }));
+    }),
+    vms: rigs.flatMap(({ cluster }) => {
+      const clusterId = cluster.id;
+      return cluster.guests.all().map((guest) => ({
+        uuid: guest.uuid,
+        name: guest.name,
+        clusterId,
+        memory: guest.holder?.memory ?? memoryOf(guest, cluster.hosts.values()),
+        ...whereabouts(guest),
+      }));
+    }),
+    faults: rigs.flatMap(({ cluster, tampering }) => faultsOf(cluster, tampering.vms)),
+  };
+}
+
+function powerOf({ boot }: EmbeddedHost): 'on' | 'booting' | 'off' {
+  if (boot === undefined) return 'off';
+  return boot.booted || boot.life.over ? 'on' : 'booting';
+}
+
+function whereabouts({ holder }: Guest): Pick<EmbeddedReport['vms'][number], 'host' | 'state'> {
+  return holder === undefined
+    ? { host: null, state: 'off' }
+    : { host: holder.boot.host, state: holder.state };
+}
+
+function memoryOf({ uuid }: Guest, hosts: Iterable<EmbeddedHost>): number {
+  for (const { domains } of hosts) {
+    const domain = domains.get(uuid);
+    if (domain !== undefined) return domain.spec.memory;
+  }
+  return 0;
 }

@@ -1,13 +1,12 @@
 import type { Readable } from 'node:stream';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
-import { addBrowseCommand } from '../../host/api/cli/backup/browseCommand.ts';
+import { addBrowseCommand } from '../../host/api/cli/backup/hiddenCommands.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
 import { openEmbeddedPoint } from '../backup/writtenFiles.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import { runTool } from '../linux/tools/index.ts';
 import type { Boot } from '../world/boot.ts';
-import { readAll } from './readAll.ts';
 
 /** Input and output of a program. */
 export interface Channel {
@@ -196,4 +195,14 @@ export class Processes {
       finish(notFound);
     };
   }
+}
+
+/** Reads the input to its end. The stream stays open for the answer. */
+function readAll(input: NodeJS.ReadableStream): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    input.on('data', (chunk: Buffer) => chunks.push(chunk));
+    input.on('end', () => resolve(Buffer.concat(chunks)));
+    input.on('error', reject);
+  });
 }

@@ -136,9 +136,7 @@ export async function writtenOn(
   return files;
 }
 
-export const readGuestDisk = (path: string): Promise<GuestNote | undefined> => withFile(path, 'r', readNote);
-
-async function readNote(file: FileHandle): Promise<GuestNote | undefined> {
+export async function readNote(file: FileHandle): Promise<GuestNote | undefined> {
   const bytes = Buffer.alloc(noteBytes);
   await file.read(bytes, 0, noteBytes, 0);
   return noteIn(bytes);
@@ -150,7 +148,11 @@ function noteIn(bytes: Buffer): GuestNote | undefined {
   return end < 0 ? undefined : (JSON.parse(text.slice(0, end)) as GuestNote);
 }
 
-async function withFile<T>(path: string, flags: string, work: (file: FileHandle) => Promise<T>): Promise<T> {
+export async function withFile<T>(
+  path: string,
+  flags: string,
+  work: (file: FileHandle) => Promise<T>,
+): Promise<T> {
   const file = await open(path, flags, 0o600);
   try {
     return await work(file);

@@ -1,5 +1,4 @@
 import type { Guest } from './boot.ts';
-import { ImageLocks } from './imageLocks.ts';
 import type { MovingLoad } from './load.ts';
 
 /** All guests by the paths of their disks, including older layers. */
@@ -59,5 +58,33 @@ export class Guests {
 
   all(): Guest[] {
     return [...new Set(this.#byDisk.values())];
+  }
+}
+
+/**
+ * What the storage does with QEMU's lock on an image. A number: the seconds for which it outlives a host that died, as
+ * on NFS 4. `until-boot`: as on NFS 3. `none`: no other host sees it, as on a LUN.
+ */
+type LockBehaviour = number | 'until-boot' | 'none';
+
+/** Locks of hosts that have died. */
+class ImageLocks {
+  behaviour: LockBehaviour = 0;
+  readonly #left = new Map<Guest, { host: string; until: number }>();
+
+  leave(guest: Guest, host: string, now: number): void {
+    const { behaviour } = this;
+    if (behaviour === 'none') return;
+    const until = behaviour === 'until-boot' ? Number.POSITIVE_INFINITY : now + behaviour * 1000;
+    this.#left.set(guest, { host, until });
+  }
+
+  /** The host has booted, and told the storage so. */
+  release(host: string): void {
+    for (const [guest, lock] of this.#left) if (lock.host === host) this.#left.delete(guest);
+  }
+
+  isLeftOn(guest: Guest, now: number): boolean {
+    return now < (this.#left.get(guest)?.until ?? 0);
   }
 }

@@ -78,7 +78,7 @@ export class Agent {
         await regularSync({ ...host, hypervisor });
         await strays.look();
       },
-      onFailure: (error) => host.log.error({ error }, 'the sync failed; the next one follows'),
+      onFailure: (error) => host.log.error({ error }, 'cannot sync; retrying later'),
       firstMs: 20_000,
       everyMs: 2 * minuteMs,
       // libvirt sends several events for one change.
@@ -93,7 +93,7 @@ export class Agent {
     this.#answer = coalesce(() =>
       questions
         .look()
-        .catch((error: unknown) => host.log.info({ error }, 'questions of other hosts could not be read')),
+        .catch((error: unknown) => host.log.info({ error }, 'cannot read the questions of other hosts')),
     );
     this.#moves = this.#kept('moving', (signal) => runMoves(host, signal));
   }
@@ -101,7 +101,7 @@ export class Agent {
   /** Continues what the previous agent left unfinished. */
   async begin(): Promise<void> {
     const { host, shown = host, self, watch, die } = this.#options;
-    const [startOwnVms, requestSync] = [() => this.startOwnVms(), () => this.#sync.request()];
+    const [startOwnVms, requestSync] = [() => void this.startOwnVms(), () => this.#sync.request()];
     this.#lookouts = beginWatches(host, { shown, self, startOwnVms, requestSync, die });
     const folder = heldHomesFolder(host);
     await mkdir(folder, { recursive: true, mode: 0o755 });
@@ -125,16 +125,16 @@ export class Agent {
     void this.#answer();
     for (const folder of [host.paths.state, host.paths.history]) {
       await removeUnfinished(folder, host.clock.now()).catch((error: unknown) =>
-        host.log.warn({ error }, 'half-written files of an earlier agent could not be removed'),
+        host.log.warn({ error }, 'cannot remove half-written files of an earlier agent'),
       );
     }
-    if ((await readRequests(host)).length > 0) this.startMoves();
+    if ((await readRequests(host)).length > 0) await this.startMoves();
     this.#beginLoadLog();
     await this.#beginBackups();
     this.#beginTrials();
   }
 
-  startMoves(): void {
+  async startMoves(): Promise<void> {
     if (!this.#leaving) this.#moves.start();
   }
 
@@ -149,11 +149,11 @@ export class Agent {
    * Does nothing while the quorum disk of this host is mounted elsewhere: the host that holds it looks after
    * its VMs.
    */
-  startOwnVms(): void {
-    this.startVmsOf(this.#options.self);
+  async startOwnVms(): Promise<void> {
+    await this.startVmsOf(this.#options.self);
   }
 
-  startVmsOf(home: string): void {
+  async startVmsOf(home: string): Promise<void> {
     if (!this.#leaving) this.#homes.get(home)?.startAgain();
   }
 
@@ -162,7 +162,7 @@ export class Agent {
     this.#backups?.job.request();
   }
 
-  cancelBackupTask(id: string): void {
+  async cancelBackupTask(id: string): Promise<void> {
     this.#backups?.keeper.cancel(id);
   }
 
@@ -203,7 +203,7 @@ export class Agent {
       clock: host.clock,
       run: () => log.note(),
       // The next sample follows in a minute; charts show a gap.
-      onFailure: (error) => host.log.warn({ error }, 'the load of the last minute could not be noted'),
+      onFailure: (error) => host.log.warn({ error }, 'cannot record the load of the last minute'),
       firstMs: 5000,
       everyMs: minuteMs,
       requestMs: 1000,
@@ -219,7 +219,7 @@ export class Agent {
     const job = new RepeatedJob({
       clock: host.clock,
       run: () => keeper.look(),
-      onFailure: (error) => host.log.error({ error }, 'backups could not be looked at; it is tried again'),
+      onFailure: (error) => host.log.error({ error }, 'cannot check for due backups; retrying'),
       // Starting VMs takes precedence.
       firstMs: minuteMs,
       everyMs: minuteMs,
@@ -237,7 +237,7 @@ export class Agent {
     const job = new RepeatedJob({
       clock: host.clock,
       run: () => keeper.look(),
-      onFailure: (error) => host.log.error({ error }, 'VMs could not be tried here; it is tried again'),
+      onFailure: (error) => host.log.error({ error }, 'cannot run trial starts; retrying'),
       // By then, hosts that booted together have started their VMs.
       firstMs: minuteMs,
       everyMs: minuteMs,
@@ -268,7 +268,7 @@ export class Agent {
         if (home === self) this.#sync.request();
       }
     } catch (error) {
-      host.log.error({ error }, 'which quorum disks are here could not be read');
+      host.log.error({ error }, 'cannot read which quorum disks are mounted here');
     }
   }
 
@@ -288,7 +288,7 @@ export class Agent {
         await work(signal);
         tell(`${name} ends`);
       },
-      onFailure: (error) => host.log.error({ error }, `${name} failed; it is tried again`),
+      onFailure: (error) => host.log.error({ error }, `cannot finish ${name}; retrying`),
       onStuck: () => die(`${name} does not end`),
     });
   }

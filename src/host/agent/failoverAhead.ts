@@ -26,8 +26,8 @@ export async function watchLosses(host: Host): Promise<Watch> {
     paths.state,
     (file) => {
       if (file !== eventsFile) return;
-      prepare().catch((error: unknown) => log.info({ error }, 'this host could not prepare for a failover'));
+      prepare().catch((error: unknown) => log.info({ error }, 'cannot prepare for a failover'));
     },
-    () => log.warn({ folder: paths.state }, 'a folder can no longer be watched'),
+    () => log.warn({ folder: paths.state }, 'cannot watch a folder any more'),
   );
 }

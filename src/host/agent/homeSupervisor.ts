@@ -44,7 +44,7 @@ export class HomeSupervisor {
         return;
       } catch (error) {
         // An agent that was killed may take a while to exit and release the lock.
-        this.#host.log.warn({ error, home: this.#home }, 'the VMs of a home cannot be cared for yet');
+        this.#host.log.warn({ error, home: this.#home }, "cannot lock this host's VMs yet; retrying");
         await pause(this.#host.clock, retryMs, { signal });
       }
     }

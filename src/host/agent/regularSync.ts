@@ -16,16 +16,16 @@ export async function regularSync(host: Host): Promise<SyncReport> {
   try {
     if (await isAnyToStart(host)) await host.agent.startOwnVms();
   } catch (error) {
-    host.log.warn({ error }, 'whether all VMs run that should is not known');
+    host.log.warn({ error }, 'cannot check for VMs that should be running');
   }
   await noteRealFencing(host).catch((error: unknown) =>
-    host.log.warn({ error }, 'that fencing worked could not be noted'),
+    host.log.warn({ error }, 'cannot record the successful fencing'),
   );
-  await tendMoves(host).catch((error: unknown) => host.log.warn({ error }, 'VMs cannot be brought home'));
+  await tendMoves(host).catch((error: unknown) => host.log.warn({ error }, 'cannot bring VMs home'));
   return report;
 }
 
-/** False if only VMs are down that a rule leaves down: these wait for an admin. */
+/** True if a VM is down and the policy lets us restart it. */
 async function isAnyToStart(host: Host): Promise<boolean> {
   const down = await downButWanted(host);
   if (down.length === 0) return false;

@@ -57,7 +57,7 @@ export class UnattendedNotifier {
       await raiseAlarm(host, this.#self);
       return true;
     } catch (error) {
-      host.log.warn({ error }, 'could not find out whether a host looks after all VMs');
+      host.log.warn({ error }, 'cannot check that a host looks after every VM');
       return false;
     }
   }
@@ -85,13 +85,13 @@ export class UnattendedNotifier {
       const failed = await engine.retryStartup();
       if (failed.length > 0) log.warn({ failed }, 'starting the cluster engine again');
     } catch (error) {
-      log.warn({ error }, 'could not start the cluster engine again');
+      log.warn({ error }, 'cannot start the cluster engine again');
     }
   }
 
   #notCopied(error: unknown): void {
     if (String(error) !== this.#lastNotCopied)
-      this.#host.log.warn({ error }, 'could not copy the notification settings');
+      this.#host.log.warn({ error }, 'cannot copy the notification settings');
     this.#lastNotCopied = String(error);
   }
 }

@@ -22,7 +22,7 @@ export function beginWatches(
     new RepeatedJob({
       clock: host.clock,
       run,
-      onFailure: (error) => host.log.warn({ error }, `could not ${what}`),
+      onFailure: (error) => host.log.warn({ error }, `cannot ${what}`),
       firstMs,
       everyMs,
       requestMs: 1000,

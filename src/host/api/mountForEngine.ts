@@ -26,10 +26,10 @@ export function mounterFor(
       await host.exclusively(`mount-${home}`, () => mountFor(host, home, { caller, ending }));
     } catch (error) {
       retryOnceUsable(host, home, ending).catch((cause: unknown) =>
-        host.log.warn({ error: cause, home }, 'the mount of a quorum disk could not be retried'),
+        host.log.warn({ error: cause, home }, 'cannot retry the mount of a quorum disk'),
       );
       const info = toErrorInfo(error);
-      if (info.kind === 'internal') host.log.error({ error, home }, 'a quorum disk could not be mounted');
+      if (info.kind === 'internal') host.log.error({ error, home }, 'cannot mount a quorum disk');
       answer = `${exitCodeOf(info.kind)} ${reasonOf(info)}`;
     }
     if (!caller.destroyed) await new Promise<void>((resolve) => caller.end(`${answer}\n`, resolve));
@@ -55,6 +55,6 @@ async function unmountUnused(host: Host, home: string): Promise<void> {
   try {
     if (!(await namesIn(heldHomesFolder(host))).includes(home)) await host.quorumDisks.unmount(home);
   } catch (error) {
-    host.log.error({ error, home }, 'a quorum disk that the cluster engine gave up is still mounted');
+    host.log.error({ error, home }, 'cannot unmount a quorum disk that the cluster engine gave up');
   }
 }

@@ -46,7 +46,7 @@ export function registerCall<P>(
       return await handler(params, { signal: abort.signal, onProgress });
     } catch (error) {
       const info = toErrorInfo(error, { host: await nodeNameOf(host) });
-      if (info.kind === 'internal') host.log.error({ error, call: name }, 'a call failed');
+      if (info.kind === 'internal') host.log.error({ error, call: name }, 'cannot complete a call');
       return new ResponseError(errorCode, info.message, info);
     } finally {
       cancellation.dispose();
@@ -67,5 +67,5 @@ export function checkParams<P>(name: string, schema: z.ZodType<P>, given: unknow
 
 /** Only logs a notification that cannot be sent: the caller is gone, and the server ends in a moment. */
 export function logIfUnsent(host: Host, sending: Promise<void>): void {
-  sending.catch((error: unknown) => host.log.warn({ error }, 'whoever asked could not be told'));
+  sending.catch((error: unknown) => host.log.warn({ error }, 'cannot send the answer to a call'));
 }

@@ -1,8 +1,7 @@
-import { MinimeError } from '../../contract/errors.ts';
-import { pause } from '../../util/time.ts';
+import { aborted, pause } from '../../util/time.ts';
 import { Agent } from '../agent/agent.ts';
 import { configOf, type Host } from '../host.ts';
-import { listen } from '../linux/machine/agentSocket.ts';
+import { carryOut, listen } from '../linux/machine/agentSocket.ts';
 import { allSent } from '../notify/send.ts';
 import { serve } from './consoles/consoleServer.ts';
 import { SharedSections } from './consoles/sharedSections.ts';
@@ -32,10 +31,12 @@ export async function runAgent(
     watch: (listener) => shown.hypervisor.watch(listener),
     tell: (text) => host.log.info({}, text),
     die: (why) => {
-      host.log.error({}, `the agent ends itself: ${why}`);
+      host.log.error({}, `ending the agent: ${why}`);
       die();
     },
   });
+  host.agent = agent;
+  shown.agent = agent;
   const sections = new SharedSections(shown);
   const mount = mounterFor(host, signal);
   // The agent itself answers consoles and other hosts, as `vmcl serve` and `vmcl dispatch` would.
@@ -55,43 +56,8 @@ export async function runAgent(
     },
   });
   await agent.begin();
-  await new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
+  await aborted(signal);
   // What was noted is not sent again, but the VMs wait for the next agent.
   const sent = pause(host.clock, sendingMs, { woken: allSent() });
   await Promise.all([door.close(), agent.end(), sent]);
-}
-
-async function carryOut(agent: Agent, order: string): Promise<void> {
-  const [name = '', ...words] = order.split(' ');
-  switch (name) {
-    case 'start-moves':
-      agent.startMoves();
-      return;
-    case 'cancel-moves':
-      await agent.cancelMoves();
-      return;
-    case 'start-own-vms':
-      agent.startOwnVms();
-      return;
-    case 'start-vms-of':
-      agent.startVmsOf(words.join(' '));
-      return;
-    case 'look-at-backups':
-      await agent.lookAtBackups();
-      return;
-    case 'cancel-backup-task':
-      agent.cancelBackupTask(words.join(' '));
-      return;
-    case 'leave':
-      await agent.leave();
-      return;
-    default:
-      throw new MinimeError({
-        kind: 'invalid-input',
-        message: `The agent does not know the order ${order}.`,
-      });
-  }
 }

@@ -10,7 +10,7 @@ export async function readStatus(host: Host, readers: SectionReaders): Promise<H
     try {
       Object.assign(status.sections, { [name]: await readers[name]() });
     } catch (error) {
-      host.log.error({ error, section: name }, 'a section could not be read');
+      host.log.error({ error, section: name }, 'cannot read a section of the status');
       status.errors.push(findingOf(error, { id: `section-${name}`, severity: 'error', subject: name }));
     }
   };

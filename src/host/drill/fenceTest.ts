@@ -28,7 +28,7 @@ export async function fenceTest(
   const started = performance.now();
   const seconds = (): number => Math.round((performance.now() - started) / 100) / 10;
   const [agent] = state.fencing.agents;
-  host.log.warn({ target }, 'an admin requested the fencing of this host');
+  host.log.warn({ target }, "fencing a host at an admin's request");
   try {
     await host.engine.fence(target, { signal, onProgress });
     await note(host, target, state.fencing.method);
@@ -37,7 +37,7 @@ export async function fenceTest(
   } catch (error) {
     if (signal.aborted) throw cancelled(target);
     if (!(error instanceof MinimeError)) throw error;
-    host.log.error({ target, error: toErrorInfo(error) }, 'the fencing that an admin requested failed');
+    host.log.error({ target, error: toErrorInfo(error) }, "cannot fence a host at an admin's request");
     await noteEvent(host, {
       ...fenceTestEvent(target, by, error.info.cause ?? error.info.message),
       severity: 'error',
@@ -57,13 +57,13 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
     await noteFenceTest(host, target, method);
   } catch (error) {
     if (!(error instanceof MinimeError)) throw error;
-    host.log.warn({ error }, 'the fence test could not be noted in the cluster');
+    host.log.warn({ error }, 'cannot record the fence test in the cluster');
   }
 }
 
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
-  host.log.warn({ target }, 'the admin has confirmed that a host is off');
+  host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
   await host.engine.confirmFenced(target);
   await noteEvent(host, {
     kind: 'fence-confirmed',

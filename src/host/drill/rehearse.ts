@@ -1,16 +1,19 @@
 import type { Rehearsal, RehearsedVm } from '../../contract/cluster/drill.ts';
 import { refusalText, staysDownText, yieldedTexts } from '../../contract/cluster/planText.ts';
+import type { Policy } from '../../contract/cluster/policy.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import { restartOrder } from '../../planner/restartOrder.ts';
+import type { BoardVm } from '../failover/model/board.ts';
 import { peerSilent } from '../failover/model/problems.ts';
 import { placeByPlan } from '../failover/plan/placeByPlan.ts';
 import type { Host } from '../host.ts';
+import { fencingNeverTestedWarning } from '../policy/fencingWarning.ts';
 import { readFenceTested } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
 import { survey } from '../survey/survey.ts';
-import { boardOf } from './board.ts';
 import { requireTarget } from './target.ts';
 
 const contentsMs = 15_000;
@@ -171,12 +174,21 @@ function engineFindings(target: string, { votes, fencing, members }: EngineState
 
 async function fencingNeverTested(host: Host): Promise<Finding[]> {
   if ((await readFenceTested(host)) !== undefined) return [];
-  return [
-    {
-      id: 'fencing-never-tested',
-      severity: 'warning',
-      title: 'Fencing has never been tested, so it is not certain that a failover could start.',
-      remedy: 'A real drill tests it, or a fence test.',
-    },
-  ];
+  return [fencingNeverTestedWarning('before-drill')];
+}
+
+/** Converts the VMs of a rehearsal to the form that the planning of a failover takes. */
+function boardOf(vms: DispatchCallResult<'drill.contents'>['vms'], home: string, policy: Policy): BoardVm[] {
+  return restartOrder(policy, vms).map(({ vm: { uuid, name, figures }, tier }) => ({
+    uuid,
+    name,
+    homes: [home],
+    figures,
+    tier,
+    phase: 'to-plan',
+    attempts: [],
+    excluded: [],
+    reasons: [],
+    handed: new Set(),
+  }));
 }

@@ -13,7 +13,7 @@ export async function raiseAlarm({ engine, log }: World, home: string): Promise<
   try {
     await engine.createDocument(nameOf(home), 'told');
   } catch (error) {
-    log.warn({ error, home }, 'the cluster could not note what the admins were told');
+    log.warn({ error, home }, 'cannot record in the cluster which notifications were sent');
   }
 }
 
@@ -28,7 +28,7 @@ export async function endAlarm({ engine, log }: World, home: string): Promise<bo
     await engine.removeDocument(name);
     return true;
   } catch (error) {
-    log.warn({ error, home }, 'what the admins were told before is not known');
+    log.warn({ error, home }, 'cannot read which notifications were sent');
     return false;
   }
 }

@@ -27,7 +27,7 @@ export async function failover(host: Host, home: string, { signal }: { signal: A
   const waitingSince = world.clock.now();
   while (!signal.aborted) {
     if (!(await world.awayDisks()).some((disk) => disk.home === home)) {
-      host.log.info({ home }, 'its quorum disk is not mounted here: there is nothing to take over');
+      host.log.info({ home }, 'skipping the failover: the quorum disk is not mounted here');
       return;
     }
     try {

@@ -100,7 +100,7 @@ export async function ownFailovers(
           continue;
         }
       }
-      for (const round of closed) if (await round.isWishedFor()) open.add(round);
+      for (const round of closed) if (await round.hasAdminRequest()) open.add(round);
       const due = await firstDue(open);
       if (due !== undefined) {
         await carryOn(due);

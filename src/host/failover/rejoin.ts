@@ -185,7 +185,7 @@ class Rejoin {
     // The VMs must start even if the disk cannot be written. A host that wants to start them elsewhere asks
     // this host first.
     await forgetShutdown(this.#host).catch((error: unknown) => {
-      this.#host.log.warn({ error }, 'the run record still says that this host was shut down');
+      this.#host.log.warn({ error }, 'cannot clear the shutdown mark in the run record');
     });
     const { round, unreadable } = await Round.begin(
       {
@@ -228,7 +228,7 @@ class Rejoin {
 
   async #sync(): Promise<void> {
     await sync(this.#host).catch((error: unknown) => {
-      this.#host.log.warn({ error }, 'the sync of a rejoin failed; the next one follows');
+      this.#host.log.warn({ error }, 'cannot sync during the rejoin; retrying later');
     });
   }
 
@@ -238,7 +238,7 @@ class Rejoin {
     try {
       if (down.length > 0) await addWanted(this.#host, down);
     } catch (error) {
-      this.#host.log.warn({ error }, 'the run record could not be brought up to date after the rejoin');
+      this.#host.log.warn({ error }, 'cannot update the run record after the rejoin');
     }
   }
 
@@ -246,7 +246,7 @@ class Rejoin {
     const others = (await onlineMembers(world.engine)).filter((name) => name !== world.self);
     if (this.#signal.aborted) return;
     this.#fetching = fetchMissed(this.#host, others, this.#signal).catch((error: unknown) => {
-      this.#host.log.error({ error }, 'what this host missed could not be fetched');
+      this.#host.log.error({ error }, 'cannot fetch the history that this host missed');
     });
     await pause(world.clock, fetchMs, { signal: this.#signal, woken: this.#fetching });
   }

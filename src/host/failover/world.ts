@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { getRecord, listRecords, storeRecord } from '../history/store.ts';
 import { configOf, type Host } from '../host.ts';
+import type { Message } from '../notify/message.ts';
+import { notify } from '../notify/send.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import { judgeDefinitions, judgeRecord, readDiskNote } from '../quorum-disk/diskNote.ts';
 import { FileHomeDisk } from '../quorum-disk/fileHomeDisk.ts';
@@ -13,7 +15,6 @@ import { pendingRetries, takeRetries } from '../run-files/retries.ts';
 import { surveyThroughEngine } from '../survey/throughEngine.ts';
 import { updateNoteAfterFailover } from '../sync/noteDisk.ts';
 import type { FailoverWorld } from './model/deps.ts';
-import { notifier } from './notifier.ts';
 import { Fates } from './read/fates.ts';
 
 /** A disk that takes longer to answer is treated as failed. */
@@ -55,7 +56,7 @@ export async function worldOf(
       try {
         await updateNoteAfterFailover(host, home);
       } catch (error) {
-        host.log.warn({ error, home }, 'the cluster could not note what is on the quorum disk');
+        host.log.warn({ error, home }, 'cannot record in the cluster what is on the quorum disk');
       }
     },
     policy: () => policyForFailover(host),
@@ -63,7 +64,7 @@ export async function worldOf(
       try {
         await storeRecord(host, record);
       } catch (error) {
-        host.log.error({ error, id: record.id }, 'the record of a failover could not be kept here');
+        host.log.error({ error, id: record.id }, 'cannot save the record of a failover');
       }
     },
     storedRecord: (id) => getRecord(host.paths, id).catch(() => undefined),
@@ -112,4 +113,18 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
   // must not wait for a failover, which may wait for an admin.
   const lock = own ? 'sync' : movedLock(key.home);
   return { ...patient, handOver: (vm) => host.exclusively(lock, () => patient.handOver(vm)) };
+}
+
+/** Sends the messages of a failover, each as soon as it is created. */
+function notifier(host: Host): Pick<FailoverWorld, 'notify' | 'notified'> {
+  const underWay = new Set<Promise<void>>();
+  return {
+    notify: (message: Message) => {
+      const sending = notify(host, message).finally(() => underWay.delete(sending));
+      underWay.add(sending);
+    },
+    notified: async () => {
+      await Promise.all(underWay);
+    },
+  };
 }

@@ -50,7 +50,7 @@ export async function prepareDrillEnd(
     try {
       return { text: (await engine.documents(nameOf(''))).get(nameOf(home)) };
     } catch (error) {
-      log.warn({ error }, 'the cluster does not tell whether the failure of this host was a drill');
+      log.warn({ error }, 'cannot check whether the failure of this host was a drill');
       return 'unknown';
     }
   };

@@ -61,7 +61,7 @@ async function succeeds(host: Host, other: string, work: () => Promise<void>): P
     return true;
   } catch (error) {
     if (!(error instanceof MinimeError)) throw error;
-    host.log.warn({ error, other }, 'the records of failovers could not be fetched from a host');
+    host.log.warn({ error, other }, 'cannot fetch the records of failovers from a host');
     return false;
   }
 }
@@ -71,6 +71,6 @@ async function fetchEvents(host: Host, other: string, options: CallOptions): Pro
     const { events } = await host.peers.call(other, 'events.list', {}, options);
     await keepEvents(host, events);
   } catch (error) {
-    host.log.warn({ error, other }, 'events could not be fetched from a host');
+    host.log.warn({ error, other }, 'cannot fetch events from a host');
   }
 }

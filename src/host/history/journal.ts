@@ -91,7 +91,7 @@ export async function changeJournal(
       await writeAtomically(path, `${journalText(await readIfExists(path), journal, path)}\n`);
       unwritten.delete(path);
     } catch (error) {
-      host.log.error({ error }, 'the events of this host cannot be written, and will be lost if it restarts');
+      host.log.error({ error }, 'cannot save the events of this host; they are lost if it restarts');
       unwritten.set(path, journal);
     }
     return changed;

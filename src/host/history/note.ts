@@ -71,7 +71,7 @@ async function noted(host: Host, change: (journal: EventJournal) => Promise<Even
     );
     return { told, news: events.some(isNew) };
   } catch (error) {
-    host.log.error({ error }, 'what happened could not be noted');
+    host.log.error({ error }, 'cannot record an event');
     return { told: Promise.resolve(), news: false };
   }
 }
@@ -85,7 +85,7 @@ async function sendToOthers(host: Host, events: ClusterEvent[]): Promise<void> {
       host.peers
         .call(other, 'events.note', { events }, { timeoutMs: tellTimeoutMs })
         // A host that is down fetches the event when it is back.
-        .catch((error: unknown) => host.log.info({ error, other }, 'a host was not told what happened')),
+        .catch((error: unknown) => host.log.info({ error, other }, 'cannot send an event to a host')),
     ),
   );
 }

@@ -74,7 +74,7 @@ export async function tendMoves(host: Host): Promise<void> {
   if (due.length === 0) return;
   const stillAway = Object.entries(tried).filter(([uuid]) => moved.some((vm) => vm.uuid === uuid));
   await writeTried(host, Object.fromEntries([...stillAway, ...due.map((uuid) => [uuid, now])]));
-  host.log.info({ vms: due }, 'VMs are to come home, as the policy says');
+  host.log.info({ vms: due }, 'bringing VMs home, as the policy says');
   await bringVmsHome(host, due);
 }
 

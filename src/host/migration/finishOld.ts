@@ -9,7 +9,7 @@ import { moveContextOf } from './surroundings.ts';
 export async function finishOld(host: Host): Promise<void> {
   const left = await unfinished(host).catch((error: unknown) => {
     // VMs must be able to leave a host whose quorum disk has failed.
-    host.log.warn({ error }, 'which earlier moves are unfinished is not known');
+    host.log.warn({ error }, 'cannot check for unfinished migrations');
     return [];
   });
   if (left.length === 0) return;
@@ -26,7 +26,7 @@ export async function finishOld(host: Host): Promise<void> {
       if (around.isOn(vm.uuid, to)) await handOver(host, { ...vm, to }, { wanted: vm.state === 'leaving' });
     } catch (error) {
       // It must not keep the other VMs from leaving this host. The next run tries it again.
-      host.log.warn({ error, vm: vm.name }, 'an earlier move of a VM could not be finished');
+      host.log.warn({ error, vm: vm.name }, 'cannot finish an earlier migration');
     }
   }
 }

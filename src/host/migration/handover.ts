@@ -32,7 +32,7 @@ export async function noteLeaving(host: Host, vm: MovedFrom): Promise<void> {
   try {
     await noteMovedFrom(host, vm, 'leaving');
   } catch (error) {
-    host.log.warn({ error, vm: vm.name }, 'that a VM leaves could not be noted');
+    host.log.warn({ error, vm: vm.name }, 'cannot record that a VM leaves');
   }
 }
 
@@ -118,7 +118,7 @@ async function reportNewHost(
       try {
         return await host.peers.call(one, 'vm.moved', report, { timeoutMs: tellTimeoutMs });
       } catch (error) {
-        host.log.warn({ error, on: one, uuid }, 'a host could not note that a VM was moved');
+        host.log.warn({ error, on: one, uuid }, 'cannot record on a host that a VM was migrated');
         return { known: false, why: toErrorInfo(error).message };
       }
     }),

@@ -35,7 +35,7 @@ export async function homeElsewhere(host: Host, uuid: string): Promise<string | 
         } catch (error) {
           host.log.warn(
             { on: name, uuid, reason: toErrorInfo(error).message },
-            'a host did not say whether it lists a VM',
+            'cannot ask a host whether it lists a VM',
           );
           return null;
         }
@@ -50,7 +50,7 @@ async function guestsOrNone(host: Host, disk: DiskKey): Promise<ReadonlyMap<stri
   try {
     return await withTimeout(readGuests(disk), askMs, { clock: host.clock });
   } catch (error) {
-    host.log.warn({ error }, 'the quorum disk does not say where VMs belong');
+    host.log.warn({ error }, 'cannot read the home hosts of VMs from the quorum disk');
     return new Map();
   }
 }
@@ -65,7 +65,7 @@ export async function homeListedHere(host: Host, uuid: string): Promise<Dispatch
       const entry = own.find((vm) => vm.uuid === uuid);
       if (entry !== undefined) claims.push({ name: home, since: entry.at });
     } catch (error) {
-      host.log.warn({ error, home }, 'the list of moved VMs could not be read');
+      host.log.warn({ error, home }, 'cannot read the list of moved VMs');
     }
   }
   return { home: firstLeft(claims) };

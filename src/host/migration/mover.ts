@@ -3,7 +3,7 @@ import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { type Moves, movesDisplay, readMoves } from '../run-files/moves.ts';
-import type { ShownFile } from '../run-files/statusFile.ts';
+import type { StatusFile } from '../run-files/statusFile.ts';
 import { restoreSnapshots } from '../sync/snapshots.ts';
 import { decideMoves, type Stay } from './decide.ts';
 import { finishOld } from './finishOld.ts';
@@ -41,7 +41,7 @@ class Mover {
   readonly #host: Host;
   readonly #signal: AbortSignal;
   readonly #list: MoveList;
-  readonly #display: ShownFile<Moves>;
+  readonly #display: StatusFile<Moves>;
   /** By target host. */
   readonly #active = new Map<string, Promise<void>>();
   readonly #aborts = new Map<string, AbortController>();
@@ -150,13 +150,13 @@ class Mover {
       // `vm.leaving` relies on this file.
       await this.#show();
       await this.#host.exclusively(`snapshots-${uuid}`, () => this.#migrate(move, to, around, signal));
-      log.info({ vm: name, to }, 'a VM was moved');
+      log.info({ vm: name, to }, 'migrated a VM');
       // From here on the VM runs on the other host, and the move cannot be cancelled.
       await this.#arrived(move, to);
       // Until the other host has secured the VM, this host must restart it if it stops.
       if (move.reason !== undefined) await this.#host.agent.startOwnVms();
     } catch (error) {
-      log.warn({ error, vm: name, to }, 'a VM could not be moved');
+      log.warn({ error, vm: name, to }, 'cannot migrate a VM');
       await this.#failed(move, to, error);
       await restoreSnapshots(this.#host);
     }
@@ -214,7 +214,7 @@ class Mover {
       const isNotThere = knowsItsVms && !around.isOn(move.uuid, to);
       if (isHere || isNotThere) await noteStayed(this.#host, move.uuid);
     } catch (error) {
-      this.#host.log.warn({ error, vm: move.name }, 'where a VM is after a failed move is not known');
+      this.#host.log.warn({ error, vm: move.name }, 'cannot locate a VM after a failed migration');
     }
     return false;
   }

@@ -29,7 +29,7 @@ export async function noteMoved(host: Host, report: Report): Promise<DispatchCal
       if (home !== report.to) await host.exclusively(home === self ? 'sync' : movedLock(home), note);
       known ||= home === report.home;
     } catch (error) {
-      host.log.warn({ error, home }, 'the list of moved VMs could not be brought up to date');
+      host.log.warn({ error, home }, 'cannot update the list of moved VMs');
       if (home === report.home) throw error;
     }
   }

@@ -41,7 +41,7 @@ async function policyInForce(host: Host): Promise<Policy> {
   try {
     return policyOf(await readPolicy(host));
   } catch (error) {
-    host.log.error({ error }, 'the policy cannot be read: the initial one counts');
+    host.log.error({ error }, 'cannot read the policy; using the initial one');
     return initialPolicy;
   }
 }
@@ -61,7 +61,7 @@ async function patiently<T>(host: Host, work: () => Promise<T>): Promise<T> {
       return await work();
     } catch (error) {
       if (!(error instanceof MinimeError) || left <= 1) throw error;
-      host.log.warn({ error }, 'something does not answer during the shutdown; it is asked again');
+      host.log.warn({ error }, 'got no answer during the shutdown; retrying');
       await host.clock.sleep(againMs);
     }
   }
@@ -102,7 +102,7 @@ export async function stopVms(host: Host, policy: Policy): Promise<void> {
     }
   }
   for (const vm of await activeVms(host)) {
-    host.log.warn({ vm: vm.name }, 'a VM has not shut down in time and loses its power');
+    host.log.warn({ vm: vm.name }, 'powering off a VM that did not shut down in time');
     await attempt(host, 'a VM could not be stopped', () => host.hypervisor.destroy(vm.uuid));
   }
 }

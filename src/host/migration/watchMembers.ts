@@ -17,7 +17,7 @@ export function watchMembers(host: Host, onLost: (name: string) => void): Watch 
         const { members } = await host.engine.state();
         for (const { name, online } of members) if (!online) onLost(name);
       } catch (error) {
-        host.log.warn({ error }, 'the members of the cluster are not known');
+        host.log.warn({ error }, 'cannot read the members of the cluster');
       }
     } while (again);
     looking = false;

@@ -14,7 +14,7 @@ export async function notify(host: Host, message: Message): Promise<void> {
     const [deliveries] = await Promise.all([deliver(host, message, retryMs), noteAlarm(host, message)]);
     await noteDeliveries(host, deliveries);
   } catch (error) {
-    host.log.error({ error, message: message.title }, 'an admin could not be notified');
+    host.log.error({ error, message: message.title }, 'cannot notify an admin');
   }
 }
 
@@ -74,7 +74,7 @@ async function channelsOf(host: Host, pauses: readonly number[]): Promise<Channe
     try {
       return await readChannels(host);
     } catch (error) {
-      host.log.warn({ error }, 'where to send a notification is not known yet');
+      host.log.warn({ error }, 'cannot read the notification settings yet');
       await host.clock.sleep(pause);
     }
   }
@@ -90,7 +90,7 @@ async function tried(host: Host, pauses: readonly number[], send: () => Promise<
       return { state: 'sent' };
     } catch (error) {
       const { kind, message, cause } = toErrorInfo(error);
-      host.log.warn({ error }, 'a notification was not taken');
+      host.log.warn({ error }, 'cannot deliver a notification');
       // A program that is not installed will not be there in a minute either.
       if (pause === undefined || kind === 'unsupported') {
         return { state: 'failed', reason: cause === undefined ? message : `${message} ${cause}` };

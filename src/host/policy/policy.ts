@@ -74,7 +74,7 @@ export async function setPolicy(
   // had left. In both cases theirs applies.
   if ((revisionsOf(documents.keys())[0] ?? 0) > revision) throw await overtaken(host, policy.revision);
   await removeSurplus(host, documents);
-  host.log.info({ revision, editedBy }, 'the policy was edited');
+  host.log.info({ revision, editedBy }, 'saved the edited policy');
   await noteEvent(host, policyEvent({ before: policyOf(found), after: policy, revision, editedBy, changes }));
   return revision;
 }
@@ -97,7 +97,7 @@ async function removeSurplus(host: Host, documents: ReadonlyMap<string, string>)
       await host.engine.removeDocument(policyName(revision));
     } catch (error) {
       // The new policy is in force anyway, and the next edit removes the leftovers.
-      host.log.warn({ error, revision }, 'an old policy could not be removed');
+      host.log.warn({ error, revision }, 'cannot remove an old policy');
     }
   }
 }

@@ -46,7 +46,7 @@ async function keep(host: Host, policy: Policy): Promise<void> {
     await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
     await writeStored(pathOf(host), policySchema, policy);
   } catch (error) {
-    host.log.warn({ error }, 'no copy of the policy could be kept');
+    host.log.warn({ error }, 'cannot save a copy of the policy');
   }
 }
 

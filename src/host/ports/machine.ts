@@ -76,6 +76,8 @@ export interface Machine {
    * what it has cached, since another host may have written to it.
    */
   blockDevices(reread?: string): Promise<BlockDevice[]>;
+  /** Makes a file system whose files can share blocks. Rejects with `storage` if the device holds anything. */
+  formatXfs(device: string, names: { label: string; uuid: string }): Promise<void>;
   /** Empty if there is no LVM. Rejects with `timeout` if LVM does not answer. */
   thinPools(): Promise<ThinPool[]>;
   /** Network cards and bridges that VMs of other hosts may require. */

@@ -26,6 +26,6 @@ export async function retryOnceUsable(
   if (placements.find((disk) => disk.home === home)?.mountedOn !== null) return;
   // The home host may see its disk a moment later. If we were faster, its VMs would start elsewhere.
   if (home !== localNode && members.some(({ name, online }) => name === home && online)) return;
-  log.info({ home }, 'the quorum disk can be used again, so the cluster engine mounts it now');
+  log.info({ home }, 'mounting the quorum disk again, since it can be used now');
   await engine.retryStart(`quorum-disk-${home}`);
 }

@@ -40,7 +40,7 @@ export function activityWriter(
       }
       await writeUntilReboot(path, `${text}\n`);
     } catch (error) {
-      host.log.warn({ error }, 'the current activity could not be saved');
+      host.log.warn({ error }, 'cannot save the current activity');
     }
   };
 }

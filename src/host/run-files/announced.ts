@@ -87,7 +87,7 @@ export async function forgetAnnounced(host: Host): Promise<void> {
         continue;
       }
     } catch (error) {
-      host.log.warn({ error, inDoubt }, 'doubts of an earlier agent could not be kept');
+      host.log.warn({ error, inDoubt }, 'cannot keep the unconfirmed starts of an earlier agent');
     }
     // Other owners would wait for ever for VMs that nobody is about to start.
     await rm(path, { force: true });

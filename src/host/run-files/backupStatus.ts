@@ -7,7 +7,7 @@ import {
 } from '../../contract/backups/backup.ts';
 import type { Host } from '../host.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
-import { ShownFile } from './statusFile.ts';
+import { StatusFile } from './statusFile.ts';
 
 /** The part of the section `backups` that the agent provides. The settings come from the cluster. */
 const shownSchema = backupsSectionSchema.pick({
@@ -16,18 +16,18 @@ const shownSchema = backupsSectionSchema.pick({
   tasks: true,
   problems: true,
 });
-export type ShownBackups = Pick<BackupsSection, 'repositories' | 'vms' | 'tasks' | 'problems'>;
+export type BackupStatus = Pick<BackupsSection, 'repositories' | 'vms' | 'tasks' | 'problems'>;
 
 const fileName = 'backups.json';
 
-export const backupsDisplay = (host: Host): ShownFile<ShownBackups> => new ShownFile(host, fileName);
+export const backupStatusFile = (host: Host): StatusFile<BackupStatus> => new StatusFile(host, fileName);
 
 /** Undefined if the agent has written nothing since this host booted. */
-export const readShown = (host: Host): Promise<ShownBackups | undefined> =>
+export const readBackupStatus = (host: Host): Promise<BackupStatus | undefined> =>
   readJsonIfExists(join(host.paths.run, fileName), shownSchema);
 
 /** Tasks that the previous agent left. The rest of its file may be invalid. */
-export async function tasksLeft(host: Host): Promise<ShownBackups['tasks']> {
+export async function tasksOfPreviousAgent(host: Host): Promise<BackupStatus['tasks']> {
   const schema = z.object({ tasks: z.array(backupTaskSchema) });
   return (await readJsonIfExists(join(host.paths.run, fileName), schema))?.tasks ?? [];
 }

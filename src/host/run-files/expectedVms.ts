@@ -39,10 +39,7 @@ export async function expectVm(host: Host, from: string, { uuid, name }: Expecte
   }
   const { leaving } = await host.peers.call(from, 'vm.leaving', { uuid }, { timeoutMs: askTimeoutMs });
   if (!leaving) {
-    host.log.warn(
-      { from, uuid },
-      'a host was to be let in to move a VM here, and says itself that it moves none',
-    );
+    host.log.warn({ from, uuid }, 'refused a migration: the source host reports none');
     throw new MinimeError({
       kind: 'not-permitted',
       message: `${name} is not expected here.`,

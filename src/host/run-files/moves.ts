@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type FailoverSection, failoverSectionSchema } from '../../contract/host-api/hostState.ts';
 import type { Host } from '../host.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
-import { ShownFile } from './statusFile.ts';
+import { StatusFile } from './statusFile.ts';
 
 /** VMs that this host is moving or moved last, as the section `failover` shows them. */
 export type Moves = NonNullable<FailoverSection['moves']>;
@@ -14,4 +14,4 @@ const fileName = 'moves.json';
 export const readMoves = (host: Host): Promise<Moves | undefined> =>
   readJsonIfExists(join(host.paths.run, fileName), failoverSectionSchema.shape.moves);
 
-export const movesDisplay = (host: Host): ShownFile<Moves> => new ShownFile(host, fileName);
+export const movesDisplay = (host: Host): StatusFile<Moves> => new StatusFile(host, fileName);

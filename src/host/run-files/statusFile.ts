@@ -8,7 +8,7 @@ const progressEveryMs = 1000;
  * Publishes the current state of an agent's job as a file, in the folder that consoles follow. Lost at a
  * reboot.
  */
-export class ShownFile<T> {
+export class StatusFile<T> {
   readonly #host: Host;
   readonly #name: string;
   #writing: Promise<void> = Promise.resolve();
@@ -40,7 +40,7 @@ export class ShownFile<T> {
     try {
       await writeUntilReboot(join(run, this.#name), text);
     } catch (error) {
-      this.#host.log.warn({ error, file: this.#name }, 'the current activity could not be saved');
+      this.#host.log.warn({ error, file: this.#name }, 'cannot save the current activity');
     }
   }
 }

@@ -22,7 +22,7 @@ const markOf = (host: Host): string => join(host.paths.run, 'syncing');
  */
 export async function withSyncShown<T>(host: Host, work: () => Promise<T>): Promise<T> {
   const mark = markOf(host);
-  const tried = (error: unknown): void => host.log.warn({ error }, 'a running sync cannot be shown');
+  const tried = (error: unknown): void => host.log.warn({ error }, 'cannot show a running sync');
   await writeUntilReboot(mark, String(host.clock.now())).catch(tried);
   try {
     return await work();

@@ -18,6 +18,6 @@ async function removeDefinition(host: Host, uuid: string): Promise<void> {
     await new DefinitionStore(disk).remove(uuid);
   } catch (error) {
     // Either none was saved, or the disk failed and the next sync removes it.
-    host.log.info({ error, uuid }, 'no definition of a forgotten VM was removed');
+    host.log.info({ error, uuid }, 'cannot remove the definition of a stale VM');
   }
 }

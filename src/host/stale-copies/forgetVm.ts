@@ -47,7 +47,7 @@ export async function forgetVm(host: Host, vm: { uuid: string; holder: string })
           const now = await copyStateOf(host, uuid);
           if (now !== 'off') return now === 'not known' ? { forgotten: true } : refused(`${self}: ${now}`);
           await dropCopy(host, uuid);
-          host.log.info({ uuid, holder }, 'the copy of a VM that another host has was forgotten');
+          host.log.info({ uuid, holder }, 'removed the stale copy of a VM that another host has');
           return { forgotten: true };
         });
       },

@@ -72,6 +72,6 @@ async function forget(
   } catch (error) {
     reason = toErrorInfo(error).message;
   }
-  world.log.warn({ host, vm: name, holder, reason }, 'a host keeps its copy of a VM that another one holds');
+  world.log.warn({ host, vm: name, holder, reason }, "cannot remove a host's stale copy of a VM");
   return vm;
 }

@@ -21,7 +21,9 @@ export async function clearMoved(host: Host, self: string): Promise<Finding[]> {
   if (disk === undefined) return [];
   await host
     .exclusively('sync', () => noteLateMoves(host, disk))
-    .catch((error: unknown) => host.log.warn({ error }, 'earlier moves are not on the quorum disk yet'));
+    .catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot write earlier migrations to the quorum disk yet'),
+    );
   const before = await movedOrNone(disk);
   if (before.every(({ state }) => state !== 'away')) return [];
   const { surveys } = await survey(host.peers, host.clock, await onlineMembers(host.engine));
@@ -83,7 +85,7 @@ export async function forgetStrays(host: Host): Promise<boolean> {
     const { forgotten, reason } = await forgetVm(host, { uuid, holder });
     if (forgotten) continue;
     left++;
-    host.log.warn({ vm: name, holder, reason }, 'the copy here of a VM that runs elsewhere is kept');
+    host.log.warn({ vm: name, holder, reason }, 'keeping the stale copy of a VM that runs elsewhere');
   }
   return left === 0;
 }

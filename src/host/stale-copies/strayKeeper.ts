@@ -31,7 +31,7 @@ export class StrayKeeper {
       this.#lookedAt = clock.elapsed();
       await forgetStrays(this.#host);
     } catch (error) {
-      log.warn({ error }, 'whether VMs that are off here run elsewhere is not known');
+      log.warn({ error }, 'cannot check whether VMs that are off here run elsewhere');
     }
   }
 }

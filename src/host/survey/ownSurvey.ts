@@ -13,7 +13,6 @@ import { readAnnounced } from '../run-files/announced.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { type StartingVm, shutDownVms, startingVms } from '../run-files/starting.ts';
 import { readTrials } from '../run-files/trials.ts';
-import { withFreeDevices } from './freeDevices.ts';
 
 /**
  * The caller waits 3 s for a survey at first, and then again for 10 s. A slow libvirt is worth the second
@@ -174,4 +173,32 @@ async function answerOf<T>(host: Host, promise: Promise<T>, message: string): Pr
     if (error instanceof MinimeError) return error;
     throw error;
   }
+}
+
+/**
+ * Returns the trials with the devices that this host has free now, since trials may be a quarter of an hour old.
+ * `started`: VMs that count as starting but have their devices already. The planner subtracts those again, so
+ * they are added here. Pure.
+ */
+function withFreeDevices(
+  trials: readonly SurveyedTrial[],
+  free: ReadonlyMap<string, number>,
+  started: ReadonlySet<string>,
+): SurveyedTrial[] {
+  const taken = new Map<string, number>();
+  for (const { uuid, devices = [] } of trials) {
+    if (!started.has(uuid)) continue;
+    for (const { type, needed } of devices) taken.set(type, (taken.get(type) ?? 0) + needed);
+  }
+  return trials.map((trial) =>
+    trial.devices === undefined
+      ? trial
+      : {
+          ...trial,
+          devices: trial.devices.map((device) => {
+            const now = free.get(device.type);
+            return now === undefined ? device : { ...device, free: now + (taken.get(device.type) ?? 0) };
+          }),
+        },
+  );
 }

@@ -8,7 +8,7 @@ const firstMs = 3000;
 const againMs = 10_000;
 
 export interface Surveyed {
-  /** By our clock that is never set. */
+  /** Monotonic time. */
   at: number;
   surveys: HostSurvey[];
   /** Members that did not answer, and why. */

@@ -50,7 +50,7 @@ export async function surveyThroughEngine(
     });
   } catch (error) {
     // Without its engine this host cannot start VMs anyway.
-    asker.log.warn({ error, peers: hosts }, 'hosts could not be asked through the cluster engine');
+    asker.log.warn({ error, peers: hosts }, 'cannot ask hosts through the cluster engine');
   }
   return [...answers];
 }

@@ -18,13 +18,10 @@ export async function releaseBlockedDisks(host: Host): Promise<void> {
     try {
       if (kind === 'quorum-disk') await host.quorumDisks.unmount(home);
       await host.engine.retryStop(resource);
-      host.log.warn(
-        { resource },
-        'a stop that had failed is done: the cluster continues with this quorum disk',
-      );
+      host.log.warn({ resource }, 'finished a failed stop; the cluster continues with this quorum disk');
     } catch (error) {
       if (!(error instanceof MinimeError)) throw error;
-      host.log.warn({ error, resource }, 'a quorum disk that is blocked here could not be released yet');
+      host.log.warn({ error, resource }, 'cannot release a blocked quorum disk yet');
     }
   }
 }

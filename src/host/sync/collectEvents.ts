@@ -41,7 +41,7 @@ export async function collectEvents(host: Host): Promise<void> {
     if (notifies)
       for (const event of failed) notifyInBackground(host, fencingFailedMessage(event.host ?? ''));
   } catch (error) {
-    host.log.warn({ error }, 'what the cluster engine noticed could not be noted');
+    host.log.warn({ error }, 'cannot save Pacemaker events to the history');
   }
 }
 

@@ -2,7 +2,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { findingOf } from '../util/findingOf.ts';
 
-type Failure = Pick<Finding, 'title' | 'cause' | 'remedy'> & { id: string };
+type Failure = Pick<Finding, 'id' | 'title' | 'cause' | 'remedy'>;
 
 /** Explains, from a file system error, why something could not be written to a quorum disk. */
 export function writeFailure(host: string, subject: string, error: NodeJS.ErrnoException): Finding {

@@ -40,6 +40,6 @@ export async function notePaused(host: Host): Promise<void> {
   } catch (error) {
     // The hypervisor does not answer, so the last event stays as it is.
     if (!(error instanceof MinimeError)) throw error;
-    host.log.info({ error }, 'whether VMs are paused is not known');
+    host.log.info({ error }, 'cannot check for paused VMs');
   }
 }

@@ -16,7 +16,7 @@ export async function runningElsewhere(host: Host): Promise<Set<string>> {
         try {
           return (await host.peers.call(name, 'survey', {}, { timeoutMs: answerMs })).running;
         } catch (error) {
-          host.log.info({ error, host: name }, 'a host did not say which VMs it runs');
+          host.log.info({ error, host: name }, 'cannot ask a host which VMs it runs');
           return [];
         }
       }),

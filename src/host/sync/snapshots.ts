@@ -27,7 +27,7 @@ export async function restoreSnapshots(host: Host): Promise<void> {
         await hypervisor.snapshots.keep(uuid, []);
     }
   } catch (error) {
-    log.info({ error }, 'snapshots wait to be restored');
+    log.info({ error }, 'cannot restore snapshots yet');
   }
 }
 
@@ -40,7 +40,7 @@ async function restoreOf(host: Host, { uuid, name }: VmRecord): Promise<void> {
   } catch (error) {
     if (toErrorInfo(error).kind === 'unreachable') throw error;
     // A VM that hangs, or a snapshot that cannot be read, must not keep the other VMs from theirs.
-    host.log.info({ error, vm: name }, 'the snapshots of a VM wait to be restored');
+    host.log.info({ error, vm: name }, 'cannot restore the snapshots of a VM yet');
   }
 }
 

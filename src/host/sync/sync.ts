@@ -60,7 +60,7 @@ export async function sync(host: Host): Promise<SyncReport> {
     const report = await run.run();
     // The definitions are saved, even if this host has no room for its own files.
     await writeRecord(host.paths.run, { report, missingSince: run.missingSince }).catch((error: unknown) =>
-      host.log.error({ error }, 'the result of the sync could not be noted'),
+      host.log.error({ error }, 'cannot record the result of the sync'),
     );
     return report;
   };
@@ -89,7 +89,7 @@ class SyncRun {
     try {
       await this.#syncDisk().catch(async (error: unknown) => {
         if (!(error instanceof MinimeError) || error.kind !== 'timeout') throw error;
-        this.#host.log.info({ error }, 'something gave no answer in time; the sync is tried once more');
+        this.#host.log.info({ error }, 'timed out in the sync; retrying once');
         await this.#host.clock.sleep(retryMs);
         await this.#syncDisk();
       });
@@ -156,7 +156,7 @@ class SyncRun {
     } catch (error) {
       if (!(error instanceof MinimeError)) throw error;
       // Another section reports that the engine does not answer. The next sync writes the note.
-      this.#host.log.warn({ error }, 'the cluster could not note what is on the quorum disk');
+      this.#host.log.warn({ error }, 'cannot record in the cluster what is on the quorum disk');
     }
   }
 

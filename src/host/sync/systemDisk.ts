@@ -31,7 +31,7 @@ export async function systemDiskTrouble(host: Host): Promise<DiskTrouble | undef
     return troubleOf(await machine.space(paths.state));
   } catch (error) {
     if (!(error instanceof MinimeError)) throw error;
-    log.warn({ error }, 'how full the system disk is could not be determined');
+    log.warn({ error }, 'cannot read how full the system disk is');
     return undefined;
   }
 }

@@ -100,6 +100,10 @@ export class FakeHost extends FakeHypervisor {
         isLocked: () => Promise.resolve(undefined),
         space: (path) => this.space(path),
         blockDevices: () => Promise.resolve(this.blockDevices),
+        formatXfs: async (device, names) => {
+          for (const disk of this.blockDevices)
+            if ([disk.path, ...disk.aliases].includes(device)) disk.signature = { type: 'xfs', ...names };
+        },
         thinPools: () => this.thinPools(),
         networkCards: () => Promise.resolve({ bridges: ['vmbr0'], cards: ['eth0'] }),
         addresses: () => Promise.resolve([{ card: 'eth0', address: '192.0.2.1', prefixLength: 24 }]),

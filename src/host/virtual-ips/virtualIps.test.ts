@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readJournal } from '../history/journal.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
-import { isInNetwork, sameAddress } from './networks.ts';
-import { addVirtualIp, moveVirtualIp, removeVirtualIp } from './virtualIps.ts';
+import { addVirtualIp, isInNetwork, moveVirtualIp, removeVirtualIp, sameAddress } from './virtualIps.ts';
 
 let folder: string;
 let fake: FakeHost;

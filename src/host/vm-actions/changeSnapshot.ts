@@ -52,7 +52,7 @@ async function startAgain(host: Host, before: VmRecord): Promise<void> {
   if (after === undefined || !isActive(before.state) || isActive(after.state)) return;
   const problem = (await start(host, [after])).get(before.uuid);
   if (problem !== undefined)
-    host.log.error({ problem, vm: before.name }, 'a VM is down after a snapshot failed');
+    host.log.error({ problem, vm: before.name }, 'cannot restart a VM after a failed snapshot');
 }
 
 const vmOf = async (host: Host, uuid: string): Promise<VmRecord | undefined> =>

@@ -1,16 +1,19 @@
+import type { ErrorInfo } from '../../contract/errors.ts';
+import { isOff, isStuck, pauseRemedy, pauseText } from '../../contract/vm/vm.ts';
 import { isDone, type PowerAction, type VmResult } from '../../contract/vm/vmPower.ts';
-import type { Host } from '../host.ts';
+import { noteEvent } from '../history/note.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { waitUntilStopped } from '../migration/shutdown.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { notePaused } from '../sync/paused.ts';
 import { leaveOff } from '../sync/run-record/changeWanted.ts';
 import { noteRunning } from '../sync/run-record/noteRunning.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { each, type Problems } from './each.ts';
-import { noteAction } from './note.ts';
 import { notHere, obstacleTo } from './obstacles.ts';
-import { resume } from './resume.ts';
-import { guestMs, ignored, shutDown } from './shutDown.ts';
 import { start } from './start.ts';
+import { doneWords } from './words.ts';
 
 const atOnce = 8;
 
@@ -92,7 +95,7 @@ async function keepRunning(host: Host): Promise<void> {
       if (disk !== undefined) await noteRunning(host, disk, await host.hypervisor.vms());
     });
   } catch (error) {
-    host.log.warn({ error }, 'that VMs are to run is noted by the next sync');
+    host.log.warn({ error }, 'cannot record that VMs are to run; the next sync does');
   }
 }
 
@@ -106,6 +109,79 @@ async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
     for (const { uuid } of vms) await leaveOff(host, uuid);
   } catch (error) {
     // If a sync hangs, we do not wait for it again with each VM.
-    host.log.warn({ error }, 'that VMs are to stay off is noted by the next sync');
+    host.log.warn({ error }, 'cannot record that VMs are to stay off; the next sync does');
   }
 }
+
+/** Records in the cluster's history what an admin did to VMs, and what failed. */
+async function noteAction(
+  host: Host,
+  action: PowerAction,
+  vms: readonly VmRecord[],
+  problems: Problems,
+  by: string | undefined,
+): Promise<void> {
+  const self = await nodeNameOf(host);
+  const done = vms.filter(({ uuid }) => !problems.has(uuid)).map(({ name }) => name);
+  const failed = vms.filter(({ uuid }) => problems.has(uuid));
+  const named = (names: readonly string[]): string =>
+    names.length === 1 ? (names[0] ?? '') : `${names.length} VMs`;
+  const who = { host: self, ...(by === undefined ? {} : { by }) };
+  if (done.length > 0) {
+    const text = `${named(done)} ${doneWords[action]} on ${self}.`;
+    const details = done.length === 1 ? {} : { details: done };
+    await noteEvent(host, { kind: 'vm-power', severity: 'info', text, ...details, ...who });
+  }
+  if (failed.length > 0) {
+    const text = `${named(failed.map(({ name }) => name))} not ${doneWords[action]} on ${self}.`;
+    const details = failed.map(({ uuid, name }) => `${name}: ${problems.get(uuid)?.message ?? ''}`);
+    await noteEvent(host, { kind: 'vm-power', severity: 'warning', text, details, ...who });
+  }
+}
+
+/** If its storage still fails, a guest writes within this time, and is paused again. */
+const proofMs = 1500;
+
+/** Resumes paused VMs, and checks that they keep running. */
+async function resume(host: Host, vms: readonly VmRecord[]): Promise<Problems> {
+  const problems = await each(vms, atOnce, ({ uuid }) => host.hypervisor.resume(uuid));
+  const resumed = vms.filter(({ uuid }) => !problems.has(uuid));
+  if (resumed.length === 0) return problems;
+  await host.clock.sleep(proofMs);
+  const after = new Map((await host.hypervisor.vms()).map((vm) => [vm.uuid, vm.pause]));
+  for (const { uuid, name } of resumed) {
+    const pause = after.get(uuid);
+    if (pause === undefined || !isStuck(pause)) continue;
+    problems.set(uuid, {
+      kind: 'storage',
+      message: `${name} was paused again: ${pauseText[pause.reason]}.`,
+      remedy: pauseRemedy[pause.reason],
+    });
+  }
+  await notePaused(host);
+  return problems;
+}
+
+/** A guest that has not shut down or rebooted by then has most likely ignored the request. */
+const guestMs = 90_000;
+
+/** Asks guests to shut down, and waits until they have. */
+async function shutDown(host: Host, vms: readonly VmRecord[], signal: AbortSignal): Promise<Problems> {
+  const problems = await each(vms, atOnce, ({ uuid }) => host.hypervisor.shutdown(uuid));
+  const asked = vms.filter(({ uuid }) => !problems.has(uuid));
+  await waitUntilStopped(host, asked, host.clock.elapsed() + guestMs, signal);
+  const after = new Map((await host.hypervisor.vms()).map((vm) => [vm.uuid, vm.state]));
+  for (const { uuid, name } of asked) {
+    const state = after.get(uuid);
+    if (state !== undefined && !isOff(state)) problems.set(uuid, ignored(name, 'shut down'));
+  }
+  return problems;
+}
+
+/** The error for a guest that does not do what it was asked to do. */
+const ignored = (name: string, what: 'shut down' | 'reboot'): ErrorInfo => ({
+  kind: 'timeout',
+  message: `${name} was asked to ${what} and has not done so within ${guestMs / 1000} s.`,
+  cause: 'Its guest ignores the request, or takes longer. It may still follow it.',
+  remedy: 'Wait, or use Force off. What the guest has not written to its disks is then lost.',
+});

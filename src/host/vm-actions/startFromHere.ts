@@ -60,7 +60,7 @@ export async function startFromHere(
   if (!(await host.exclusively(`start-${uuid}`, begun, timeoutS))) return;
   const left = await handOver(host, vm, { wanted: true });
   if (left !== undefined)
-    host.log.warn({ vm: name, to, left }, 'a VM that was started elsewhere is not handed over yet');
+    host.log.warn({ vm: name, to, left }, 'cannot hand over a VM that was started elsewhere yet');
 }
 
 const notOff = (name: string, self: string): MinimeError =>

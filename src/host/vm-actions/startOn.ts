@@ -1,12 +1,18 @@
 import type { FailoverRecord, FailoverVm } from '../../contract/cluster/failover.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import type { FindingId } from '../../contract/findingIds.ts';
 import type { SurveyedVm } from '../../contract/host-api/survey.ts';
 import type { StartOffer } from '../../contract/vm/vmStart.ts';
+import type { BoardVm } from '../failover/model/board.ts';
 import { startTargets } from '../failover/plan/targets.ts';
+import { readHome } from '../failover/read/readHome.ts';
+import { readHomes } from '../failover/read/wanted.ts';
+import { worldOf } from '../failover/world.ts';
 import { noteEvent } from '../history/note.ts';
 import { listRecords } from '../history/store.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
+import type { GoodDefinition } from '../quorum-disk/homeDisk.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { readActivity } from '../run-files/activity.ts';
 import { requestRetry, takeRetries } from '../run-files/retries.ts';
@@ -16,14 +22,13 @@ import { wantVm } from '../sync/run-record/changeWanted.ts';
 import { downButWanted } from '../sync/run-record/wantedDown.ts';
 import { powerVms } from './power.ts';
 import { startFromHere } from './startFromHere.ts';
-import { storedVm } from './storedVm.ts';
 
 const lookEveryMs = 2000;
 /** Time to find out which VM runs where, before and after the start itself. */
 const graceMs = 90_000;
 
 /** With one of these findings, a failover starts no VM of the host until an admin acts. */
-const blockingFindings: ReadonlySet<string> = new Set([
+const blockingFindings: ReadonlySet<FindingId> = new Set<FindingId>([
   'failover-waits-for-fencing',
   'failover-waits-for-word',
   'failover-waits-for-disk',
@@ -123,15 +128,15 @@ async function untilStarted(host: Host, asked: Asked, { signal, onProgress }: Wa
   try {
     while (host.clock.elapsed() < until) {
       await host.clock.sleep(lookEveryMs, signal);
-      const told = latest(await listRecords(host.paths), uuid, askedAt);
-      if (told?.outcome === 'running' || told?.outcome === 'running-elsewhere') return;
-      if (told !== undefined && isGivenUp(told)) throw staysDown(name, told.reasons);
-      const last = told?.attempts.at(-1);
+      const entry = latestEntryFor(await listRecords(host.paths), uuid, askedAt);
+      if (entry?.outcome === 'running' || entry?.outcome === 'running-elsewhere') return;
+      if (entry !== undefined && isGivenUp(entry)) throw staysDown(name, entry.reasons);
+      const last = entry?.attempts.at(-1);
       if (last !== undefined && last.outcome === undefined) onProgress(`starting on ${last.host}`);
       const waits = (await readActivity(host, 'failover')).problems.find(
         (problem) => problem.host === home && blockingFindings.has(problem.id),
       );
-      if (waits !== undefined && told === undefined) throw staysDown(name, [waits.title], waits.remedy);
+      if (waits !== undefined && entry === undefined) throw staysDown(name, [waits.title], waits.remedy);
     }
   } finally {
     // No one waits for this start any more, so it must not happen by surprise.
@@ -149,7 +154,11 @@ async function untilStarted(host: Host, asked: Asked, { signal, onProgress }: Wa
  * The VM in the newest record, if that record takes the admin's request into account, or if the VM has begun to run since
  * at the request of another admin. Pure.
  */
-function latest(records: readonly FailoverRecord[], uuid: string, askedAt: number): FailoverVm | undefined {
+function latestEntryFor(
+  records: readonly FailoverRecord[],
+  uuid: string,
+  askedAt: number,
+): FailoverVm | undefined {
   return records
     .flatMap(({ vms }) => vms.filter((vm) => vm.uuid === uuid))
     .find(({ forgivenAt = 0, runningAt = 0 }) => Math.max(forgivenAt, runningAt) >= askedAt);
@@ -168,3 +177,44 @@ const staysDown = (name: string, reasons: readonly string[], remedy?: string): M
 
 const runsAlready = (name: string, on: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message: `${name} was not started, because it runs on ${on}.` });
+
+/** A VM on a quorum disk that is mounted here. */
+interface StoredVm {
+  home: string;
+  vm: BoardVm;
+  definition: GoodDefinition;
+}
+
+/**
+ * The VM as a failover would read it. Rejects with `not-found` if no quorum disk here has it, and with
+ * `conflict` if its definition cannot be trusted.
+ */
+async function storedVm(host: Host, uuid: string): Promise<StoredVm> {
+  const world = await worldOf(host, 'rejoin');
+  const own = await world.ownDisk();
+  const { policy } = await policyForFailover(host);
+  for (const disk of [...(await world.awayDisks()), ...(own === undefined ? [] : [own])]) {
+    const { view } = await readHome(disk, { withoutRecord: 'all' });
+    const definition = view.definitions.find((one) => one.uuid === uuid);
+    if (definition === undefined) continue;
+    if (definition.state !== 'good') throw notBelieved(uuid, disk.home, definition.cause);
+    // Ignore the journal: a failover that has ended says nothing about a manual start.
+    const { vms } = readHomes([{ ...view, journal: undefined }], policy);
+    const vm = vms.find((one) => one.uuid === uuid);
+    if (vm !== undefined) return { home: disk.home, vm, definition };
+  }
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `No quorum disk on ${await nodeNameOf(host)} has this VM.`,
+    cause: 'It was moved or removed meanwhile, or the quorum disk is on another host now.',
+    remedy: 'Look at the list of VMs, and try again.',
+  });
+}
+
+const notBelieved = (uuid: string, home: string, cause: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The VM ${uuid} cannot be started: its definition on the quorum disk of ${home} is not trusted.`,
+    cause,
+    remedy: `Start ${home}, which has its own definition, or restore the VM from a backup.`,
+  });

@@ -46,6 +46,6 @@ export async function reasonToKeepArriving(host: Host, uuid: string): Promise<st
 
 const surveyOf = (host: Host, name: string): Promise<HostSurvey | undefined> =>
   host.peers.call(name, 'survey', {}, { timeoutMs: askMs }).catch((error: unknown) => {
-    host.log.info({ error, peer: name }, 'a host was not reached to ask whether it is moving a VM here');
+    host.log.info({ error, peer: name }, 'cannot ask a host whether it is migrating a VM here');
     return undefined;
   });

@@ -29,6 +29,6 @@ export async function noteHomeEarly(host: Host, vm: { uuid: string; home: string
   try {
     await withTimeout(noteHome(host, vm), earlyMs, { clock: host.clock });
   } catch (error) {
-    host.log.info({ error, uuid: vm.uuid }, 'the home of a VM that comes here is noted later');
+    host.log.info({ error, uuid: vm.uuid }, 'cannot record the home host of an incoming VM yet');
   }
 }

@@ -53,7 +53,7 @@ export async function startVm(
     return await host.exclusively(`start-${verdict.uuid}`, start, timeoutS);
   } catch (error) {
     const { kind, message } = toErrorInfo(error);
-    host.log.error({ error, vm: verdict.name }, 'a start could not be carried out');
+    host.log.error({ error, vm: verdict.name }, 'cannot start a VM');
     if (kind !== 'busy') return { outcome: 'failed', reason: message };
     return { outcome: 'hung', reason: 'Another start of it is under way on this host.', stopped: false };
   }
@@ -89,7 +89,7 @@ async function startAlone(
       return outcome;
     }
     if (isLate) {
-      host.log.warn({ vm: name, until }, 'a VM is not started: it was asked for too long ago');
+      host.log.warn({ vm: name, until }, 'refused to start a VM: the request is too old');
       return { outcome: 'late' };
     }
     try {
@@ -181,7 +181,7 @@ async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<vo
   try {
     await rememberAutostart(host, uuid, name);
   } catch (error) {
-    host.log.warn({ error, vm: name }, 'that a VM starts with its host could not be noted');
+    host.log.warn({ error, vm: name }, 'cannot record that a VM starts with its host');
   }
 }
 
@@ -208,7 +208,7 @@ async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
     // It may have arrived while the other hosts were asked.
     const now = (await hypervisor.vms()).find((each) => each.uuid === uuid);
     if (now?.incoming !== true) return now !== undefined && isActive(now.state);
-    host.log.warn({ vm: vm.name }, 'an incoming VM is dropped, so that it can start here');
+    host.log.warn({ vm: vm.name }, 'dropping an incoming VM, so that it can start here');
     await hypervisor.destroy(uuid);
     return false;
   }
@@ -236,6 +236,6 @@ async function tidyUp(
         return host.hypervisor.undefine(uuid);
       });
   } catch (error) {
-    host.log.warn({ error, vm: definition.name }, 'a VM that did not start here is still defined here');
+    host.log.warn({ error, vm: definition.name }, 'cannot undefine a VM that did not start here');
   }
 }

@@ -42,7 +42,7 @@ export async function patiently<T>(
       // Counted from the first failure: libvirt may end long after a slow start has begun.
       until ??= clock.elapsed() + restartMs;
       if (clock.elapsed() >= until) throw error;
-      log.warn({ error }, 'libvirt does not answer; a start of a VM waits for it');
+      log.warn({ error }, 'waiting for libvirt to start a VM');
     }
     await clock.sleep(lookEveryMs, signal);
   }
@@ -96,7 +96,7 @@ async function stop(host: Host, uuid: string): Promise<true | string> {
     await host.hypervisor.destroy(uuid);
     return true;
   } catch (error) {
-    host.log.error({ error, uuid }, 'a VM whose start failed could not be stopped');
+    host.log.error({ error, uuid }, 'cannot stop a VM whose start failed');
     return reasonOf(error);
   }
 }

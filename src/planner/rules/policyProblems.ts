@@ -1,5 +1,6 @@
 import type { Policy } from '../../contract/cluster/policy.ts';
 import type { Finding } from '../../contract/finding.ts';
+import type { FindingId } from '../../contract/findingIds.ts';
 
 /**
  * Finds contradictions in a policy, for the admin who edits it. A failover copes with all of them: `cause`
@@ -14,7 +15,7 @@ export function policyProblems(policy: Policy, nameOf: (uuid: string) => string)
   ];
 }
 
-function warning(id: string, subject: string, title: string, cause: string, remedy: string): Finding {
+function warning(id: FindingId, subject: string, title: string, cause: string, remedy: string): Finding {
   return { id, severity: 'warning', subject, title, cause, remedy };
 }
 

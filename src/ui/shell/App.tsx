@@ -1,5 +1,5 @@
 import { Bullseye, Button, Spinner } from '@patternfly/react-core';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { ErrorNotice } from '../components/findings/ErrorNotice.tsx';
 import { DeployProvider } from '../features/deploy/DeployContext.tsx';
 import { ChartRuler } from '../features/load/ChartRuler.tsx';
@@ -23,7 +23,6 @@ import { StartNotices } from './frame/StartNotices.tsx';
 import { ScreenSwitch } from './ScreenSwitch.tsx';
 import { StartFailure } from './StartFailure.tsx';
 import { texts } from './texts.ts';
-import { useTheme } from './useTheme.ts';
 
 export function App({ client }: { client: ConsoleClient }) {
   return (
@@ -90,4 +89,21 @@ function SkipLink() {
       {texts.skip}
     </Button>
   );
+}
+
+const DARK_CLASS = 'pf-v6-theme-dark';
+
+/** Applies the chosen theme to the page. Follows the system if that is the choice. */
+function useTheme(): void {
+  const theme = useConsole((state) => state.settings.theme);
+  useEffect(() => {
+    const system = window.matchMedia('(prefers-color-scheme: dark)');
+    const apply = () => {
+      const dark = theme === 'dark' || (theme === 'system' && system.matches);
+      document.documentElement.classList.toggle(DARK_CLASS, dark);
+    };
+    apply();
+    system.addEventListener('change', apply);
+    return () => system.removeEventListener('change', apply);
+  }, [theme]);
 }

@@ -5,6 +5,7 @@ import type {
   Snapshot,
 } from '../../contract/console-api/consoleApi.ts';
 import type { Operation } from '../../contract/console-api/operation.ts';
+import type { Finding } from '../../contract/finding.ts';
 import {
   type SectionName,
   type Sections,
@@ -172,7 +173,7 @@ function takeSection(
   if (!(hostId in state.entries)) return state;
   const parsed = sectionSchemas[name].safeParse(data);
   if (!parsed.success) {
-    const finding = {
+    const finding: Finding = {
       id: 'section-unreadable',
       severity: 'error' as const,
       subject: name,

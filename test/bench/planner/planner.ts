@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { plan } from '../../../src/planner/plan.ts';
-import { readiness } from '../../../src/planner/readiness.ts';
+import { eachReadiness } from '../../../src/planner/readiness.ts';
 import { compareWithBruteForce } from './compareWithBruteForce.ts';
 import { compareWithPacemaker } from './compareWithPacemaker.ts';
 import { type CrmCase, hasCrmSimulate } from './crmSimulate.ts';
@@ -44,8 +44,10 @@ function measureSpeed() {
     plan_ms: each(roomy),
     plan_first_ms: round(first),
     plan_crowded_ms: each(crowded),
-    readiness_ms: round(median(Array.from({ length: 5 }, () => measure(() => readiness(roomy))))),
-    readiness_crowded_ms: round(median(Array.from({ length: 5 }, () => measure(() => readiness(crowded))))),
+    readiness_ms: round(median(Array.from({ length: 5 }, () => measure(() => [...eachReadiness(roomy)])))),
+    readiness_crowded_ms: round(
+      median(Array.from({ length: 5 }, () => measure(() => [...eachReadiness(crowded)]))),
+    ),
   };
 }
 

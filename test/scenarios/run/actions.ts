@@ -4,26 +4,28 @@ import {
   changeDefinition,
   crashVm,
   cutLink,
-  cutPath,
-  endStall,
   fillDisk,
   healNetwork,
   overwrite,
   partition,
-  powerOffVm,
-  restoreDisk,
   setDiskFault,
-  setPoisonPillDisk,
   setStartFault,
   shutDownVm,
-  snapshotDisk,
-  snapshotVm,
-  stallDisk,
   startVm,
-  takeSnapshot,
   tamperedText,
 } from '../../../src/embedded/breakage.ts';
 import type { EmbeddedCluster } from '../../../src/embedded/embeddedCluster.ts';
+import {
+  cutPath,
+  endStall,
+  powerOffVm,
+  restoreDisk,
+  setPoisonPillDisk,
+  snapshotDisk,
+  snapshotVm,
+  stallDisk,
+  takeSnapshot,
+} from '../../../src/embedded/testing/breakage.ts';
 import type { DiskFault } from '../../../src/embedded/world/sharedStorage.ts';
 import { decideVmAnywhere } from '../../../src/host/api/decideVm.ts';
 import { confirmFence } from '../../../src/host/drill/fenceTest.ts';

@@ -119,20 +119,22 @@ describe('the CIB', () => {
   });
 });
 
+const append = (parent: XmlElement | undefined, child: XmlElement): unknown =>
+  parent && Object.assign(parent, { children: [...parent.children, child] });
+
 describe('comparing with the live CIB', () => {
   it('finds the wanted elements among any others', () => {
     const there = live(specOf(3));
-    there.children.push(
-      element('status', {}, [element('lrm_resource', { id: 'quorum-disk-n1', type: 'x' })]),
-    );
-    there.children[0]?.children[0]?.children[0]?.children.push(
+    append(there, element('status', {}, [element('lrm_resource', { id: 'quorum-disk-n1', type: 'x' })]));
+    append(
+      there.children[0]?.children[0]?.children[0],
       element('nvpair', { id: 'else', name: 'a', value: 'b' }),
     );
     const id = `${documentIdPrefix}policy-1`;
     const document = element('cluster_property_set', { id }, [
       element('nvpair', { id: `${id}-text`, name: id, value: '{}' }),
     ]);
-    there.children[0]?.children[0]?.children.push(document);
+    append(there.children[0]?.children[0], document);
     expect(containsAll(there, wantedConfiguration(specOf(3), timing))).toBe(true);
   });
 
@@ -157,7 +159,7 @@ describe('comparing with the live CIB', () => {
         const there = structuredClone(original);
         const changed = findAll(there, (one) => 'id' in one.attributes)[index];
         if (changed === undefined) throw new Error('both have the same elements');
-        changed.attributes[name] = 'changed';
+        Object.assign(changed.attributes, { [name]: 'changed' });
         expect(containsAll(there, wanted)).toBe(false);
       }
     }
@@ -199,11 +201,9 @@ describe('comparing with the live CIB', () => {
     const own = element('instance_attributes', { id: 'fence-rack-instance_attributes' }, [
       parameter('fence-rack', 'cipher'),
     ]);
-    resources?.children.push(
-      element('primitive', { id: 'fence-rack', class: 'stonith', type: 'fence_apc' }, [own]),
-    );
+    append(resources, element('primitive', { id: 'fence-rack', class: 'stonith', type: 'fence_apc' }, [own]));
     const first = findAll(before, ({ attributes }) => attributes['id'] === 'fence-n1-instance_attributes')[0];
-    first?.children.push(parameter('fence-n1', 'pcmk_reboot_timeout'));
+    append(first, parameter('fence-n1', 'pcmk_reboot_timeout'));
     const stale = staleFenceParameters(before, wantedConfiguration(withAgent, timing));
     expect(stale.map(({ tag, attributes }) => `${tag} ${attributes['id']}`)).toEqual([
       'nvpair fence-n1-instance_attributes-cipher',

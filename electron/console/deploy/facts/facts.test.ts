@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { blockDevices, readBlockDevices, readSignatures } from '../../../../src/provision/blockDevices.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
-import { contentOf } from './deviceContent.ts';
+import { contentOf } from './hostFacts.ts';
 import { describeDistribution, parseOsRelease } from './osRelease.ts';
 import { probeOf } from './probe.ts';
 import { readSbdHeader } from './sbdHeader.ts';

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import type { HostFacts } from '../../../../src/contract/deployment/deployment.ts';
+import type { BlockDevice } from '../../../../src/contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
 import { serialPorts } from '../../../../src/provision/serialPorts.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
-import { contentOf } from './deviceContent.ts';
+import { QUORUM_DISK_LABEL } from '../identity.ts';
 import { existingCluster } from './existingCluster.ts';
 import { foreignCluster } from './foreignCluster.ts';
 import { describeDistribution } from './osRelease.ts';
@@ -94,4 +95,15 @@ async function fenceAgents(probe: Probe): Promise<string[]> {
 
 function nameOf(name: string | undefined): { name?: string } {
   return name === undefined ? {} : { name };
+}
+
+/** What a device holds or what uses it, for the screen. Undefined if it is empty and free. */
+export function contentOf(device: BlockDevice): string | undefined {
+  if (device.usedBy !== undefined) return device.usedBy;
+  const { signature } = device;
+  if (signature === undefined) return device.readOnly ? 'read-only' : undefined;
+  if (signature.type === 'sbd') return 'a poison-pill disk (SBD)';
+  if (signature.label === QUORUM_DISK_LABEL) return 'a quorum disk of Minime';
+  const label = signature.label === undefined ? '' : ` “${signature.label}”`;
+  return `${signature.type}${label}`;
 }

@@ -1,6 +1,7 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../../src/contract/errors.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
+import type { CheckName, FindingId } from '../../../../src/contract/findingIds.ts';
 import { type DeployContext, type Node, throwIfAborted } from '../context.ts';
 import { networkAddresses } from '../facts/hostFacts.ts';
 import { probeOf } from '../facts/probe.ts';
@@ -183,8 +184,8 @@ async function lookAt(
   return found;
 }
 
-function failedCheck(name: string, title: string, error: ErrorInfo): Finding {
-  const ids: Partial<Record<ErrorInfo['kind'], string>> = {
+function failedCheck(name: CheckName, title: string, error: ErrorInfo): Finding {
+  const ids: Partial<Record<ErrorInfo['kind'], FindingId>> = {
     unreachable: 'unreachable',
     timeout: 'unreachable',
     'not-permitted': 'no-root-rights',

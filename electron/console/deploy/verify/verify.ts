@@ -1,5 +1,6 @@
 import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
+import type { CheckName } from '../../../../src/contract/findingIds.ts';
 import type { VmclClient } from '../../sessions/vmclClient.ts';
 import { type ClusterRef, type Node, type ProofContext, pause } from '../context.ts';
 import { bad, good } from '../preflight/findings.ts';
@@ -22,7 +23,12 @@ export async function verify(cluster: ClusterRef, context: ProofContext): Promis
   const { reporter, signal } = context;
   const names = cluster.members.map((member) => member.nodeName);
   const all: Finding[] = [];
-  const check = async (host: string | null, name: string, title: string, work: () => Promise<Finding[]>) => {
+  const check = async (
+    host: string | null,
+    name: CheckName,
+    title: string,
+    work: () => Promise<Finding[]>,
+  ) => {
     const id = `verify/${host ?? 'cluster'}/${name}`;
     reporter.step(id, { host, title, state: 'running' });
     let findings: Finding[];

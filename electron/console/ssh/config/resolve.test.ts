@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostAddress } from '../../../../src/contract/console-api/inventory.ts';
 import { type Hop, hopOfCommand } from './jump.ts';
-import { hasOnlyMember } from './ownGroup.ts';
+import { hasOnlyMember } from './read.ts';
 import { resolveTarget, type SshEnvironment } from './resolve.ts';
 
 let home: string;

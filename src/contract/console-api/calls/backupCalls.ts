@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { backupSettingsSchema, folderSchema, repositoryPlaceSchema } from '../../backups/backup.ts';
-import { backupDiskNameSchema } from '../../backups/backupDisk.ts';
+import { backupDiskNameSchema, sharedDiskSchema } from '../../backups/backupDisk.ts';
 import { backupRequestSchema } from '../../backups/backupRequest.ts';
 import { backupWork, placeSchema, vmNeedsSchema } from '../../backups/backupWork.ts';
 import {
@@ -13,19 +13,6 @@ import { errorInfoSchema } from '../../errors.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { hostAddressSchema } from '../inventory.ts';
 import { clusterId, nothing, ofNode, operationStarted } from './shapes.ts';
-
-export const sharedDiskSchema = z.object({
-  /** Path under /dev/disk/by-id, which is the same on all hosts. */
-  device: z.string(),
-  size: z.number(),
-  /** `backups`: Minime formatted the disk, for this cluster or another one. */
-  holds: z.enum(['nothing', 'backups']),
-  /** UUID of its file system. */
-  uuid: z.string().optional(),
-  /** Name of the backup disk. Absent unless this cluster already uses it. */
-  name: z.string().optional(),
-});
-export type SharedDisk = z.infer<typeof sharedDiskSchema>;
 
 /** A folder for backups as one host sees it, or why the host could not check it. */
 export const seenPlaceSchema = z.object({

@@ -138,7 +138,7 @@ export function vmclProgram(
     .description('handle the VMs of this host before it shuts down; run by systemd')
     .action(async () => {
       await orderAgent('leave').catch((error: unknown) => {
-        host.log.warn({ error }, 'the agent may still be moving VMs');
+        host.log.warn({ error }, 'cannot confirm that the agent has stopped migrating VMs');
       });
       await shutDownHost(host);
       finish(exitCodes.done);

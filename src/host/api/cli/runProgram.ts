@@ -15,6 +15,9 @@ export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Co
       writeErr: (text) => void error.write(text),
     });
 
+export const backupCommand = (program: Command): Command =>
+  program.command('backup').description('backups of VMs, as plain disk images');
+
 /**
  * Names come from guests, repositories and other hosts, and a terminal obeys escape sequences in them. So all text
  * that is written to this stream from now on is made printable, whichever command writes it. Protocols and the

@@ -10,7 +10,12 @@ import {
   SERVE_PREAMBLE,
 } from '../../../contract/host-api/hostProtocol.ts';
 import { limits } from '../../../contract/limits.ts';
-import { addBackupDisk, removeBackupDisk } from '../../backup/schedule/clusterDisks.ts';
+import {
+  addBackupDisk,
+  listBackupDisks,
+  makeBackupDisk,
+  removeBackupDisk,
+} from '../../backup/schedule/clusterDisks.ts';
 import { askForBackup } from '../../backup/schedule/requests.ts';
 import { setBackupSettings } from '../../backup/schedule/settings.ts';
 import { beginDrill } from '../../drill/begin.ts';
@@ -124,6 +129,8 @@ export async function serve(
     'problems.acknowledge': ({ problems, by }) => done(acknowledge(host, problems, by)),
     'problems.withdraw': ({ problems }) => done(withdrawAcknowledgement(host, problems)),
     'backupDisk.add': (params) => done(addBackupDisk(host, params)),
+    'backupDisk.list': async () => ({ disks: await listBackupDisks(host) }),
+    'backupDisk.make': (params) => makeBackupDisk(host, params),
     'backupDisk.remove': (params) => done(removeBackupDisk(host, params)),
     'backup.set': async ({ settings, revision, editedBy }) => ({
       revision: await setBackupSettings(host, settings, { revision, by: editedBy }),
@@ -155,7 +162,7 @@ export async function serve(
   const closed = new Promise<void>((resolve) => connection.onClose(resolve)).then(() => {
     open = false;
   });
-  connection.onError(([error]) => host.log.error({ error }, 'the stream to the console is broken'));
+  connection.onError(([error]) => host.log.error({ error }, 'lost the stream to the console'));
   output.write(`${SERVE_PREAMBLE}\n`);
   connection.listen();
   await closed;

@@ -172,7 +172,7 @@ export class HostMonitor {
     } catch (error) {
       // The console keeps the old data and shows its age. The underlying problem is reported in its own
       // section.
-      this.#host.log.error({ error, section }, 'a section could not be read');
+      this.#host.log.error({ error, section }, 'cannot read a section of the status');
     }
   }
 
@@ -205,7 +205,7 @@ export class HostMonitor {
     return watchFolder(
       folder,
       (file) => this.#request(...sectionsOf(file)),
-      () => this.#host.log.warn({ folder }, 'a folder can no longer be watched'),
+      () => this.#host.log.warn({ folder }, 'cannot watch a folder any more'),
     );
   }
 }

@@ -5,7 +5,7 @@ import {
   type DispatchCallParams,
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
-import { listDisks } from '../../backup/targets/cluster-disk/listDisks.ts';
+import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
 import { drillContents } from '../../drill/contents.ts';
 import { fateSeenHere } from '../../failover/read/fates.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';

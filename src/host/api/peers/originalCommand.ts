@@ -46,7 +46,7 @@ export async function answerOriginalCommand(
     const disk = diskOfCommand(command);
     if (disk !== undefined && serveBackups !== undefined) {
       if (!(await holdsBackupDisk(host, disk))) throw notHeld(disk);
-      host.log.info({ peer, disk }, 'another host uses a backup disk');
+      host.log.info({ peer, disk }, 'serving a backup disk to another host');
       await serveBackups(disk);
       return 0;
     }
@@ -55,12 +55,12 @@ export async function answerOriginalCommand(
     if (expected.length === 0) throw refused(command, `No VM of ${peer} is expected here now.`);
     const admit = async ({ uuid, name }: { uuid: string; name: string }): Promise<boolean> => {
       const admitted = await takeExpected(host, peer, uuid);
-      if (admitted) host.log.info({ peer, vm: name }, 'a VM is migrated here');
+      if (admitted) host.log.info({ peer, vm: name }, 'receiving a migrated VM');
       return admitted;
     };
     return await run(helper, (source) => onlyMigration(source, admit));
   } catch (error) {
-    host.log.warn({ error, peer }, 'another host was refused');
+    host.log.warn({ error, peer }, 'refused another host');
     throw error;
   }
 }

@@ -33,7 +33,7 @@ export async function dispatch(
   connection.onError(([error]) => {
     // A host that tries several addresses drops all connections but one, often before this program is up.
     const letGo = underWay.size === 0 && (error as NodeJS.ErrnoException).code === 'EPIPE';
-    if (!letGo) host.log.warn({ error, peer }, 'the stream to another host is broken');
+    if (!letGo) host.log.warn({ error, peer }, 'lost the stream to another host');
   });
   // `onError` above logs this. An answer that no one reads must not end this process.
   output.on('error', () => undefined);
@@ -57,7 +57,7 @@ function registerAll(
     registerCall(connection, host, name, dispatchCalls[name].params as z.ZodType, async (params) => {
       if (noted.has(name)) {
         const { uuid, home } = params as { uuid?: string; home?: string };
-        host.log.info({ peer, call: name, uuid, home }, 'another host asks');
+        host.log.info({ peer, call: name, uuid, home }, 'answering another host');
       }
       const answer = handler(params);
       underWay.add(answer);

@@ -1,14 +1,13 @@
-import type { BackupsSection } from '../../../contract/backups/backup.ts';
-import { noBackups } from '../../../contract/backups/backup.ts';
+import { type BackupsSection, noBackups } from '../../../contract/backups/backup.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { configIfGood, type Host } from '../../host.ts';
-import { readShown } from '../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../run-files/backupStatus.ts';
 
 const nothing = { repositories: [], vms: [], tasks: [], problems: [] };
 
 export async function readBackupsSection(host: Host): Promise<BackupsSection> {
-  const shown = (await readShown(host)) ?? nothing;
+  const shown = (await readBackupStatus(host)) ?? nothing;
   if ((await configIfGood(host)) === undefined) return { revision: 0, settings: noBackups, ...shown };
   const { unreadable, ...inForce } = await readBackupSettings(host);
   return { ...inForce, ...shown, problems: [...(unreadable ? [notUnderstood] : []), ...shown.problems] };

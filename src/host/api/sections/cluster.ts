@@ -1,9 +1,10 @@
 import type { ClusterSection, Member } from '../../../contract/cluster/clusterState.ts';
-import { heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
+import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
+import type { Finding } from '../../../contract/finding.ts';
 import { configIfGood, type Host } from '../../host.ts';
+import type { EngineState } from '../../ports/clusterEngine.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
 import { clusterProblems } from './clusterProblems.ts';
-import { heartbeatProblems } from './heartbeatProblems.ts';
 
 export async function readCluster(host: Host): Promise<ClusterSection> {
   const [state, config, identity, heard, folderLocks] = await Promise.all([
@@ -50,3 +51,56 @@ async function withLoss(host: Host, member: Member): Promise<Member> {
   const loss = await host.engine.lossOf(member.name, { allowCached: true }).catch(() => undefined);
   return loss?.detectedAt === undefined ? member : { ...member, lostAt: Math.floor(loss.detectedAt) };
 }
+
+/** What is wrong with this host's heartbeat on the storage, and with its cables. Pure. */
+function heartbeatProblems(
+  heard: readonly Heard[],
+  { engine, members }: EngineState,
+  self: string,
+): Finding[] {
+  if (engine === 'none') return [];
+  const own = heard.filter(({ host, via }) => host === self && via === 'storage');
+  const isOnline = (name: string): boolean => members.some((one) => one.name === name && one.online);
+  const cables = heard.filter(
+    ({ host, via, state }) => via === 'serial' && state !== 'beating' && isOnline(host),
+  );
+  return [
+    ...(own.length === 0 ? [notRunning(self)] : []),
+    ...own.filter(({ state }) => state !== 'beating').map(notWritten),
+    ...cables.map((cable) => cableDown(self, cable)),
+  ];
+}
+
+const risk = 'Without it, a failover relies on the fencing alone, or waits for an admin.';
+
+const notRunning = (host: string): Finding => ({
+  id: 'storage-heartbeat-off',
+  severity: 'warning',
+  host,
+  title: `${host} has no heartbeat on the shared storage.`,
+  cause: `minime-heartbeat.service does not run. ${risk}`,
+  remedy: 'Start it. See journalctl -u minime-heartbeat for the reason.',
+  command: 'systemctl start minime-heartbeat',
+});
+
+const notWritten = ({ host, place, cause }: Heard): Finding => ({
+  id: 'storage-heartbeat-not-written',
+  severity: 'warning',
+  host,
+  subject: place,
+  title: `${host} cannot write its heartbeat to ${place}.`,
+  cause: `${cause ?? ''} ${risk}`.trim(),
+  remedy: cause?.includes('Permission denied')
+    ? 'Let root write there. NFS exports have root_squash by default: export the folder with no_root_squash.'
+    : 'Check that the storage is mounted and answers.',
+});
+
+const cableDown = (self: string, { host, place, cause }: Heard): Finding => ({
+  id: 'serial-heartbeat-down',
+  severity: 'warning',
+  host: self,
+  subject: place,
+  title: `${self} does not hear ${host} on the serial cable.`,
+  cause: cause ?? `Nothing arrives at ${place}, although ${host} is in the cluster.`,
+  remedy: `Check the cable, and that minime-agent runs on ${host}.`,
+});

@@ -1,5 +1,6 @@
 import { backupDiskIdPrefix } from '../../../contract/backups/backupDisk.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import type { FindingId } from '../../../contract/findingIds.ts';
 import {
   type EngineState,
   type EngineTrouble,
@@ -32,32 +33,34 @@ function judgeRunning(state: EngineState, self: string): Finding[] {
   ];
 }
 
-const causes: Record<EngineTrouble['part'], { id: string; title: string; remedy: string; command?: string }> =
-  {
-    'corosync.conf': {
-      id: 'corosync-conf-unparsable',
-      title: 'corosync.conf on this host cannot be understood.',
-      remedy: 'Correct the line, or deploy again. A running Corosync keeps using what it read before.',
-    },
-    corosync: {
-      id: 'corosync-no-answer',
-      title: 'Corosync is not responding correctly.',
-      remedy: 'Look at its log.',
-      command: 'journalctl -u corosync',
-    },
-    pacemaker: {
-      id: 'pacemaker-no-answer',
-      title: 'Pacemaker is not responding correctly.',
-      remedy: 'Look at its log.',
-      command: 'journalctl -u pacemaker',
-    },
-    sbd: {
-      id: 'sbd-no-answer',
-      title: 'SBD is not responding correctly.',
-      remedy: 'Look at its log.',
-      command: 'journalctl -u sbd',
-    },
-  };
+const causes: Record<
+  EngineTrouble['part'],
+  { id: FindingId; title: string; remedy: string; command?: string }
+> = {
+  'corosync.conf': {
+    id: 'corosync-conf-unparsable',
+    title: 'corosync.conf on this host cannot be understood.',
+    remedy: 'Correct the line, or deploy again. A running Corosync keeps using what it read before.',
+  },
+  corosync: {
+    id: 'corosync-no-answer',
+    title: 'Corosync is not responding correctly.',
+    remedy: 'Look at its log.',
+    command: 'journalctl -u corosync',
+  },
+  pacemaker: {
+    id: 'pacemaker-no-answer',
+    title: 'Pacemaker is not responding correctly.',
+    remedy: 'Look at its log.',
+    command: 'journalctl -u pacemaker',
+  },
+  sbd: {
+    id: 'sbd-no-answer',
+    title: 'SBD is not responding correctly.',
+    remedy: 'Look at its log.',
+    command: 'journalctl -u sbd',
+  },
+};
 
 function judgeTrouble({ part, message }: EngineTrouble, host: string): Finding {
   const { id, ...words } = causes[part];

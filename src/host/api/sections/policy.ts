@@ -5,6 +5,7 @@ import { policyProblems } from '../../../planner/rules/policyProblems.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { viewNotifications } from '../../notify/settings.ts';
 import { acknowledgedProblems, readAcknowledged } from '../../policy/acknowledged.ts';
+import { fencingNeverTestedWarning } from '../../policy/fencingWarning.ts';
 import { fencedSince, readFenceTested, readMaintenance } from '../../policy/notes.ts';
 import { readPolicyInForce } from '../../policy/policy.ts';
 import { timeoutProblems } from '../../policy/timeouts.ts';
@@ -55,16 +56,5 @@ function testProblems(
   if (!enabled || method === 'none') return [];
   if (tested !== undefined && (tested.method ?? method) === method) return [];
   if (fencedSince({ history }, tested) !== undefined) return [];
-  return [
-    {
-      id: 'fencing-never-tested',
-      severity: 'warning',
-      title:
-        tested === undefined
-          ? 'Fencing has never been tested.'
-          : 'Fencing has never been tested with the method that the cluster uses now.',
-      cause: "Until it is, you can't be sure that VMs restart after a host failure.",
-      remedy: 'Run a fence test, on a host whose VMs may go down.',
-    },
-  ];
+  return [fencingNeverTestedWarning(tested === undefined ? 'never' : 'other-method')];
 }

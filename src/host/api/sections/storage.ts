@@ -65,7 +65,7 @@ export class StorageReader {
     try {
       this.#pools = { found: await this.#host.machine.thinPools(), until: now + poolsFreshForMs };
     } catch (error) {
-      this.#host.log.warn({ error }, 'LVM does not say how full its thin pools are');
+      this.#host.log.warn({ error }, 'cannot read how full the LVM thin pools are');
       this.#pools = { found: [], until: now + askAgainMs };
     }
     return this.#pools.found;
@@ -82,7 +82,7 @@ export class StorageReader {
       return space;
     } catch (error) {
       if (!(error instanceof MinimeError)) throw error;
-      this.#host.log.warn({ error, folder }, 'storage of VMs does not say how full it is');
+      this.#host.log.warn({ error, folder }, 'cannot read how full the storage of VMs is');
       const hangs = error.kind === 'timeout';
       this.#known.set(folder, { space: null, until: now + (hangs ? askAgainMs : freshForMs) });
       return null;

@@ -1,13 +1,19 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { SystemSection } from '../../../contract/host-api/hostState.ts';
+import { newerRemedy } from '../../../contract/stored/stored.ts';
 import { judgeLocks } from '../../../provision/nfs.ts';
+import { newerBackupMemory } from '../../backup/schedule/memory.ts';
+import { newerJournal } from '../../history/journal.ts';
+import { newerRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
+import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { folderProblems } from '../../protection/portability/sharedFolders.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
+import { newerTrials } from '../../run-files/trials.ts';
+import { newerLateMoves } from '../../sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { newerFileProblems } from './newerFiles.ts';
 
 export async function readSystem(
   host: Host,
@@ -74,3 +80,27 @@ const clockFinding = (host: string): Finding => ({
   cause: 'No NTP service is in sync.',
   remedy: 'Install and start chrony or systemd-timesyncd, so that times in the history can be compared.',
 });
+
+const mostNamed = 5;
+
+/** Reports the files of a newer release that this host does without. Their readers take them as empty. */
+export async function newerFileProblems(host: Host, nodeName: string): Promise<Finding[]> {
+  const looks = [newerJournal, newerTrials, newerBackupMemory, newerLateMoves, newerPolicyCopy];
+  // A disk that cannot be read is a problem of its own.
+  const results = await Promise.allSettled([...looks.map((look) => look(host)), newerRecords(host.paths)]);
+  const newer = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []));
+  if (newer.length === 0) return [];
+  return [
+    {
+      id: 'files-newer',
+      severity: 'warning',
+      host: nodeName,
+      title: `${nodeName} cannot use ${newer.length === 1 ? 'a file' : `${newer.length} files`} of a newer Minime.`,
+      cause: newer
+        .slice(0, mostNamed)
+        .map(({ message }) => message)
+        .join(' '),
+      remedy: newerRemedy,
+    },
+  ];
+}

@@ -50,7 +50,7 @@ describe('a restore', () => {
     site.disk.write(0, randomBytes(mib));
     const point = await site.backUp();
     source = { images, points: [point], point, signal };
-    platform = { host: fake.host, images, disks: undefined as never, boots: undefined as never };
+    platform = { host: fake.host, images, source: undefined as never, boots: undefined as never };
     const stop = await listenForVms(platform);
     return async () => {
       await stop();

@@ -1,20 +1,20 @@
+import type { JobOptions } from '../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
 import { settle } from '../../../util/time.ts';
+import { MiB } from '../../../util/units.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import type { VmContent, VmRecord } from '../../ports/hypervisor.ts';
 import { exclusivelyOr } from '../exclusively.ts';
 import type { Progress } from '../progress.ts';
-import { vmToBackUp } from '../sources/libvirt/definition.ts';
-import { mustNotDelayFailover } from '../sources/libvirt/guard.ts';
-import type { DiskView, Job } from '../sources/source.ts';
-import { openRepository } from '../targets/openRepository.ts';
+import { mustNotDelayFailover } from '../sources/guards.ts';
+import type { BackupSource, Definition, DiskSnapshot, DiskView, SourceVm } from '../sources/source.ts';
+import { openRepository, type Storage } from '../targets/openRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
 import type { Point } from '../targets/repository/points/points.ts';
 import { PointWriter } from '../targets/repository/points/pointWriter.ts';
 import type { DraftDisk } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import type { Platform } from '../worker/platform.ts';
 import { copyDisk } from './copyDisk.ts';
 import { inTurn, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
@@ -23,20 +23,15 @@ import { allBlocks, changedBlocks } from './pieces.ts';
 /** After an interruption, how long copying may take to close its files. */
 const settleMs = 10_000;
 
-export interface BackupOptions {
+export interface BackupOptions extends JobOptions {
   /** Place of the repository. */
   repository: string;
   /** Reuse nothing from earlier points. */
-  full: boolean;
-  /** Let the guest agent freeze the file systems, if it answers. */
-  freeze: boolean;
-  /** Maximum rate for reading the VM's disks, in bytes per second; 0: no limit. */
-  limit: number;
+  full?: boolean | undefined;
+  /** False: the guest agent does not freeze the file systems. */
+  freeze?: boolean | undefined;
   /** See `inTurn`. */
-  atOnce?: number | undefined;
-  /** Bytes that must stay free in the file system of the scratch files. */
-  reserve: number;
-  scratchFolder?: string;
+  maxConcurrent?: number | undefined;
   signal: AbortSignal;
   onProgress: (progress: Progress) => void;
 }
@@ -50,17 +45,17 @@ export interface BackupReport {
 
 /**
  * Backs up a VM, running or not. If it rejects, there is no new point, existing points are unchanged, and no
- * backup job remains in the VM. Rejects with `busy` if it has to give way to another backup of this VM, a
+ * snapshot remains of the VM. Rejects with `busy` if it has to give way to another backup of this VM, a
  * failover or a migration.
  */
 export async function backUp(
-  platform: Platform,
+  platform: Storage & { source: BackupSource },
   vmName: string,
   options: BackupOptions,
 ): Promise<BackupReport> {
   const { host } = platform;
   const [vm, repository, keys] = await Promise.all([
-    vmToBackUp(host, vmName),
+    vmToBackUp(platform.source, vmName),
     openRepository(platform, options.repository),
     signingKeys(host),
   ]);
@@ -77,13 +72,33 @@ export async function backUp(
         await settle(writer.abandon(), settleMs);
       }
     };
-    const { atOnce, signal } = options;
-    const turn = { clock: host.clock, writer: await writerOf(host, 'backup'), atOnce, signal };
+    const { maxConcurrent, signal } = options;
+    const turn = { clock: host.clock, writer: await writerOf(host, 'backup'), maxConcurrent, signal };
     return await withExplainedErrors(repository, () => inTurn(repository, vm.uuid, turn, write));
   });
 }
 
-const oneAtATime = <T>(host: Host, { uuid, name }: VmRecord, work: () => Promise<T>): Promise<T> => {
+/** The VM with this name or UUID. Rejects if there is none, or if it cannot be backed up now. */
+async function vmToBackUp(source: BackupSource, name: string): Promise<SourceVm> {
+  const vm = (await source.vms()).find((each) => each.name === name || each.uuid === name);
+  if (vm === undefined)
+    throw new MinimeError({ kind: 'not-found', message: `There is no VM ${name} on this host.` });
+  if (vm.isBeingRestored) {
+    throw new MinimeError({
+      kind: 'busy',
+      message: `${vm.name} still runs from its restore point, so it is not backed up yet.`,
+      remedy: 'It is backed up once its disks are copied, which happens while it runs.',
+    });
+  }
+  if (vm.state === 'running' || vm.state === 'paused' || isOff(vm.state)) return vm;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `The VM ${vm.name} cannot be backed up in its present state (${vm.state}).`,
+    remedy: 'Try again when it runs or is off.',
+  });
+}
+
+const oneAtATime = <T>(host: Host, { uuid, name }: SourceVm, work: () => Promise<T>): Promise<T> => {
   const occupied = new MinimeError({
     kind: 'busy',
     message: `The VM ${name} is being backed up already.`,
@@ -92,8 +107,10 @@ const oneAtATime = <T>(host: Host, { uuid, name }: VmRecord, work: () => Promise
   return exclusivelyOr(host, `backup-${uuid}`, { waitS: 0, occupied }, work);
 };
 
-interface Context extends Platform {
-  vm: VmRecord;
+interface Context {
+  host: Host;
+  source: BackupSource;
+  vm: SourceVm;
   writer: PointWriter;
   repositoryId: string;
 }
@@ -130,39 +147,38 @@ class Backup {
 
   async run(): Promise<BackupReport> {
     const { host, vm, writer } = this.#context;
-    const job = await this.#begin();
+    const snapshot = await this.#begin();
     const at = host.clock.now();
-    const [content, disks] = await this.#copyAll(job);
+    const [{ files, ...definition }, disks] = await this.#copyAll(snapshot);
     const facts = {
       at,
       vm: { uuid: vm.uuid, name: vm.name },
       host: await nodeNameOf(host),
-      consistency: job.consistent ? ('clean' as const) : ('crash' as const),
-      checkpoint: job.checkpoint,
+      consistency: snapshot.consistent ? ('clean' as const) : ('crash' as const),
+      checkpoint: snapshot.checkpoint,
+      definition,
       disks,
     };
     return {
-      point: await writer.publish(facts, content),
+      point: await writer.publish(facts, files),
       read: this.#read,
       stored: disks.reduce((sum, { stored }) => sum + stored, 0),
       milliseconds: Math.round(host.clock.elapsed() - this.#start),
     };
   }
 
-  async #begin(): Promise<Job> {
-    const { disks, vm, writer, repositoryId } = this.#context;
-    const { scratchFolder, reserve, freeze } = this.#options;
-    return await disks.begin(vm, {
+  async #begin(): Promise<DiskSnapshot> {
+    const { source, vm, writer, repositoryId } = this.#context;
+    const { freeze = true } = this.#options;
+    return await source.snapshot(vm, {
       repositoryId,
       last: writer.last?.manifest.checkpoint ?? null,
       tracked: this.#trackedDisks(),
       freeze,
-      reserve,
-      ...(scratchFolder === undefined ? {} : { scratchFolder }),
     });
   }
 
-  /** Disks of which only the changes since the last point need to be read, if libvirt knows them. */
+  /** Disks of which only the changes since the last point need to be read, if the source knows them. */
   #trackedDisks(): ReadonlyMap<string, string> {
     const { writer } = this.#context;
     const disks = new Map<string, string>();
@@ -172,41 +188,41 @@ class Backup {
   }
 
   /**
-   * Ends the job as soon as the last disk is read, or when something fails. The new images are flushed
+   * Ends the snapshot as soon as the last disk is read, or when something fails. The new images are flushed
    * meanwhile.
    */
-  async #copyAll(job: Job): Promise<[VmContent, ManifestDisk[]]> {
-    const { host, vm } = this.#context;
+  async #copyAll(snapshot: DiskSnapshot): Promise<[Definition, ManifestDisk[]]> {
+    const { source, vm } = this.#context;
     const { signal: wish } = this.#options;
     const stop = new AbortController();
     const onWish = (): void => stop.abort(cancelled());
     wish.addEventListener('abort', onWish, { once: true });
     if (wish.aborted) onWish();
     // Reads the definition at the same moment as the disks, or shortly after.
-    const copying = Promise.all([host.hypervisor.content(vm.uuid), this.#copyEach(job, stop.signal)]);
-    const watching = job
+    const copying = Promise.all([source.definition(vm), this.#copyEach(snapshot, stop.signal)]);
+    const watching = snapshot
       .watch(() => this.#lastProgress, stop.signal)
       .catch((error: unknown) => {
         throw stop.signal.aborted ? stop.signal.reason : error;
       });
-    let content: VmContent;
+    let content: Definition;
     let finishing: Promise<ManifestDisk[]>;
     try {
       const [read, copied] = await Promise.race([copying, watching]);
-      await job.confirm();
+      await snapshot.confirm();
       content = read;
       finishing = Promise.all(copied.map(finished));
       finishing.catch(() => undefined);
     } catch (error) {
       const isLoss = error instanceof MinimeError && error.kind === 'unreachable';
-      if (isLoss) await job.explain(error);
+      if (isLoss) await snapshot.explain(error);
       throw error;
     } finally {
       wish.removeEventListener('abort', onWish);
       stop.abort(cancelled());
       watching.catch(() => undefined);
       try {
-        await job.end();
+        await snapshot.end();
       } finally {
         // Copying now closes the new image, unless the repository hangs.
         await settle(copying, settleMs);
@@ -215,21 +231,21 @@ class Backup {
     return [content, await finishing];
   }
 
-  async #copyEach(job: Job, signal: AbortSignal): Promise<Copied[]> {
+  async #copyEach(snapshot: DiskSnapshot, signal: AbortSignal): Promise<Copied[]> {
     const { host, writer } = this.#context;
-    const limiter = new Limiter(this.#options.limit, host.clock);
+    const limiter = new Limiter(this.#options.limit * MiB, host.clock);
     const sources: OpenDisk[] = [];
-    // QEMU cannot end the job while a client is reading from it.
+    // A hypervisor cannot end the snapshot while a client is reading from it.
     const letGo = (): void => sources.forEach(({ from }) => from.destroy(signal.reason));
     signal.addEventListener('abort', letGo, { once: true });
     const prepare = async (target: string): Promise<OpenDisk & { to: DraftDisk }> => {
-      const source = await this.#open(job, target);
+      const source = await this.#open(snapshot, target);
       sources.push(source);
       if (signal.aborted) letGo();
       return { ...source, to: await writer.disk(target, source.from.size) };
     };
     try {
-      const disks = await allSucceed(job.disks.map(prepare));
+      const disks = await allSucceed(snapshot.disks.map(prepare));
       const total = disks.reduce((sum, { from }) => sum + from.size, 0);
       const copied: Copied[] = [];
       let done = 0;
@@ -241,7 +257,7 @@ class Backup {
         });
         done += from.size;
         const read = why === undefined ? ({ what: 'changes' } as const) : ({ what: 'all', why } as const);
-        copied.push({ to, read, trackedImage: job.tracked.get(target) });
+        copied.push({ to, read, trackedImage: snapshot.tracked.get(target) });
       }
       return copied;
     } finally {
@@ -250,19 +266,19 @@ class Backup {
     }
   }
 
-  async #open(job: Job, target: string): Promise<OpenDisk> {
+  async #open(snapshot: DiskSnapshot, target: string): Promise<OpenDisk> {
     const base = this.#context.writer.base(target);
     let why: string;
     if ('why' in base) why = base.why;
-    else if (!job.incremental.has(target))
-      why = job.doubt ?? 'its changes were not tracked since the last point';
+    else if (!snapshot.incremental.has(target))
+      why = snapshot.doubt ?? 'its changes were not tracked since the last point';
     else {
-      const from = await job.open(target, 'changes');
+      const from = await snapshot.open(target, 'changes');
       if (from.size === base.size) return { target, from };
       await from.close();
       why = 'its size has changed';
     }
-    return { target, from: await job.open(target, 'all'), why };
+    return { target, from: await snapshot.open(target, 'all'), why };
   }
 
   #progressed(disk: string, bytes: number, share: number): void {

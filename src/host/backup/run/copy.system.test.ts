@@ -27,7 +27,12 @@ describe('a copy of a restore point', () => {
     const { host } = fake;
     // Copying must not read any VM.
     const never = () => Promise.reject(new Error('a VM was touched'));
-    platform = { host, images, disks: { begin: never }, boots: { run: never } };
+    platform = {
+      host,
+      images,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    };
     from = await SampleRepository.create(join(folder, 'from'));
     to = await SampleRepository.create(join(folder, 'to'));
     from.keys = await signingKeys(host);

@@ -1,18 +1,19 @@
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { MiB } from '../../../util/units.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
 import { blockBytes, blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
 import type { Progress } from '../progress.ts';
-import { mustNotDelayFailover } from '../sources/libvirt/guard.ts';
-import { openRepository } from '../targets/openRepository.ts';
+import { mustNotDelayFailover } from '../sources/guards.ts';
+import { openRepository, type Storage } from '../targets/openRepository.ts';
 import { DamagedDisk, readChecked, type Source } from '../targets/repository/images/readChecked.ts';
 import { type SigningKeys, signingKeys } from '../targets/repository/key.ts';
 import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
 import {
-  contentOf,
   type Point,
   placeOfPoint,
+  pointFiles,
   pointsOf,
   storedDisk,
 } from '../targets/repository/points/points.ts';
@@ -21,7 +22,6 @@ import { noteVerified, readVerified } from '../targets/repository/points/verifie
 import { whileKept } from '../targets/repository/prune.ts';
 import type { Repository } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import type { Platform } from '../worker/platform.ts';
 import { inTurn, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
 
@@ -29,10 +29,10 @@ export interface CopyOptions {
   /** Places of the repositories. */
   from: string;
   to: string;
-  /** Maximum read rate in bytes per second; 0: no limit. */
+  /** Maximum read rate in MiB per second; 0: no limit. */
   limit: number;
   /** See `inTurn`. */
-  atOnce?: number | undefined;
+  maxConcurrent?: number | undefined;
   signal: AbortSignal;
   onProgress: (progress: Progress) => void;
 }
@@ -50,14 +50,10 @@ export interface CopyReport {
  * blocks that its last point lacks are read, and each is compared with what was backed up. If it rejects,
  * both repositories still have the points they had.
  */
-export async function copyLatest(
-  platform: Platform,
-  uuid: string,
-  options: CopyOptions,
-): Promise<CopyReport> {
-  const { host, images } = platform;
-  const from = await openRepository(platform, options.from);
-  const to = await openRepository(platform, options.to);
+export async function copyLatest(storage: Storage, uuid: string, options: CopyOptions): Promise<CopyReport> {
+  const { host, images } = storage;
+  const from = await openRepository(storage, options.from);
+  const to = await openRepository(storage, options.to);
   if (from.id === to.id) throw same(from, to);
   const keys = await signingKeys(host);
   const { good: points } = await pointsOf(from, uuid, keys);
@@ -77,7 +73,7 @@ export async function copyLatest(
           // Another host may have copied it while this one waited.
           if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))
             return { point: writer.last, read: 0, made: false };
-          const limiter = new Limiter(options.limit, host.clock);
+          const limiter = new Limiter(options.limit * MiB, host.clock);
           const source = { images, points, point, signal: options.signal };
           const copying = copyInto(writer, source, limiter, options.onProgress);
           return await notingDamage(point, host.clock, copying);
@@ -88,8 +84,8 @@ export async function copyLatest(
       // The first copy may take longer than the source keeps its points. So may the start of a later one, which puts
       // a whole image together once too many build on each other.
       const writeKept = (): Promise<CopyReport> => whileKept(point, host.clock.now(), write);
-      const { atOnce, signal } = options;
-      const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), atOnce, signal };
+      const { maxConcurrent, signal } = options;
+      const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), maxConcurrent, signal };
       return await withExplainedErrors(to, () => inTurn(to, uuid, turn, writeKept));
     },
     0,
@@ -136,7 +132,7 @@ async function copyInto(
   onProgress: CopyOptions['onProgress'],
 ): Promise<CopyReport> {
   const { points, point, signal } = source;
-  const { name, vm, host, consistency, disks } = point.manifest;
+  const { name, vm, host, consistency, definition, disks } = point.manifest;
   const total = disks.reduce((sum, { size }) => sum + blockCount(size), 0);
   const copied: ManifestDisk[] = [];
   let read = 0;
@@ -164,8 +160,8 @@ async function copyInto(
     const how = 'why' in base ? { what: 'all' as const, why: base.why } : { what: 'changes' as const };
     copied.push({ ...(await to.finish()), read: how });
   }
-  const facts = { vm, host, consistency, checkpoint: null, disks: copied, at: timeOf(name) };
-  return { point: await writer.publish(facts, await contentOf(point)), read, made: true };
+  const facts = { vm, host, consistency, definition, checkpoint: null, disks: copied, at: timeOf(name) };
+  return { point: await writer.publish(facts, await pointFiles(point)), read, made: true };
 }
 
 const same = (from: Repository, to: Repository): MinimeError =>

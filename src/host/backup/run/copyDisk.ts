@@ -1,8 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { blockBytes, differentBlocks, hashBytes, hashesOf, isZero } from '../images/blocks.ts';
+import type { BlockSource } from '../sources/source.ts';
 import type { BlockSink } from '../targets/repository/repository.ts';
 import type { Limiter } from './limiter.ts';
-import { type BlockSource, type Piece, piecesOf, type Selection } from './pieces.ts';
+import { type Piece, piecesOf, type Selection } from './pieces.ts';
 
 export interface CopyOptions {
   limiter: Limiter;
@@ -26,21 +27,21 @@ export async function copyDisk(
   // Each piece that waits for the limiter listens.
   setMaxListeners(0, options.signal);
   const work = async (): Promise<void> => {
-    const rooms = Array.from({ length: together }, () => new Room());
-    const copyNext = async (room: Room): Promise<boolean> => {
+    const buffers = Array.from({ length: together }, () => new ReusedBuffer());
+    const copyNext = async (buffer: ReusedBuffer): Promise<boolean> => {
       const next = await pieces.next();
       options.signal.throwIfAborted();
-      if (next.done !== true) await copyPiece({ from, to, room }, next.value, options);
+      if (next.done !== true) await copyPiece({ from, to, buffer }, next.value, options);
       return next.done !== true;
     };
     let isMore = true;
-    while (isMore) isMore = (await Promise.all(rooms.map(copyNext))).every(Boolean);
+    while (isMore) isMore = (await Promise.all(buffers.map(copyNext))).every(Boolean);
   };
   await Promise.all(Array.from({ length: parallel / together }, work));
 }
 
 /** A buffer that is used for one piece after the other. Most pieces are small, and allocating takes time. */
-class Room {
+class ReusedBuffer {
   #buffer = Buffer.alloc(0);
 
   for(length: number): Buffer {
@@ -50,7 +51,7 @@ class Room {
 }
 
 async function copyPiece(
-  { from, to, room }: { from: BlockSource; to: BlockSink; room: Room },
+  { from, to, buffer }: { from: BlockSource; to: BlockSink; buffer: ReusedBuffer },
   { first, count, zeros }: Piece,
   { limiter, signal, onRead }: CopyOptions,
 ): Promise<void> {
@@ -59,7 +60,7 @@ async function copyPiece(
   const length = Math.min(count * blockBytes, from.size - offset);
   if (!zeros) await limiter.take(length, signal);
   if (!zeros || !isZero(before)) {
-    const data = zeros ? Buffer.alloc(length) : await from.read(offset, length, room.for(length));
+    const data = zeros ? Buffer.alloc(length) : await from.read(offset, length, buffer.for(length));
     const hashes = hashesOf(data);
     for (const { start, end } of differentBlocks(before, hashes)) {
       const bytes = data.subarray(start * blockBytes, end * blockBytes);

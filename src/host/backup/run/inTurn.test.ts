@@ -37,7 +37,7 @@ describe.each([
     return () => rm(folder, { recursive: true });
   });
   const backUp = (number: number, work = async (): Promise<void> => undefined): Promise<void> =>
-    inTurn(repository, vm(number), { clock: systemClock, writer: one, signal, atOnce: 2 }, work);
+    inTurn(repository, vm(number), { clock: systemClock, writer: one, signal, maxConcurrent: 2 }, work);
   /** The places in the queue, without the files of those that write. */
   const queue = async (): Promise<string[]> =>
     (await readdir(join(folder, '.queue'))).filter((name) => /^\d+_/.test(name));
@@ -115,7 +115,12 @@ it('a backup that gives up leaves its place to another one of the same VM', asyn
     const at = { folder: join(folder, 'repository'), vm: vm(1) };
     await makeRepository(images, at.folder, true);
     const never = () => Promise.reject(new Error('a VM was touched'));
-    const work = workers({ host, images, disks: { begin: never }, boots: { run: never } });
+    const work = workers({
+      host,
+      images,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    });
     const options = { signal, onProgress: () => undefined };
     const leave = () => work['leave-queue'](at, options);
     const queue = () => readdir(join(at.folder, '.queue'));

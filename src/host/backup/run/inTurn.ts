@@ -18,7 +18,7 @@ interface Options {
   writer: string;
   signal: AbortSignal;
   /** How many backups may be written to the repository at a time, by all hosts. Default: any number. */
-  atOnce?: number | undefined;
+  maxConcurrent?: number | undefined;
 }
 
 /**
@@ -37,16 +37,16 @@ export async function writerOf(host: Host, work: 'backup' | 'copy'): Promise<str
 export async function inTurn<T>(
   repository: Repository,
   vm: string,
-  { atOnce = Number.POSITIVE_INFINITY, ...options }: Options,
+  { maxConcurrent = Number.POSITIVE_INFINITY, ...options }: Options,
   work: () => Promise<T>,
 ): Promise<T> {
   const { clock, writer } = options;
   let { ahead } = await repository.takeTurn(vm);
-  if (ahead >= atOnce) {
+  if (ahead >= maxConcurrent) {
     await clock.sleep(joinMs);
     ({ ahead } = await repository.takeTurn(vm));
   }
-  if (ahead >= atOnce) throw queued(repository, ahead);
+  if (ahead >= maxConcurrent) throw queued(repository, ahead);
   await untilAlone(repository, vm, options);
   const over = new AbortController();
   const renewing = (async () => {
@@ -77,7 +77,7 @@ export async function inTurn<T>(
 async function untilAlone(
   repository: Repository,
   vm: string,
-  { clock, writer, signal }: Omit<Options, 'atOnce'>,
+  { clock, writer, signal }: Omit<Options, 'maxConcurrent'>,
 ): Promise<void> {
   try {
     let { others = [] } = await repository.takeTurn(vm, writer);

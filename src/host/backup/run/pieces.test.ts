@@ -7,15 +7,15 @@ describe('extents', () => {
   it('select every block they touch, once and in order', () => {
     const extent = fc.record({
       length: fc.integer({ min: 1, max: 5 * blockBytes }),
-      flags: fc.constantFrom(0, 3),
+      wanted: fc.boolean(),
     });
     fc.assert(
       fc.property(fc.array(extent, { minLength: 1 }), (extents) => {
         const length = extents.reduce((sum, each) => sum + each.length, 0);
         const touched = new Set<number>();
         let at = 0;
-        for (const { length: bytes, flags } of extents) {
-          if (flags !== 0)
+        for (const { length: bytes, wanted } of extents) {
+          if (wanted)
             for (let block = Math.floor(at / blockBytes); block * blockBytes < at + bytes; block++)
               touched.add(block);
           at += bytes;

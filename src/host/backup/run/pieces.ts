@@ -1,5 +1,5 @@
 import { blockBytes, blockCount } from '../images/blocks.ts';
-import type { Extent } from '../images/nbd/client.ts';
+import type { BlockSource, Extent } from '../sources/source.ts';
 
 /** Consecutive blocks that must be read, or are known to be zeros. */
 export interface Piece {
@@ -10,8 +10,6 @@ export interface Piece {
 
 /** Which blocks of a disk must be read, according to its extents. */
 export interface Selection {
-  /** True for extents that must be read. */
-  wanted(flags: number): boolean;
   /** What the other blocks are: the same as in the last point, or zeros. */
   others: 'unchanged' | 'zeros';
   /**
@@ -23,46 +21,26 @@ export interface Selection {
   together: number;
 }
 
-/** `qemu:dirty-bitmap:…`: bit 0 is set where something was written. */
-export const changedBlocks: Selection = {
-  wanted: (flags) => (flags & 1) !== 0,
-  others: 'unchanged',
-  parallel: 32,
-  together: 8,
-};
-/** `base:allocation`: bit 1 is set where zeros are read. */
-export const allBlocks: Selection = {
-  wanted: (flags) => (flags & 2) === 0,
-  others: 'zeros',
-  parallel: 4,
-  together: 1,
-};
+export const changedBlocks: Selection = { others: 'unchanged', parallel: 32, together: 8 };
+export const allBlocks: Selection = { others: 'zeros', parallel: 4, together: 1 };
 
 const windowBytes = 2 ** 30;
 const blocksOfData = 16; // 1 MiB: what one request reads
 const blocksOfZeros = 256;
-
-/** A disk as it was at one moment. */
-export interface BlockSource {
-  readonly size: number;
-  /** See `Image`. */
-  read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
-  status(offset: number, length: number): Promise<Extent[]>;
-}
 
 /**
  * Yields the pieces of a disk in order. Works through the disk one window at a time, so that a large disk
  * needs no more memory than a small one.
  */
 export async function* piecesOf(
-  disk: Pick<BlockSource, 'size' | 'status'>,
+  disk: Pick<BlockSource, 'size' | 'extents'>,
   selection: Selection,
 ): AsyncGenerator<Piece, void> {
   for (let start = 0; start < disk.size; start += windowBytes) {
     const end = Math.min(start + windowBytes, disk.size);
     const extents: Extent[] = [];
     for (let at = start; at < end; ) {
-      for (const extent of await disk.status(at, end - at)) {
+      for (const extent of await disk.extents(at, end - at)) {
         if (extent.length === 0) throw new Error('an extent of a disk has no length');
         extents.push(extent);
         at += extent.length;
@@ -79,7 +57,7 @@ export function divide(extents: readonly Extent[], length: number, selection: Se
   let at = 0;
   for (const extent of extents) {
     const end = Math.min(at + extent.length, length);
-    if (selection.wanted(extent.flags)) wanted.fill(1, Math.floor(at / blockBytes), blockCount(end));
+    if (extent.wanted) wanted.fill(1, Math.floor(at / blockBytes), blockCount(end));
     at = end;
   }
   const pieces: Piece[] = [];

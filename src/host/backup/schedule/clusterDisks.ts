@@ -1,11 +1,82 @@
-import { formatDiskPlace } from '../../../contract/backups/backupDisk.ts';
+import { formatDiskPlace, type SharedDisk } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { HostCallParams } from '../../../contract/host-api/hostProtocol.ts';
+import { uuidFrom } from '../../../provision/derivedUuid.ts';
 import { noteEvent } from '../../history/note.ts';
-import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { clusterHosts, configOf, type Host, nodeNameOf } from '../../host.ts';
+import {
+  type DiskHost,
+  findDisks,
+  notFree,
+  notMounted,
+  prepareDisk,
+} from '../targets/cluster-disk/prepareDisk.ts';
 import { mustBeWithoutJobs } from './settings.ts';
 
 const surveyMs = 10_000;
+const listMs = 60_000;
+/** Pacemaker mounts a disk within seconds. */
+const mountMs = 60_000;
+const lookMs = 500;
+
+async function diskHosts(host: Host): Promise<DiskHost[]> {
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  return hosts.map((name) => ({
+    name,
+    disks: (reread) => host.peers.call(name, 'disk.list', { reread }, { timeoutMs: listMs }),
+  }));
+}
+
+/** Disks that all hosts see and that can hold backups. */
+export async function listBackupDisks(host: Host): Promise<SharedDisk[]> {
+  await configOf(host);
+  const held = (await host.engine.state()).backupDisks;
+  return (await findDisks(await diskHosts(host))).map((disk) => ({
+    ...disk,
+    name: held.find(({ uuid }) => uuid === disk.uuid)?.name,
+  }));
+}
+
+/** The disk, under the name that it has or would get. Rejects unless `makeBackupDisk` can use it. */
+export async function planBackupDisk(
+  host: Host,
+  device: string,
+  name: string,
+): Promise<SharedDisk & { name: string }> {
+  await requireQuorum(host);
+  const disk = (await listBackupDisks(host)).find((each) => each.device === device);
+  if (disk === undefined) throw notFree(device);
+  if (
+    disk.name === undefined &&
+    (await host.engine.state()).backupDisks.some((other) => other.name === name)
+  ) {
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `There is already a backup disk named ${name}.`,
+      remedy: 'Choose another name. Nothing was changed.',
+    });
+  }
+  return { ...disk, name: disk.name ?? name };
+}
+
+/** Formats the disk if it is empty, has the cluster mount it, and makes a repository there. Each step can be repeated. */
+export async function makeBackupDisk(
+  host: Host,
+  { device, name: wanted, by }: HostCallParams<'backupDisk.make'>,
+): Promise<{ folder: string }> {
+  const { name } = await planBackupDisk(host, device, wanted);
+  const empty = { device, uuid: uuidFrom('minime backup disk', (await configOf(host)).clusterId, device) };
+  const uuid = await prepareDisk(host, await diskHosts(host), empty);
+  await addBackupDisk(host, { spec: { name, uuid }, by });
+  for (const end = host.clock.elapsed() + mountMs; ; await host.clock.sleep(lookMs)) {
+    const disk = (await host.engine.state({ fresh: true })).backupDisks.find((each) => each.name === name);
+    if (disk !== undefined && disk.on !== null) break;
+    if (host.clock.elapsed() >= end) throw notMounted(name, disk?.failure);
+  }
+  const folder = formatDiskPlace(name);
+  await host.backupWork.do('look', { folder, make: true, onSystemDisk: false });
+  return { folder };
+}
 
 /** The caller has formatted the disk and checked that all hosts see it. */
 export async function addBackupDisk(

@@ -36,7 +36,7 @@ export class DeletedVms {
     try {
       await this.#end(repositories, now);
     } catch (error) {
-      log.info({ error }, 'whether VMs that ran from restore points were deleted is not known');
+      log.info({ error }, 'cannot check for deleted VMs that ran from restore points');
     }
   }
 

@@ -8,7 +8,7 @@ import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { readJournal } from '../../history/journal.ts';
 import { setNotifications } from '../../notify/settings.ts';
-import { readShown } from '../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
 import { BackupKeeper } from './keeper.ts';
@@ -95,7 +95,7 @@ afterEach(async () => {
 });
 
 const shown = async () => {
-  const found = await readShown(fake.host);
+  const found = await readBackupStatus(fake.host);
   if (found === undefined) throw new Error('nothing is shown');
   return found;
 };

@@ -3,8 +3,8 @@ import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { coalesce } from '../../../util/queue.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { backupsDisplay, type ShownBackups, tasksLeft } from '../../run-files/backupStatus.ts';
-import type { ShownFile } from '../../run-files/statusFile.ts';
+import { type BackupStatus, backupStatusFile, tasksOfPreviousAgent } from '../../run-files/backupStatus.ts';
+import type { StatusFile } from '../../run-files/statusFile.ts';
 import { DeletedVms } from './deletedVms.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
 import { BackupMemory } from './memory.ts';
@@ -27,7 +27,7 @@ export class BackupKeeper {
   readonly #memory: BackupMemory;
   readonly #tasks: Tasks;
   readonly #repositories: Repositories;
-  readonly #display: ShownFile<ShownBackups>;
+  readonly #display: StatusFile<BackupStatus>;
   readonly #news: BackupAlerts;
   readonly #works: TaskFactory;
   readonly #restores: OpenRestores;
@@ -41,11 +41,11 @@ export class BackupKeeper {
   #vmsAt = 0;
   #stopped = false;
 
-  private constructor(host: Host, memory: BackupMemory, left: ShownBackups['tasks']) {
+  private constructor(host: Host, memory: BackupMemory, left: BackupStatus['tasks']) {
     this.#host = host;
     this.#memory = memory;
     this.#repositories = new Repositories(host);
-    this.#display = backupsDisplay(host);
+    this.#display = backupStatusFile(host);
     this.#news = new BackupAlerts(host, memory);
     this.#restores = new OpenRestores(host.clock);
     this.#deleted = new DeletedVms(host);
@@ -56,7 +56,7 @@ export class BackupKeeper {
   }
 
   static async begin(host: Host): Promise<BackupKeeper> {
-    return new BackupKeeper(host, await BackupMemory.read(host), await tasksLeft(host));
+    return new BackupKeeper(host, await BackupMemory.read(host), await tasksOfPreviousAgent(host));
   }
 
   /** Starts what is due. Must be called every minute, and after each request. */
@@ -232,7 +232,7 @@ export class BackupKeeper {
     return this.#display.show(this.#shown());
   }
 
-  #shown(): ShownBackups {
+  #shown(): BackupStatus {
     const vms = backupStatuses(this.#situation()).map((vm) => this.#repositories.explained(vm));
     const repositories = this.#repositories.views(this.#settings.repositories, (id) =>
       this.#memory.usesOf(id),

@@ -58,7 +58,7 @@ export class BackupMemory {
   /** Never rejects: the agent, which also restarts the VMs of failed hosts, begins with this. */
   static async read(host: Host): Promise<BackupMemory> {
     const content = await readJsonIfExists(fileOf(host), memorySchema).catch((error: unknown) => {
-      host.log.warn({ error }, 'what was known of backups cannot be read');
+      host.log.warn({ error }, 'cannot read the backup state');
       return undefined;
     });
     return new BackupMemory(host, content ?? { known: {}, told: [], uses: {} });
@@ -177,7 +177,7 @@ export class BackupMemory {
       await mkdir(this.#host.paths.state, { recursive: true, mode: 0o755 });
       await writeStored(path, memorySchema, this.#content);
     } catch (error) {
-      this.#host.log.warn({ error }, 'what is known of backups could not be kept');
+      this.#host.log.warn({ error }, 'cannot save the backup state');
     }
   }
 }

@@ -1,12 +1,13 @@
 import {
   type BackupJob,
   type BackupSettings,
-  defaultAtOnce,
+  backupOptionsSchema,
   type RepositorySettings,
   type Retention,
 } from '../../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { widest } from '../../../contract/backups/retention.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -33,8 +34,6 @@ import {
 
 const busyMs = 15_000;
 const busyTries = 20;
-/** Read limit in MiB per second, for a backup whose job sets none. */
-const defaultLimit = 100;
 
 interface Waiting {
   vm: BackedUpVm;
@@ -141,10 +140,10 @@ export class TaskFactory {
         const { runsFrom } = await this.#mustBeDue(vm, isDue);
         if (runsFrom !== undefined) throw new IsRestored(vm.name);
         const jobs = this.#jobsOf(vm, repository);
-        const { limit } = jobs.find(({ from }) => from === undefined) ?? {};
+        const options = backupOptionsSchema.safeParse(jobs.find(({ from }) => from === undefined)).data;
         const to = this.#repository(repository);
         const params = {
-          ...{ folder: to.folder, vm: vm.uuid, ...limitsOf(to, limit) },
+          ...{ folder: to.folder, vm: vm.uuid, ...options, ...limitsOf(to, options?.limit) },
           ...(jobs.length === 0 ? {} : { retention: retentionOf(jobs) }),
         };
         return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
@@ -242,13 +241,16 @@ export class TaskFactory {
       const params = { folder: this.#folderOf(repository), vm: vm.uuid };
       await this.#host.backupWork.do('leave-queue', params);
     } catch (error) {
-      this.#host.log.info({ error, vm: vm.name }, 'a backup keeps its place in the queue for some minutes');
+      this.#host.log.info(
+        { error, vm: vm.name },
+        'cannot leave the queue of a repository; the place expires in some minutes',
+      );
     }
   }
 
   /** True while enough other backups to the repository come first. */
   async #isQueued({ vm, repository }: Waiting): Promise<boolean> {
-    const { folder, atOnce = defaultAtOnce } = this.#repository(repository);
+    const { folder, atOnce = backupDefaults.maxConcurrent } = this.#repository(repository);
     try {
       return (await this.#host.backupWork.do('queue', { folder, vm: vm.uuid })).ahead >= atOnce;
     } catch {
@@ -281,8 +283,8 @@ const retentionOf = (jobs: readonly BackupJob[]): Retention => widest(jobs.map((
 
 /** `limit`: that of the job. Each backup gets an equal share of the rate that the repository allows. */
 function limitsOf(
-  { atOnce = defaultAtOnce, limit: together = 0 }: RepositorySettings,
-  limit = defaultLimit,
+  { atOnce = backupDefaults.maxConcurrent, limit: together = 0 }: RepositorySettings,
+  limit = backupDefaults.limit,
 ): { limit: number; atOnce: number } {
   const limits = [limit, Math.ceil(together / atOnce)].filter((rate) => rate > 0);
   return { limit: limits.length === 0 ? 0 : Math.min(...limits), atOnce };

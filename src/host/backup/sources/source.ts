@@ -1,20 +1,56 @@
-import type { VmRecord } from '../../ports/hypervisor.ts';
-import type { BlockSource } from '../run/pieces.ts';
+import type { VmState } from '../../../contract/vm/vm.ts';
 
-/** A disk as it was at one moment. */
-export interface DiskView extends BlockSource {
-  close(): Promise<void>;
-  /** Pending requests reject with this error. */
-  destroy(error: Error): void;
+/** Where backups come from: the libvirt of this host, or an embedded host. */
+export interface BackupSource {
+  vms(): Promise<SourceVm[]>;
+  /** What is needed to create the VM again. */
+  definition(vm: SourceVm): Promise<Definition>;
+  /**
+   * The caller ensures that there is only one snapshot per VM at a time. Rejects with `busy` if another program is
+   * backing up the VM.
+   */
+  snapshot(vm: SourceVm, options: SnapshotOptions): Promise<DiskSnapshot>;
+}
+
+export interface SourceVm {
+  uuid: string;
+  name: string;
+  state: VmState;
+  /** True while it still reads from the restore point from which it was started. */
+  isBeingRestored: boolean;
+}
+
+/** A small file of a restore point. `path`: below its folder. */
+export interface PointFile {
+  path: string;
+  bytes: Buffer;
+}
+
+export interface Definition {
+  /** Says how a restore must read the files. */
+  kind: 'libvirt';
+  /** Bytes. */
+  memory: number;
+  vcpus: number;
+  files: PointFile[];
+}
+
+export interface SnapshotOptions {
+  repositoryId: string;
+  /** The checkpoint of the last point, and the disks whose changes since then are wanted, with their images. */
+  last: string | null;
+  tracked: ReadonlyMap<string, string>;
+  /** Let the guest agent freeze the file systems, if it answers. */
+  freeze: boolean;
 }
 
 /** The disks of a VM as they were at one moment. */
-export interface Job {
+export interface DiskSnapshot {
   disks: readonly string[];
   /** Disks whose changes since the last point are known. */
   incremental: ReadonlySet<string>;
   /** Why the changes are not known, although the last point had a checkpoint. */
-  doubt?: string;
+  doubt?: string | undefined;
   /** The checkpoint from which later changes will be tracked, and the disks that it covers, with their images. */
   checkpoint: string | null;
   tracked: ReadonlyMap<string, string>;
@@ -31,31 +67,27 @@ export interface Job {
   explain(error: unknown): Promise<never>;
   /** Rejects with `conflict` unless everything that was read belongs to that one moment. */
   confirm(): Promise<void>;
-  /** Ends the job, whatever its state. Rejects with `busy` if the hypervisor does not end it. */
+  /** Removes the snapshot, whatever its state. Rejects with `busy` if the hypervisor keeps it. */
   end(): Promise<void>;
 }
 
-export interface JobOptions {
-  repositoryId: string;
-  /** The checkpoint of the last point, and the disks whose changes since then are wanted, with their images. */
-  last: string | null;
-  tracked: ReadonlyMap<string, string>;
-  /** Let the guest agent freeze the file systems, if it answers. */
-  freeze: boolean;
-  /** Bytes that must stay free where QEMU keeps what the guest overwrites during the backup. */
-  reserve: number;
-  /**
-   * The folder for that. Default: the one that an admin has mounted for it, or else the one that libvirt created
-   * for this run of the VM.
-   */
-  scratchFolder?: string;
+/** A run of bytes. `wanted`: it has changed, or with `all`, it is not known to be zeros. */
+export interface Extent {
+  length: number;
+  wanted: boolean;
 }
 
-/** Reads the disks of VMs: through libvirt and QEMU on a Linux host, as plain files on an embedded one. */
-export interface VmDisks {
-  /**
-   * The caller ensures that there is only one job per VM at a time. Rejects with `busy` if another program is
-   * backing up the VM.
-   */
-  begin(vm: VmRecord, options: JobOptions): Promise<Job>;
+/** A disk as it was at one moment. */
+export interface BlockSource {
+  readonly size: number;
+  /** See `Image`. */
+  read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
+  /** At least one, beginning at `offset`. They may cover less or more than `length`. */
+  extents(offset: number, length: number): Promise<Extent[]>;
+}
+
+export interface DiskView extends BlockSource {
+  close(): Promise<void>;
+  /** Pending requests reject with this error. */
+  destroy(error: Error): void;
 }

@@ -1,35 +1,32 @@
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import type { Platform } from '../worker/platform.ts';
-import { openRepository } from './openRepository.ts';
+import { openRepository, type Storage } from './openRepository.ts';
 import type { Source } from './repository/images/readChecked.ts';
 import { signingKeys } from './repository/key.ts';
 import { type Points, pointsOf } from './repository/points/points.ts';
 import type { Repository } from './repository/repository.ts';
 
-type Storage = Pick<Platform, 'host' | 'images' | 'reach' | 'openDisk'>;
-
 /** All restore points of a VM. */
 export async function allPoints(
-  platform: Storage,
+  storage: Storage,
   place: string,
   vm: string,
   anyKey = false,
 ): Promise<Points & { repository: Repository }> {
-  const repository = await openRepository(platform, place);
-  const keys = anyKey ? undefined : await signingKeys(platform.host);
+  const repository = await openRepository(storage, place);
+  const keys = anyKey ? undefined : await signingKeys(storage.host);
   return { repository, ...(await pointsOf(repository, vm, keys)) };
 }
 
 /** One restore point of a VM, for reading. Rejects with `not-found`, or with `storage` if it is damaged. */
 export async function findSource(
-  platform: Storage,
+  storage: Storage,
   { folder, vm, point: name }: InPoint,
   anyKey = false,
 ): Promise<Omit<Source, 'signal'>> {
-  const { good: points, bad } = await allPoints(platform, folder, vm, anyKey);
+  const { good: points, bad } = await allPoints(storage, folder, vm, anyKey);
   const point = points.find(({ manifest }) => manifest.name === name);
-  if (point !== undefined) return { images: platform.images, points, point };
+  if (point !== undefined) return { images: storage.images, points, point };
   throw missing(name, bad.find((each) => each.name === name)?.problem);
 }
 

@@ -7,17 +7,27 @@ import {
 } from '../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
-import type { Platform } from '../worker/platform.ts';
+import type { Images } from '../images/images.ts';
 import { holdsBackupDisk } from './cluster-disk/holdsDisk.ts';
 import { openFolder } from './repository/folder/folderRepository.ts';
 import type { Repository } from './repository/repository.ts';
+
+/** How a host gets to its repositories. */
+export interface Storage {
+  host: Host;
+  images: Images;
+  /** Opens a repository on another machine. Undefined if this host cannot. */
+  reach?: (place: MachinePlace) => Promise<Repository>;
+  /** Opens the repository on a disk of the cluster, by the name of the disk. Undefined if this host has no such disks. */
+  openDisk?: (name: string) => Promise<Repository>;
+}
 
 /**
  * `place`: a folder on this host, `ssh://USER@MACHINE/FOLDER` or `disk://NAME`. Rejects with `not-found` if
  * there is no repository.
  */
 export async function openRepository(
-  { images, reach, openDisk }: Pick<Platform, 'images' | 'reach' | 'openDisk'>,
+  { images, reach, openDisk }: Omit<Storage, 'host'>,
   place: string,
 ): Promise<Repository> {
   if (isDiskPlace(place)) {

@@ -1,6 +1,5 @@
 import { blockBytes, blockCount, isZero } from '../images/blocks.ts';
-import type { Extent } from '../images/nbd/client.ts';
-import type { BlockSource } from '../run/pieces.ts';
+import type { BlockSource, Extent } from '../sources/source.ts';
 
 /** A disk in memory that tracks changed blocks, like QEMU for a running VM. */
 export class MemoryDisk {
@@ -33,23 +32,23 @@ export class MemoryDisk {
   view(what: 'changes' | 'all'): BlockSource {
     const content = Buffer.from(this.content);
     const changed = new Set(this.#changed);
-    const flagsOf = (block: number): number =>
+    const isWanted = (block: number): boolean =>
       what === 'changes'
-        ? Number(changed.has(block))
-        : 2 * Number(isZero(content.subarray(block * blockBytes, (block + 1) * blockBytes)));
+        ? changed.has(block)
+        : !isZero(content.subarray(block * blockBytes, (block + 1) * blockBytes));
     return {
       size: content.length,
       read: async (offset, length, into = Buffer.alloc(length)) => {
         content.copy(into, 0, offset, offset + length);
         return into.subarray(0, length);
       },
-      status: (offset, length) => {
+      extents: (offset, length) => {
         const first = offset / blockBytes;
         const extents = Array.from(
           { length: blockCount(length) },
           (_, index): Extent => ({
             length: blockBytes,
-            flags: flagsOf(first + index),
+            wanted: isWanted(first + index),
           }),
         );
         return Promise.resolve(extents);

@@ -6,6 +6,7 @@ import { qemuImages } from '../images/images.ts';
 import { copyDisk } from '../run/copyDisk.ts';
 import { Limiter } from '../run/limiter.ts';
 import { allBlocks, changedBlocks } from '../run/pieces.ts';
+import { filesOf } from '../sources/libvirt/definition.ts';
 import { openFolder } from '../targets/repository/folder/folderRepository.ts';
 import { makeRepository } from '../targets/repository/folder/place.ts';
 import { readChecked } from '../targets/repository/images/readChecked.ts';
@@ -76,7 +77,7 @@ export class SampleRepository {
   async publish(writer: PointWriter, disk: ManifestDisk): Promise<Point> {
     this.at += 3600_000;
     const facts = { vm: { uuid, name: 'web' }, host: 'n1', consistency: 'crash', checkpoint: null } as const;
-    return await writer.publish({ ...facts, at: this.at, disks: [disk] }, this.content);
+    return await writer.publish({ ...facts, at: this.at, disks: [disk] }, filesOf(this.content));
   }
 
   points(): Promise<Points> {

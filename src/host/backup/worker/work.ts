@@ -1,4 +1,5 @@
 import pMap from 'p-map';
+import { z } from 'zod';
 import type { Retention } from '../../../contract/backups/backup.ts';
 import type {
   BackupWorkName,
@@ -12,10 +13,13 @@ import { timeOf } from '../../../contract/backups/retention.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
-import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import type { Host } from '../../host.ts';
+import { parseJson } from '../../util/json.ts';
+import { Revisions } from '../../util/revisions.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
-import { planReplacement, restoreAsNew, restoreDisks } from '../restore/kvm/restore.ts';
+import { needsOf } from '../restore/kvm/pointContent.ts';
+import { restore } from '../restore/kvm/restore.ts';
 import { backUp } from '../run/backUp.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue } from '../run/inTurn.ts';
@@ -26,16 +30,15 @@ import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
-import { definitionOf, type Point } from '../targets/repository/points/points.ts';
+import type { Point } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
-import { deletePoint, endUsesOf, keep, keepForRestore, prune } from '../targets/repository/prune.ts';
+import { deletePoint, endUsesOf, keep, prune } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
 import { summaryOf, survey } from '../targets/repository/survey.ts';
-import { isLost, withExplainedErrors } from '../targets/repository/trouble.ts';
+import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { leastVerified, verify } from '../targets/repository/verify.ts';
 import { writeRate } from '../targets/repository/writeRate.ts';
 import type { Platform } from './platform.ts';
-import { mayHaveChanged } from './retentionChanged.ts';
 
 export interface WorkOptions {
   signal: AbortSignal;
@@ -46,11 +49,14 @@ type Workers = {
   [K in BackupWorkName]: (params: BackupWorkParams<K>, options: WorkOptions) => Promise<BackupWorkResult<K>>;
 };
 
-const bytesPerMib = 2 ** 20;
+interface Pruning {
+  folder: string;
+  vm: string;
+  retention: Retention | undefined;
+}
+
 /** Short, since a console waits for the answer. */
 const trustMs = 10_000;
-/** Bytes that a running VM must be able to overwrite during its backup. */
-const reserve = 2048 * bytesPerMib;
 
 /** Implements the tasks listed in `contract/backups/backupWork.ts`. */
 export function workers(platform: Platform): Workers {
@@ -59,7 +65,7 @@ export function workers(platform: Platform): Workers {
   const allOf = (folder: string, vm: string) => allPoints(platform, folder, vm);
   const sourceOf = (at: InPoint) => findSource(platform, at);
   /** Deletes what the retention no longer keeps. If that fails, the new restore point is good all the same. */
-  const tidied = async (folder: string, vm: string, retention: Retention | undefined, since: number) => {
+  const applyRetention = async ({ folder, vm, retention }: Pruning, since: number) => {
     const { repository, ...points } = await allOf(folder, vm);
     const count = points.good.length;
     if (retention === undefined) return { points: count, deleted: 0 };
@@ -72,6 +78,15 @@ export function workers(platform: Platform): Workers {
     } catch (error) {
       return { points: count, deleted: 0, notDeleted: toErrorInfo(error).message };
     }
+  };
+  const thenPrune = async <T>(writing: Promise<T>, pruning: Pruning) => {
+    const since = host.clock.now();
+    const written = await writing.catch(async (error: unknown) => {
+      // If the repository is full, an admin may have chosen to keep fewer points.
+      if (toErrorInfo(error).kind === 'storage') await applyRetention(pruning, since).catch(() => undefined);
+      throw error;
+    });
+    return [written, await applyRetention(pruning, since)] as const;
   };
   return {
     look: async ({ folder, make, onSystemDisk }) => {
@@ -114,29 +129,15 @@ export function workers(platform: Platform): Workers {
       await leaveQueue(host, await openAt(folder), vm);
       return {};
     },
-    'back-up': async ({ folder, vm, limit, atOnce, retention }, options) => {
-      const since = host.clock.now();
-      const rate = { limit: limit * bytesPerMib, atOnce };
-      const wanted = { repository: folder, full: false, freeze: true, reserve, ...rate };
-      const making = backUp(platform, vm, { ...wanted, ...options });
-      const { point, read } = await making.catch(async (error: unknown) => {
-        // If the repository is full, an admin may have chosen to keep fewer points.
-        if (toErrorInfo(error).kind === 'storage')
-          await tidied(folder, vm, retention, since).catch(() => undefined);
-        throw error;
-      });
-      return { point: summaryOf(point), read, ...(await tidied(folder, vm, retention, since)) };
+    'back-up': async ({ folder, vm, atOnce: maxConcurrent, retention, ...job }, options) => {
+      const making = backUp(platform, vm, { ...job, repository: folder, maxConcurrent, ...options });
+      const [{ point, read }, pruned] = await thenPrune(making, { folder, vm, retention });
+      return { point: summaryOf(point), read, ...pruned };
     },
-    copy: async ({ folder, vm, toFolder: to, limit, atOnce, retention }, options) => {
-      const since = host.clock.now();
-      const wanted = { from: folder, to, limit: limit * bytesPerMib, atOnce };
-      const copying = copyLatest(platform, vm, { ...wanted, ...options });
-      const { point, read, made } = await copying.catch(async (error: unknown) => {
-        if (toErrorInfo(error).kind === 'storage')
-          await tidied(to, vm, retention, since).catch(() => undefined);
-        throw error;
-      });
-      return { point: summaryOf(point), read, made, ...(await tidied(to, vm, retention, since)) };
+    copy: async ({ folder: from, vm, toFolder: to, limit, atOnce: maxConcurrent, retention }, options) => {
+      const copying = copyLatest(platform, vm, { from, to, limit, maxConcurrent, ...options });
+      const [{ point, read, made }, pruned] = await thenPrune(copying, { folder: to, vm, retention });
+      return { point: summaryOf(point), read, made, ...pruned };
     },
     points: async ({ folder, vm }) => {
       const { repository, good, bad } = await allOf(folder, vm);
@@ -175,33 +176,23 @@ export function workers(platform: Platform): Workers {
     },
     restore: async ({ to, ...at }, { signal, onProgress }) => {
       const source = { ...(await sourceOf(at)), signal };
-      await keepForRestore(source.point, host.clock.now());
-      const only = 'disks' in to && to.disks !== undefined ? { disks: to.disks } : {};
-      if (to.kind === 'images') {
-        const { disks } = await restoreDisks(source, to.folder, { format: to.format, ...only, onProgress });
-        const paths = disks.map(({ path }) => path);
-        return { vm: source.point.manifest.vm, disks: paths, replaced: [], started: false };
-      }
-      const atOnce = to.start === 'at-once' && images.layer !== undefined;
-      const options = { format: images.vmFormat, onProgress, atOnce };
-      if (to.kind === 'in-place') {
-        const replacing = { ...options, ...only, turnOff: true };
-        const { result, carryOut } = await planReplacement(host, source, to.folder, replacing);
-        await carryOut();
-        const isOn = async (): Promise<boolean> =>
-          (await host.hypervisor.vms()).some(({ uuid, state }) => uuid === at.vm && isActive(state));
-        if (to.start !== 'no' && !(await isOn())) await host.hypervisor.start(at.vm);
-        return {
-          vm: source.point.manifest.vm,
-          disks: result.disks.map(({ path }) => path),
-          replaced: result.replaced,
-          started: await isOn(),
-        };
-      }
-      const into = to.folder === undefined ? {} : { into: to.folder };
-      const { vm, disks } = await restoreAsNew(host, source, { ...into, name: to.name }, options);
-      if (to.start !== 'no') await host.hypervisor.start(vm.uuid);
-      return { vm, disks: disks.map(({ path }) => path), replaced: [], started: to.start !== 'no' };
+      const isImages = to.kind === 'images';
+      const {
+        vm = source.point.manifest.vm,
+        disks,
+        replaced = [],
+      } = await restore(host, source, to, {
+        disks: 'disks' in to ? to.disks : undefined,
+        format: isImages ? to.format : images.vmFormat,
+        instant: !isImages && to.start === 'at-once' && images.layer !== undefined,
+        turnOff: true,
+        onProgress,
+      });
+      const isOn = async (): Promise<boolean> =>
+        !isImages &&
+        (await host.hypervisor.vms()).some(({ uuid, state }) => uuid === vm.uuid && isActive(state));
+      if (!isImages && to.start !== 'no' && !(await isOn())) await host.hypervisor.start(vm.uuid);
+      return { vm, disks: disks.map(({ path }) => path), replaced, started: await isOn() };
     },
     'finish-restore': ({ folder: repository, vm }, options) =>
       finishRestore(platform, { repository, vm }, options),
@@ -224,17 +215,6 @@ export function workers(platform: Platform): Workers {
   };
 }
 
-/** Undefined if the definition cannot be read. A restore reports why. */
-async function needsOf(point: Point): Promise<PointView['needs']> {
-  try {
-    const { memory, vcpus } = parseDomain(await definitionOf(point));
-    return { memory, vcpus };
-  } catch (error) {
-    if (isLost(error)) throw error;
-    return undefined;
-  }
-}
-
 async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointView> {
   const { manifest, kept, folder, verified } = point;
   const [boot, needs] = await Promise.all([readBoot(point), needsOf(point)]);
@@ -249,4 +229,19 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
       ...(read.what === 'all' ? { readAll: read.why ?? 'its changes are not known' } : {}),
     })),
   };
+}
+
+/** The agent of each host learns of new settings within this time. Shorter work need not ask the cluster again. */
+const learnMs = 60_000;
+const keptSchema = z.object({ editedAt: z.number() });
+
+/**
+ * True if an admin may have changed the backup settings since long work began, which got its retention at that time.
+ * `since`: Unix milliseconds.
+ */
+async function mayHaveChanged({ clock, engine }: Host, since: number): Promise<boolean> {
+  if (clock.now() - since < learnMs) return false;
+  const { text = '' } = await new Revisions('backups').read(engine);
+  const kept = keptSchema.safeParse(parseJson(text)).data;
+  return kept !== undefined && kept.editedAt > since - learnMs;
 }

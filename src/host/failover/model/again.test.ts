@@ -10,7 +10,7 @@ const vm = (excluded: BoardVm['excluded']): BoardVm => ({
 /** Seconds after which the VM is tried within an hour, if every try fails. */
 function triedAt(tried: BoardVm): number[] {
   const at: number[] = [];
-  for (let now = 0; now < 3_600_000; now = tried.again?.at ?? 0) {
+  for (let now = 0; now < 3_600_000; now = tried.retry?.at ?? 0) {
     at.push(now / 1000);
     tryLater(tried, now);
   }

@@ -10,16 +10,16 @@ const lookMs = 60_000;
 const soonMs = 5000;
 
 /** True if the VM is down for now and will be retried, because no one decided that it should stay down. */
-export const isWaiting = ({ phase, again }: BoardVm): boolean => phase === 'down' && again !== undefined;
+export const isWaiting = ({ phase, retry }: BoardVm): boolean => phase === 'down' && retry !== undefined;
 
 /** Schedules the next try. `soon`: true if what the VM waits for is already in progress. */
 export function tryLater(vm: BoardVm, now: number, soon = false): void {
-  const since = vm.again?.since ?? now;
+  const since = vm.retry?.since ?? now;
   if (soon) {
-    vm.again = { since, at: now + soonMs };
+    vm.retry = { since, at: now + soonMs };
     return;
   }
   const failed = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
   const most = failed ? pauseMs.most : lookMs;
-  vm.again = { since, at: now + Math.min(most, Math.max(pauseMs.least, (now - since) / 4)) };
+  vm.retry = { since, at: now + Math.min(most, Math.max(pauseMs.least, (now - since) / 4)) };
 }

@@ -31,7 +31,7 @@ export type Phase =
   | 'not-wanted'
   | 'handed';
 
-/** A lock that keeps a VM from starting. Times by the clock that is never set. */
+/** A lock that keeps a VM from starting. Times are monotonic. */
 export interface DiskLock {
   /** False once it was found to have ended. */
   isHeld: boolean;
@@ -73,7 +73,7 @@ export interface BoardVm {
   /** Set once a start has met a lock on its disk, until it runs. */
   lock?: DiskLock;
   runningAt?: number;
-  /** When we found that it runs. Like `check` and `again`, by the clock that is never set. */
+  /** When we found that it runs. Like `check` and `retry`, in monotonic time. */
   upSince?: number;
   /** Homes whose disks no longer have anything of it. */
   handed: Set<string>;
@@ -107,10 +107,10 @@ export interface BoardVm {
   /** The host on which an admin wants it to start. */
   chosen?: string;
   /**
-   * While it is down: since when, and when the next try is, by the clock that is never set. Undefined if it
+   * While it is down: since when, and when the next try is, in monotonic time. Undefined if it
    * stays down for good.
    */
-  again?: { since: number; at: number };
+  retry?: { since: number; at: number };
 }
 
 const settledPhases: readonly Phase[] = [

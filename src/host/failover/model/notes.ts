@@ -67,7 +67,7 @@ export class Notes {
       this.#listener.onSolved(journalNotWritten(home, ''));
     } catch (error) {
       if (error instanceof MinimeError && error.kind === 'not-found') return false;
-      this.#world.log.error({ error, home }, 'the journal could not be written');
+      this.#world.log.error({ error, home }, 'cannot write the journal');
       this.#listener.onProblem(journalNotWritten(home, toErrorInfo(error).message));
     }
     return true;

@@ -214,7 +214,7 @@ export function vmsDown(vms: readonly BoardVm[], unixOffset: number): Finding[] 
   const homes = new Set(vms.map(({ homes }) => homes[0] ?? ''));
   return [...homes].map((home) => {
     const mine = vms.filter(({ homes }) => homes[0] === home);
-    const next = Math.min(...mine.map(({ again }) => again?.at ?? Number.POSITIVE_INFINITY));
+    const next = Math.min(...mine.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
     return {
       id: 'vms-stay-down',
       severity: 'error',

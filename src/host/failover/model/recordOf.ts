@@ -185,7 +185,7 @@ function vmOf(
     ...(vm.ends === undefined || vm.ends.length === 0 ? {} : { ends: [...vm.ends] }),
     ...(vm.forgivenAt === undefined ? {} : { forgivenAt: Math.floor(vm.forgivenAt) }),
     ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
-    ...(isWaiting(vm) && vm.again !== undefined ? { nextTry: Math.floor(vm.again.at + unixOffset) } : {}),
+    ...(isWaiting(vm) && vm.retry !== undefined ? { nextTry: Math.floor(vm.retry.at + unixOffset) } : {}),
     reasons: [...vm.reasons],
     ...(why === undefined ? {} : { why }),
     handedOver: isHandedOver(vm),

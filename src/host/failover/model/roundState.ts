@@ -25,7 +25,7 @@ export interface RoundState {
   readonly bell: Wakeup;
   readonly owners: FailoverRecord['owners'];
   readonly begunAt: number;
-  /** When this owner began to work. Like `surveyed.at` and `lookedAt`, by the clock that is never set. */
+  /** When this owner began to work. Like `surveyed.at` and `lookedAt`, in monotonic time. */
   readonly boardedAt: number;
   mountedAt: number;
   plannedAt?: number;
@@ -135,7 +135,7 @@ export function clear(state: RoundState, finding: Finding): void {
   state.problems.delete(keyOf(finding));
 }
 
-/** What to add to a time of the clock that is never set to get Unix milliseconds. */
+/** What to add to a monotonic time to get Unix milliseconds. */
 export const unixOffset = ({ world: { clock } }: RoundState): number => clock.now() - clock.elapsed();
 
 export function recordNow(state: RoundState): FailoverRecord {

@@ -40,7 +40,7 @@ export async function withdraw(state: RoundState): Promise<void> {
   try {
     await world.announce(notes.id, { vms: [], inDoubt: inDoubt(vms), isOver: true });
   } catch (error) {
-    world.log.warn({ error }, 'what a failover had announced could not be withdrawn');
+    world.log.warn({ error }, 'cannot withdraw the announcement of a failover');
   }
 }
 

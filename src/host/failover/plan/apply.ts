@@ -53,7 +53,7 @@ export async function apply(
       vm.upSince = elapsed - Math.max(0, now - since);
       delete vm.check;
       delete vm.mayComeUpOn;
-      delete vm.again;
+      delete vm.retry;
       delete vm.lock;
       await notes.write(homes, { what: ours ? 'started' : 'elsewhere', uuid, host });
       return;
@@ -62,7 +62,7 @@ export async function apply(
       setPhase(world.log, vm, 'shut-down', `its owner shut it down on ${verdict.host}`);
       explain(vm, `Its owner shut it down on ${verdict.host}.`);
       delete vm.check;
-      delete vm.again;
+      delete vm.retry;
       await notes.write(homes, { what: 'elsewhere', uuid, host: verdict.host });
       return;
     case 'coming-up':
@@ -108,7 +108,7 @@ export async function apply(
     case 'uncertain': {
       if (vm.phase === 'down') return;
       // An earlier try has waited for it already. Others need the cluster lock meanwhile.
-      const isRetry = vm.again !== undefined && (vm.check?.patientMs ?? 0) === 0;
+      const isRetry = vm.retry !== undefined && (vm.check?.patientMs ?? 0) === 0;
       const patientMs = vm.phase !== 'to-check' || isRetry ? 0 : (verdict.patientMs ?? startMs);
       await wait(state, vm, verdict, { next: recheckMs, patientMs });
     }

@@ -20,7 +20,7 @@ export function obstacleOn(
     );
   const others = board.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
   // With `again` set, the planner ignores failed trials.
-  const candidate: BoardVm = { ...vm, phase: 'to-plan', again: vm.again ?? { since: 0, at: 0 } };
+  const candidate: BoardVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
   const { placed, plan } = placeByPlan(
     [...others, candidate],
     surveyed,

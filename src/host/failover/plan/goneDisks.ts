@@ -28,7 +28,7 @@ export async function dropGoneDisks(state: RoundState): Promise<void> {
 function release(state: RoundState, vm: BoardVm): void {
   clear(state, notHandedOver(vm.name, '', vm.host ?? '', ''));
   vm.released = true;
-  delete vm.again;
+  delete vm.retry;
   delete vm.heldBack;
   delete vm.mayComeUpOn;
   if (isSettled(vm)) return;

@@ -23,7 +23,7 @@ export async function holdBack(state: RoundState, mine: readonly BoardVm[]): Pro
     vm.why = { cause: finding.title, remedy: finding.remedy };
     setPhase(state.world.log, vm, 'down', finding.title);
     vm.heldBack = true;
-    delete vm.again;
+    delete vm.retry;
     await state.notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason: finding.title });
   }
 }
@@ -80,6 +80,6 @@ function crashesRepeatedly({ world, past, policy }: RoundState, vm: BoardVm): Fi
   };
   setPhase(world.log, vm, 'down', 'it crashed, and its next start is not due yet');
   const elapsed = world.clock.elapsed();
-  vm.again = { since: vm.again?.since ?? elapsed, at: elapsed + at - now };
+  vm.retry = { since: vm.retry?.since ?? elapsed, at: elapsed + at - now };
   return undefined;
 }

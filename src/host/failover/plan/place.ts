@@ -13,10 +13,10 @@ const homeFirstMs = 5 * 60_000;
  * True if the VM has been failing to start at home for so long that other hosts are tried as well. If its definition is
  * outdated, only another host can have the right one.
  */
-export function mayLeaveHome({ phase, again, attempts }: BoardVm, now: number): boolean {
-  if (phase !== 'to-plan' || again === undefined) return false;
+export function mayLeaveHome({ phase, retry, attempts }: BoardVm, now: number): boolean {
+  if (phase !== 'to-plan' || retry === undefined) return false;
   return (
-    now - again.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
+    now - retry.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
   );
 }
 

@@ -71,11 +71,11 @@ function candidate(vm: BoardVm, failed: readonly string[], trials?: TrialsOfVm):
       ...(unfit ?? []),
       // The host may have been fixed since the trial. A VM that stays down because of a failed trial really
       // starts at the next try.
-      ...(vm.again === undefined ? (trials?.excludedHosts ?? []) : []),
+      ...(vm.retry === undefined ? (trials?.excludedHosts ?? []) : []),
     ],
     ...(trials === undefined || trials.provedHosts.length === 0 ? {} : { provedHosts: trials.provedHosts }),
     // A device may have become free since as well.
-    ...(trials?.devices === undefined || vm.again !== undefined ? {} : { devices: trials.devices }),
+    ...(trials?.devices === undefined || vm.retry !== undefined ? {} : { devices: trials.devices }),
   };
 }
 
@@ -108,6 +108,6 @@ export interface PlaceView {
   failed: readonly string[];
   /** Hosts whose VMs are being placed, and that are up. */
   up: readonly string[];
-  /** By the clock that is never set. */
+  /** Monotonic time. */
   now: number;
 }

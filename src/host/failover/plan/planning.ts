@@ -241,7 +241,7 @@ function enter(log: Log, vm: BoardVm, placed: Placed, now: number): void {
     setPhase(log, vm, 'down', 'no host can take it');
     vm.noHost = true;
     vm.why = startsFailed(vm) ?? placed.why ?? { cause: placed.reasons.join(' ') };
-    if (placed.final === true) delete vm.again;
+    if (placed.final === true) delete vm.retry;
     else tryLater(vm, now);
     explain(vm, ...placed.reasons);
     return;

@@ -21,7 +21,7 @@ export interface ReadyHome {
 interface Watched {
   /** Unix milliseconds. */
   since: number;
-  /** The same moment by the clock that is never set. */
+  /** The same moment in monotonic time. */
   seenAt: number;
   /** True once its failover has begun. */
   done: boolean;

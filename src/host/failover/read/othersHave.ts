@@ -64,7 +64,7 @@ export async function vmsOfOthers(
   return undefined;
 }
 
-/** When to ask silent members through the cluster engine. Times by the clock that is never set. */
+/** When to ask silent members through the cluster engine. Times are monotonic. */
 class Questions {
   #members = '';
   #nextAt = 0;

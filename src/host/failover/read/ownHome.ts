@@ -56,7 +56,7 @@ export async function ownReadOptions(
     return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
     // The VMs that ran before the boot must not wait for this.
-    host.log.error({ error }, 'which VMs start with this host is not known');
+    host.log.error({ error }, 'cannot read which VMs start with this host');
     const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
     return { ...common, alsoWanted: new Set(), findings: [findingOf(error, about)] };
   }

@@ -41,7 +41,7 @@ export class Round {
   readonly #agents = new Agents();
   readonly #locks = new LockWatch();
   /** Hosts that were silent once. They get no second, longer timeout again. */
-  readonly #hurried = new Set<string>();
+  readonly #timedOutHosts = new Set<string>();
   #planning = false;
   #takingIn: Promise<void> | undefined;
   #lookedAt = Number.NEGATIVE_INFINITY;
@@ -71,7 +71,7 @@ export class Round {
     });
     this.#end = new RoundEnd({
       state,
-      silent: this.#hurried,
+      silent: this.#timedOutHosts,
       releaseLock: () => this.#clusterLock.giveBack(),
       ...(onSettled === undefined ? {} : { onSettled }),
     });
@@ -117,7 +117,7 @@ export class Round {
   }
 
   /** True if an admin has a request for VMs that this round has given up. Never rejects. */
-  async isWishedFor(): Promise<boolean> {
+  async hasAdminRequest(): Promise<boolean> {
     return this.#state.notes.disks.size > 0 && (await hasAdminRequest(this.#state));
   }
 
@@ -210,7 +210,7 @@ export class Round {
     this.#lookedAt = world.clock.elapsed();
     try {
       await dropGoneDisks(this.#state);
-      await this.#takeIn();
+      await this.#addNewHomes();
       await refreshMembers(this.#state);
       if (await replanLost(this.#state, this.#options.handover)) this.#end.reopen();
     } catch (error) {
@@ -219,7 +219,7 @@ export class Round {
   }
 
   /** Adds the homes that have arrived. Concurrent callers share one run. */
-  #takeIn(): Promise<void> {
+  #addNewHomes(): Promise<void> {
     this.#takingIn ??= this.#joinArrived().finally(() => {
       this.#takingIn = undefined;
     });
@@ -258,7 +258,7 @@ export class Round {
     if (!this.#planning && isPlanningDue(this.#state)) {
       this.#planning = true;
       this.#tasks.add(
-        planNow(this.#state, this.#hurried, () => this.#takeIn())
+        planNow(this.#state, this.#timedOutHosts, () => this.#addNewHomes())
           .then((planned) => (planned === 'later' ? this.#rest() : undefined))
           .catch(async (error: unknown) => {
             this.#tasks.failed(error);

@@ -1,9 +1,12 @@
+import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
 import { endDrill } from '../../history/drillMark.ts';
-import { homesToHandOver, isSettled } from '../model/board.ts';
+import { endedMessage, runAgainMessage, staysDownMessage } from '../../notify/message.ts';
+import { endAlarm, raiseAlarm } from '../alarm.ts';
+import { isWaiting } from '../model/again.ts';
+import { type BoardVm, homesToHandOver, isSettled } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
-import { changed, type RoundState, recordNow } from '../model/roundState.ts';
+import { changed, isDown, type RoundState, recordNow } from '../model/roundState.ts';
 import type { RoundOptions } from './beginRound.ts';
-import { EndNotifier } from './endNews.ts';
 
 /** After this time the failover counts as ended, although handing over continues. */
 const handoverMs = 30_000;
@@ -95,5 +98,39 @@ export class RoundEnd {
       vm.reasons = [];
     }
     return true;
+  }
+}
+
+/** A VM that starts at the second or third try after a boot is not worth waking an admin. */
+const quietMs = 60_000;
+
+/**
+ * Notifies the admins how a failover ended: once for each VM that stays down, and once when all of them run,
+ * not at every try.
+ */
+class EndNotifier {
+  /** Uuids of the VMs that the admins were notified are down. */
+  #told: ReadonlySet<string> = new Set();
+
+  /** `first`: true if the failover ends for the first time. */
+  async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
+    const { vms, world } = state;
+    const now = world.clock.elapsed();
+    const isNews = (vm: BoardVm): boolean =>
+      !this.#told.has(vm.uuid) && (!isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
+    const down = vms.filter((vm) => isDown(state, vm));
+    const ended = first && record.kind === 'failover' && state.byAdmin !== true;
+    if (ended) world.notify(endedMessage(record));
+    const news = !ended && down.some(isNews);
+    if (news) world.notify(staysDownMessage(record));
+    if (down.length > 0) {
+      if (!ended && !news) return;
+      this.#told = new Set(down.map(({ uuid }) => uuid));
+      for (const home of record.failed) await raiseAlarm(world, home);
+      return;
+    }
+    this.#told = new Set();
+    const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
+    if (!ended && over.includes(true)) world.notify(runAgainMessage(record));
   }
 }

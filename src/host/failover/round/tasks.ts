@@ -36,7 +36,7 @@ export class Tasks {
   /** Reports a failed step. */
   failed(error: unknown): void {
     const { message, cause } = toErrorInfo(error);
-    this.#state.world.log.error({ error }, 'a step of the failover failed; it is tried again');
+    this.#state.world.log.error({ error }, 'cannot finish a step of the failover; retrying');
     report(this.#state, {
       id: 'failover-step-failed',
       severity: 'warning',

@@ -49,7 +49,7 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     state.lookedAt = now;
     await askSilentHosts(state, now);
   }
-  const isDue = (vm: BoardVm): boolean => isWaiting(vm) && (isChanged || (vm.again?.at ?? 0) <= now);
+  const isDue = (vm: BoardVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
   const isOver = (look || state.vms.some(isDue)) && (await withdraw(state));
   const missing = await missingVms(state, look);
   const due = state.vms.filter(isDue);
@@ -92,11 +92,11 @@ async function freeFromDeadHosts({ world, vms, members }: RoundState, now: numbe
   for (const host of new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []))) {
     if (members.includes(host) || !runsNothing(await world.fates.of(host))) continue;
     for (const vm of vms) {
-      const { mayComeUpOn, again } = vm;
-      if (mayComeUpOn !== host || again === undefined || !isWaiting(vm)) continue;
+      const { mayComeUpOn, retry } = vm;
+      if (mayComeUpOn !== host || retry === undefined || !isWaiting(vm)) continue;
       closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
       delete vm.mayComeUpOn;
-      vm.again = { ...again, at: now };
+      vm.retry = { ...retry, at: now };
     }
   }
 }
@@ -111,7 +111,7 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
   const { surveys } = await survey(world.peers, world.clock, silent, { hurried: new Set(silent) });
   for (const vm of waiting) {
     const answers = surveys.some(({ host }) => host === vm.mayComeUpOn);
-    if (answers && vm.again !== undefined) vm.again = { ...vm.again, at: now };
+    if (answers && vm.retry !== undefined) vm.retry = { ...vm.retry, at: now };
   }
 }
 
@@ -151,7 +151,7 @@ async function withdraw(state: RoundState): Promise<boolean> {
   for (const vm of over) {
     setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
     vm.reasons = ['It was shut down or removed since.'];
-    delete vm.again;
+    delete vm.retry;
     changed(state);
   }
   return over.length === down.length;

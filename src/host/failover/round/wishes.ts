@@ -29,7 +29,7 @@ export async function takeAdminRequests({ world, vms }: RoundState): Promise<boo
     if (vm.phase === 'to-plan') continue;
     setPhase(world.log, vm, 'down', 'an admin asked to try it again');
     const elapsed = world.clock.elapsed();
-    vm.again = { since: vm.again?.since ?? elapsed, at: elapsed };
+    vm.retry = { since: vm.retry?.since ?? elapsed, at: elapsed };
   }
   return asked.size > 0;
 }

@@ -72,7 +72,7 @@ async function settle(
       setPhase(world.log, vm, 'running', `started on ${host}`);
       vm.runningAt = now;
       vm.upSince = elapsed;
-      delete vm.again;
+      delete vm.retry;
       delete vm.lock;
       await notes.write(homes, { what: 'started', uuid, host });
       return;

@@ -35,7 +35,7 @@ export async function carryCables(host: Host, runner: Runner, signal: AbortSigna
         carried = { about, end };
       }
     } catch (error) {
-      host.log.warn({ error }, 'could not begin the heartbeat over serial cables');
+      host.log.warn({ error }, 'cannot start the heartbeat over serial cables');
     }
     await pause(host.clock, lookEveryMs, { signal });
   }

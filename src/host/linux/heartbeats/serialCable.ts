@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import {
   closeSync,
   constants,
@@ -9,12 +10,12 @@ import {
   writeSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Beat } from '../../../contract/cluster/heartbeats.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { portSettings, serialPorts } from '../../../provision/serialPorts.ts';
 import { pause } from '../../../util/time.ts';
 import { systemClock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { lineOf, longestLine, type Signer, textIn } from './cableLine.ts';
 import { monotonicMs, type View } from './view.ts';
 
 export interface Cable extends Signer {
@@ -106,4 +107,27 @@ function show({ folder, port, self, peer }: Cable, seen: View['hosts'][string]):
   } catch {
     // The last view grows old, and the cable is then shown as unreadable.
   }
+}
+
+interface Signer {
+  clusterId: string;
+  key: Buffer;
+}
+
+/** A beat takes 120 characters. Anything longer is noise. */
+const longestLine = 512;
+
+const signatureOf = ({ clusterId, key }: Signer, host: string, text: string): string =>
+  createHmac('sha256', key).update(`minime heartbeat 1 serial ${clusterId} ${host}\n${text}`).digest('hex');
+
+/** Begins with a line break, so that noise before it cannot spoil it. */
+export function lineOf(signer: Signer, host: string, beat: Beat): string {
+  const text = JSON.stringify(beat);
+  return `\n${signatureOf(signer, host, text)} ${text}\n`;
+}
+
+/** The beat in a line. Undefined unless `host` signed it: a port that echoes returns this host's own lines. */
+export function textIn(signer: Signer, host: string, line: string): string | undefined {
+  const [, signature, text = ''] = /^(\w{64}) (.*)$/.exec(line) ?? [];
+  return signature === signatureOf(signer, host, text) ? text : undefined;
 }

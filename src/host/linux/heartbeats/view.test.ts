@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lineOf, textIn } from './cableLine.ts';
+import { lineOf, textIn } from './serialCable.ts';
 import { heardIn, type View } from './view.ts';
 
 describe('a heartbeat', () => {

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../contract/errors.ts';
+import type { Host } from '../../host.ts';
 
 /** In a folder that only root can write to. */
 const agentSocket = '/run/minime/agent.sock';
@@ -12,15 +13,34 @@ const retryMs = 200;
 const longestLine = 1000;
 const done = 'done';
 
-/** Orders that other processes of this host can give to the agent. */
-export type AgentOrder =
-  | 'start-moves'
-  | 'cancel-moves'
-  | 'start-own-vms'
-  | `start-vms-of ${string}`
-  | 'look-at-backups'
-  | `cancel-backup-task ${string}`
-  | 'leave';
+/** The first word of each order that other processes of this host can give to the agent. An argument may follow. */
+const orders = {
+  startMoves: 'start-moves',
+  cancelMoves: 'cancel-moves',
+  startOwnVms: 'start-own-vms',
+  startVmsOf: 'start-vms-of',
+  lookAtBackups: 'look-at-backups',
+  cancelBackupTask: 'cancel-backup-task',
+  leave: 'leave',
+} satisfies Record<keyof AgentOrders, string>;
+export type AgentOrders = Host['agent'] & { leave(): Promise<void> };
+
+/** The agent, for all processes but its own. */
+export const agentBySocket = Object.fromEntries(
+  Object.entries(orders).map(([method, word]) => [
+    method,
+    (...given: string[]) => orderAgent([word, ...given].join(' ')),
+  ]),
+) as unknown as AgentOrders;
+
+/** The other end of `agentBySocket`. */
+export async function carryOut(agent: AgentOrders, order: string): Promise<void> {
+  const [word, ...rest] = order.split(' ');
+  const method = (Object.keys(orders) as (keyof AgentOrders)[]).find((each) => orders[each] === word);
+  if (method === undefined)
+    throw new MinimeError({ kind: 'invalid-input', message: `The agent does not know the order ${order}.` });
+  await agent[method](rest.join(' '));
+}
 
 export interface AgentHandlers {
   /** If this rejects, the process that gave the order gets the message. */
@@ -86,7 +106,7 @@ export async function listen(
  * Has the agent of this host carry out an order, and waits until it is done, however long that takes. If the
  * agent dies meanwhile, we ask its successor. Rejects if the agent refuses, or if there is none.
  */
-export async function orderAgent(order: AgentOrder, path = agentSocket): Promise<void> {
+export async function orderAgent(order: string, path = agentSocket): Promise<void> {
   let deadline = performance.now() + startingMs;
   for (;;) {
     const answer = await ask(order, path);

@@ -161,6 +161,19 @@ export class LinuxMachine implements Machine {
     });
   }
 
+  async formatXfs(device: string, { label, uuid }: { label: string; uuid: string }): Promise<void> {
+    // Without -f it refuses a disk that holds anything. -K: discarding all blocks of a large LUN can take minutes.
+    const argv = ['mkfs.xfs', '-q', '-K', '-L', label, '-m', `reflink=1,uuid=${uuid}`, device];
+    const { code, stderr } = await this.#runner.run(argv, { timeoutMs: 120_000 });
+    if (code === 0) return;
+    throw new MinimeError({
+      kind: 'storage',
+      message: `${device} could not be formatted on ${hostname()}.`,
+      cause: stderr.trim().split('\n').at(-1) ?? '',
+      remedy: 'Fix the cause, then try again. If mkfs.xfs is missing, install xfsprogs on all hosts.',
+    });
+  }
+
   async thinPools(): Promise<ThinPool[]> {
     try {
       return parseThinPools(

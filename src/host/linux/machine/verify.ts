@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { lstat, readFile } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import type { FindingId } from '../../../contract/findingIds.ts';
 import { type Manifest, manifestSchema } from '../../../contract/host-api/manifest.ts';
 import { newerText } from '../../util/storedFile.ts';
 
@@ -47,7 +48,7 @@ async function verifyFile(
   { path, sha256, mode }: Manifest['files'][number],
   host: string,
 ): Promise<Finding[]> {
-  const problem = (id: string, title: string, cause: string): Finding => ({
+  const problem = (id: FindingId, title: string, cause: string): Finding => ({
     id,
     severity: 'error',
     host,

@@ -4,7 +4,7 @@ import { linkStats, localNodeId, parseCmap, runtimeNodes } from './corosync/cmap
 import { CorosyncConfError, parseCorosyncConf } from './corosync/corosyncConf.ts';
 import { parseQuorumtool } from './corosync/quorumtool.ts';
 import { parseCrmMon } from './crmMon.ts';
-import { parseFenceHistory } from './fenceHistory.ts';
+import { parseFenceHistory } from './engineTools.ts';
 import { parseSbdConfig, parseSbdList, parseSbdTimes } from './sbd/sbd.ts';
 
 /** Captured from Corosync 3.1.7, Pacemaker 2.1.5 and SBD 1.5.2 on Debian 12. */

@@ -2,7 +2,7 @@ import type { FolderLocks } from '../../../contract/cluster/storageLocks.ts';
 import { localFileSystems } from '../../../contract/host-api/sharedFileSystems.ts';
 import { configOf, type Host } from '../../host.ts';
 import { folderLocksFile, readFolderLocks } from '../../run-files/folderLocks.ts';
-import { ShownFile } from '../../run-files/statusFile.ts';
+import { StatusFile } from '../../run-files/statusFile.ts';
 import { onlineMembers } from '../../survey/members.ts';
 import { mountedAs, mountOf } from '../../util/proc.ts';
 
@@ -14,13 +14,13 @@ const answerMs = 15_000;
  */
 export class LockTest {
   readonly #host: Host;
-  readonly #file: ShownFile<FolderLocks[]>;
+  readonly #file: StatusFile<FolderLocks[]>;
   /** By folder. */
   readonly #known = new Map<string, { mount: string; locks: FolderLocks }>();
 
   constructor(host: Host) {
     this.#host = host;
-    this.#file = new ShownFile(host, folderLocksFile);
+    this.#file = new StatusFile(host, folderLocksFile);
   }
 
   /** True if a result has changed. */
@@ -87,7 +87,7 @@ export class LockTest {
     };
     await machine
       .withLockedFile(folder, (path) => Promise.allSettled(untried.map((name) => ask(name, path))))
-      .catch((error: unknown) => log.warn({ error, folder }, 'could not try the locks of a shared folder'));
+      .catch((error: unknown) => log.warn({ error, folder }, 'cannot test the locks of a shared folder'));
     locks.seenBy.sort();
     locks.notSeenBy.sort();
     return locks;

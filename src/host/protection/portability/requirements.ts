@@ -1,3 +1,4 @@
+import type { FindingId } from '../../../contract/findingIds.ts';
 import type { VmNeed } from '../../../contract/vm/vmNeeds.ts';
 import type { VmNic, VmSpec } from '../../ports/hypervisor.ts';
 import type { PeerFacts } from './peerFacts.ts';
@@ -5,7 +6,7 @@ import type { PeerFacts } from './peerFacts.ts';
 /** Something that a VM needs, and that each host publishes about itself. */
 export interface Requirement {
   /** ID of the finding if a host does not have it. */
-  id: string;
+  id: FindingId;
   kind: VmNeed['kind'];
   /** "bridge vmbr7" */
   what: string;

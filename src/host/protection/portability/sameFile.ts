@@ -26,7 +26,7 @@ export async function isSameFile(host: Host, peer: string, path: string): Promis
     return isSame === false ? await ask() : isSame;
   } catch (error) {
     if (!(error instanceof MinimeError)) throw error;
-    host.log.warn({ error, path, peer }, 'whether another host has the same file is not known');
+    host.log.warn({ error, path, peer }, 'cannot check whether another host has the same file');
     return undefined;
   }
 }

@@ -1,13 +1,15 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { fromSurveys } from '../../../planner/fromSurveys.ts';
+import { plan } from '../../../planner/plan.ts';
 import { pause } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
 import { type KeptTrial, keepTrial, keepTrials, readTrials } from '../../run-files/trials.ts';
+import { survey } from '../../survey/survey.ts';
 import { isFileRepaired } from '../portability/sameFile.ts';
 import { dropOutdatedTrials, dueTrials, type TrialCandidate } from './due.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';
-import { likelyHere } from './likely.ts';
 import { tryVm } from './tryVm.ts';
 import { urgentWork } from './urgentWork.ts';
 
@@ -127,8 +129,26 @@ export class TrialKeeper {
     } catch (error) {
       const { kind } = toErrorInfo(error);
       this.#isClear = false;
-      if (kind !== 'cancelled') host.log.warn({ error, vm: name }, 'a VM could not be tried here');
+      if (kind !== 'cancelled') host.log.warn({ error, vm: name }, 'cannot run the trial start of a VM');
       return undefined;
     }
   }
+}
+
+/** UUIDs of the VMs that a failover would start here if their current host failed now. */
+async function likelyHere(host: Host): Promise<Set<string>> {
+  const [self, { members }, { policy }] = await Promise.all([
+    nodeNameOf(host),
+    host.engine.state(),
+    policyForFailover(host),
+  ]);
+  const online = members.filter((member) => member.online).map(({ name }) => name);
+  const { surveys, silent } = await survey(host.peers, host.clock, online);
+  const input = { ...fromSurveys(surveys, silent), policy };
+  const likely = new Set<string>();
+  for (const home of online.filter((name) => name !== self)) {
+    for (const vm of plan({ ...input, failed: [home] }).vms)
+      if (vm.outcome === 'start' && vm.host === self) likely.add(vm.uuid);
+  }
+  return likely;
 }

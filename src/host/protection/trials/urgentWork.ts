@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { coalesce } from '../../../util/queue.ts';
 import type { Host } from '../../host.ts';
 import { readActivity } from '../../run-files/activity.ts';
-import { readShown } from '../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { expectsVm } from '../../run-files/expectedVms.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
@@ -55,7 +55,7 @@ export async function vmWork(host: Host): Promise<string | undefined> {
     startingVms(host),
     readMoves(host),
     expectsVm(host),
-    readShown(host),
+    readBackupStatus(host),
     host.machine.memory(),
   ]);
   if (down) return 'this host shuts down';
@@ -84,7 +84,7 @@ export async function unlessUrgent<T>(
       (why) => {
         if (why !== undefined) urgent.abort();
       },
-      (error: unknown) => host.log.warn({ error }, 'whether a trial is in the way is not known'),
+      (error: unknown) => host.log.warn({ error }, 'cannot check for a running trial start'),
     ),
   );
   const giveUp = (): void => urgent.abort();

@@ -31,7 +31,7 @@ async function lastRecord(host: Host, disk: DiskKey, before: RunRecord | undefin
     return await presentRecord(host, disk, await host.hypervisor.vms(), before);
   } catch (error) {
     if (before === undefined || !(error instanceof MinimeError)) throw error;
-    host.log.warn({ error }, 'which VMs run at the shutdown is known only from the last sync');
+    host.log.warn({ error }, 'cannot list the VMs at shutdown; using the last sync');
     return before;
   }
 }

@@ -49,7 +49,7 @@ export async function presentRecord(
   const usage = nextSample(await readSample(host.paths.run), await host.hypervisor.usage(), now);
   // The record matters more than these figures, and this host may have no room for its own files.
   await Promise.all([writeSample(host.paths.run, usage), noteCpu(host)]).catch((error: unknown) =>
-    host.log.warn({ error }, 'the CPU use of this host and its VMs could not be noted'),
+    host.log.warn({ error }, 'cannot record the CPU use of this host and its VMs'),
   );
   const { bootId } = await host.machine.identity();
   const portability = await new PortabilityReader(host).view();

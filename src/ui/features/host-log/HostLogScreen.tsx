@@ -1,11 +1,17 @@
-import { Button, SearchInput, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core';
+import {
+  Button,
+  FormSelect,
+  FormSelectOption,
+  SearchInput,
+  ToggleGroup,
+  ToggleGroupItem,
+} from '@patternfly/react-core';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { type LogQuery, logGroups, logPriorities, logTimes } from '../../../contract/host-api/hostLog.ts';
 import { download } from '../../components/lists/download.ts';
 import { Status } from '../../components/status/Status.tsx';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { HostToolScreen } from '../hosts/HostToolScreen.tsx';
-import { Choice } from './Choice.tsx';
 import { LogTable } from './LogTable.tsx';
 import { logText, matchesWords } from './logWords.ts';
 import { texts } from './texts.ts';
@@ -103,5 +109,33 @@ function HostLogView({ host }: { host: HostIdentity }) {
         }
       />
     </>
+  );
+}
+
+interface ChoiceProps<T extends string | number> {
+  label: string;
+  options: readonly T[];
+  words: Readonly<Record<T, string>>;
+  value: T;
+  onChange: (value: T) => void;
+}
+
+/** Selects one of a few options, in a bar above a list. */
+function Choice<T extends string | number>({ label, options, words, value, onChange }: ChoiceProps<T>) {
+  const choose = (text: string) => {
+    const chosen = options.find((option) => String(option) === text);
+    if (chosen !== undefined) onChange(chosen);
+  };
+  return (
+    <FormSelect
+      aria-label={label}
+      className="mm-choice"
+      value={String(value)}
+      onChange={(_event, text) => choose(text)}
+    >
+      {options.map((option) => (
+        <FormSelectOption key={option} value={String(option)} label={words[option]} />
+      ))}
+    </FormSelect>
   );
 }

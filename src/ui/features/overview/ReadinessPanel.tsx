@@ -1,3 +1,8 @@
+import { Button } from '@patternfly/react-core';
+import { useId, useState } from 'react';
+import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
+import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
+import { isOfFamily } from '../../../contract/findingIds.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
@@ -5,7 +10,7 @@ import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { ReadinessRow } from './ReadinessRow.tsx';
+import { failureOutcome } from './failureOutcome.ts';
 import { texts } from './texts.ts';
 
 const words = texts.readiness;
@@ -23,7 +28,7 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
     );
   }
   // Hosts report contradictions in the policy themselves, and this screen shows them at the top.
-  const problems = readiness.problems.filter(({ id }) => !id.startsWith('policy-'));
+  const problems = readiness.problems.filter(({ id }) => !isOfFamily(id, 'policy'));
   const reportedHosts = new Set(readiness.hosts.map(({ host }) => host));
   const unreportedHosts = cluster.hosts.filter(
     ({ name, member }) => !reportedHosts.has(name) && member?.online === true,
@@ -58,5 +63,55 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
         </ul>
       </Bounded>
     </Panel>
+  );
+}
+
+/** One host: a single line if all is well, else the VMs that would stay down, with the reasons to unfold. */
+function ReadinessRow({ host, plan }: { host: string; plan: Plan }) {
+  const id = useId();
+  const [open, setOpen] = useState(false);
+  const { tone, text, down } = failureOutcome(plan);
+  return (
+    <li>
+      <div className="mm-readiness-line">
+        <Status tone={tone}>
+          <strong>{host}</strong>: {text}
+        </Status>
+        {down.length === 0 ? null : (
+          <Button
+            variant="link"
+            isInline
+            aria-expanded={open}
+            aria-controls={id}
+            aria-label={open ? words.hideWhyOf(host) : words.whyOf(host)}
+            onClick={() => setOpen(!open)}
+          >
+            {open ? words.hideWhy : words.why}
+          </Button>
+        )}
+      </div>
+      {open ? (
+        <ul id={id} className="mm-readiness-why">
+          {down.map((vm) => (
+            <Why key={vm.uuid} vm={vm} />
+          ))}
+        </ul>
+      ) : null}
+    </li>
+  );
+}
+
+function Why({ vm }: { vm: PlannedStaysDown }) {
+  return (
+    <li>
+      <strong>{vm.name}</strong>: {staysDownText(vm)}
+      {vm.refused.length === 0 ? null : (
+        <ul className="mm-dim">
+          {vm.refused.map((refusal) => (
+            <li key={refusal.host}>{refusalText(refusal)}</li>
+          ))}
+        </ul>
+      )}
+    </li>
   );
 }

@@ -1,4 +1,4 @@
-import { type ReactNode, useMemo, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Screen } from '../../components/layout/Screen.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { useClusterVms } from '../../store/useClusterVms.ts';
@@ -14,7 +14,6 @@ import { policyDiff } from './model/policyDiff.ts';
 import { readOnlyReason } from './readOnlyReason.ts';
 import { texts } from './texts/screen.ts';
 import type { Priorities } from './usePriorities.ts';
-import { useUndoKeys } from './useUndoKeys.ts';
 
 interface PrioritiesBodyProps {
   cluster: Cluster;
@@ -92,4 +91,25 @@ export function PrioritiesBody({ cluster, priorities, title, status }: Prioritie
       ) : null}
     </Screen>
   );
+}
+
+/** Ctrl+Z and Ctrl+Shift+Z (or Ctrl+Y), except where text is typed. */
+function useUndoKeys(undo: () => void, redo: () => void): void {
+  useEffect(() => {
+    const onKey = (event: KeyboardEvent) => {
+      if (!(event.ctrlKey || event.metaKey) || event.altKey) return;
+      if (
+        event.target instanceof Element &&
+        event.target.closest('input, textarea, [role="dialog"]') !== null
+      )
+        return;
+      const key = event.key.toLowerCase();
+      if (key !== 'z' && key !== 'y') return;
+      event.preventDefault();
+      if (key === 'y' || event.shiftKey) redo();
+      else undo();
+    };
+    window.addEventListener('keydown', onKey);
+    return () => window.removeEventListener('keydown', onKey);
+  }, [undo, redo]);
 }

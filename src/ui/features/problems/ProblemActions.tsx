@@ -1,16 +1,17 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { Command } from '../../components/Command.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
+import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
-import { ResumeVms } from './ResumeVms.tsx';
 import { texts } from './texts.ts';
 
 const words = texts.actions;
@@ -97,4 +98,35 @@ function Action({ cluster, clusterId, action }: ActionProps) {
         </>
       );
   }
+}
+
+/** Resumes paused VMs. If that works, the problem goes away. */
+function ResumeVms({ clusterId, paused }: { clusterId: string; paused: readonly PausedOnHost[] }) {
+  const call = useCall();
+  const [errors, setErrors] = useState<ErrorInfo[]>([]);
+  const resume = useAction(async () => {
+    setErrors([]);
+    const results = await Promise.allSettled(
+      paused.map(({ node, uuids }) => call('vm.resume', { clusterId, node, uuids })),
+    );
+    // If one host fails to resume its VMs, the others still do.
+    setErrors(results.flatMap((one) => (one.status === 'rejected' ? [toErrorInfo(one.reason)] : [])));
+  });
+  const vms = paused.reduce((sum, { uuids }) => sum + uuids.length, 0);
+  return (
+    <div className="mm-finding-action">
+      <Button
+        variant="primary"
+        size="sm"
+        isDisabled={resume.pending}
+        isLoading={resume.pending}
+        onClick={() => void resume.run()}
+      >
+        {texts.actions.resume(vms)}
+      </Button>
+      {errors.map((error) => (
+        <ErrorNotice key={`${error.host ?? ''} ${error.message}`} error={error} />
+      ))}
+    </div>
+  );
 }

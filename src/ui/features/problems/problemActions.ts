@@ -1,3 +1,4 @@
+import { type FindingFamily, type FindingId, isOfFamily } from '../../../contract/findingIds.ts';
 import { type Route, routeHref } from '../../routes/routes.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
@@ -15,7 +16,7 @@ export type ProblemAction =
   | { kind: 'copy'; command: string };
 
 /** A new sync fixes these problems, or reports why it cannot. */
-const fixedBySync: ReadonlySet<string> = new Set([
+const fixedBySync: ReadonlySet<FindingId> = new Set<FindingId>([
   'sync-too-old',
   'definition-unreadable',
   'definition-tampered',
@@ -24,7 +25,7 @@ const fixedBySync: ReadonlySet<string> = new Set([
 ]);
 
 /** Something is wrong on the host itself, and its journal has the details. */
-const explainedByLog: ReadonlySet<string> = new Set([
+const explainedByLog: ReadonlySet<FindingId> = new Set<FindingId>([
   'hypervisor-unreachable',
   'engine-stopped',
   'corosync-no-answer',
@@ -36,12 +37,16 @@ const explainedByLog: ReadonlySet<string> = new Set([
   'vm-ends-again',
 ]);
 
-const places: readonly { ids: RegExp; text: string; tab: Extract<Route, { screen: 'cluster' }>['tab'] }[] = [
-  { ids: /^host-failed$/, text: words.openOverview, tab: 'overview' },
-  { ids: /^vms-unprotected$/, text: words.showVms, tab: 'vms' },
-  { ids: /^(backup-|vms-not-backed-up|restore-)/, text: words.openBackups, tab: 'backups' },
-  { ids: /^notifications-/, text: words.openNotifications, tab: 'notifications' },
-  { ids: /^(policy-|start-timeout-short)/, text: words.openPriorities, tab: 'priorities' },
+const places: readonly {
+  ids: FindingFamily[];
+  text: string;
+  tab: Extract<Route, { screen: 'cluster' }>['tab'];
+}[] = [
+  { ids: ['host-failed'], text: words.openOverview, tab: 'overview' },
+  { ids: ['vms-unprotected'], text: words.showVms, tab: 'vms' },
+  { ids: ['backup', 'vms-not-backed-up', 'restore'], text: words.openBackups, tab: 'backups' },
+  { ids: ['notifications'], text: words.openNotifications, tab: 'notifications' },
+  { ids: ['policy', 'start-timeout-short'], text: words.openPriorities, tab: 'priorities' },
 ];
 
 /** The best action first. Empty if the admin has to go to the host. Pure. */
@@ -56,7 +61,7 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   if (fixedBySync.has(id) && host?.freshness === 'live')
     actions.push({ kind: 'sync', hostId: host.id, host: host.name });
   if (id === 'host-disconnected' && hostId !== null) actions.push({ kind: 'connect', hostId });
-  const place = places.find(({ ids }) => ids.test(id));
+  const place = places.find(({ ids }) => isOfFamily(id, ...ids));
   if (place !== undefined) {
     const href = routeHref({ screen: 'cluster', key: cluster.key, tab: place.tab });
     actions.push({ kind: 'open', text: place.text, href });

@@ -1,4 +1,5 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { isRunning } from '../../../contract/vm/vm.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
@@ -6,8 +7,15 @@ import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { memoize } from '../../store/memoize.ts';
+import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
+import { type Failover, selectFailovers } from '../../store/selectors/failovers.ts';
+import { isMissed } from '../../store/selectors/leftVms.ts';
+import { clusterHealth, selectConcerns } from '../../store/selectors/problems/concerns.ts';
+import type { Health } from '../../store/selectors/problems/problems.ts';
+import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import type { ConsoleState } from '../../store/state.ts';
 import { healthTone, healthWord } from '../problems/health.ts';
-import { type ClusterRow, selectClusterRows } from './clusterRows.ts';
 import { texts } from './texts.ts';
 
 const { columns } = texts;
@@ -66,3 +74,34 @@ function Row({ row: { cluster, health, online, running, down, lastFailover } }: 
     </Tr>
   );
 }
+
+interface ClusterRow {
+  cluster: Cluster;
+  health: Health;
+  online: number;
+  running: number;
+  /** VMs that should run and are down. */
+  down: number;
+  lastFailover: Failover | null;
+}
+
+const rank: Record<Health, number> = { error: 0, unknown: 1, warning: 2, acknowledged: 3, ok: 4 };
+
+/** All clusters, the worst first. */
+const selectClusterRows: (state: ConsoleState) => ClusterRow[] = memoize(
+  [selectClusters, selectConcerns, selectVmRows, selectFailovers] as const,
+  (clusters, concerns, vms, failovers) =>
+    clusters
+      .map((cluster): ClusterRow => {
+        const rows = vmRowsOf(vms, cluster.key);
+        return {
+          cluster,
+          health: clusterHealth(cluster, concerns),
+          online: cluster.view.members.filter(({ online }) => online).length,
+          running: rows.filter(({ live, state }) => live && isRunning(state)).length,
+          down: rows.filter(({ left }) => isMissed(left)).length,
+          lastFailover: failovers[cluster.key]?.find(({ kind }) => kind === 'failover') ?? null,
+        };
+      })
+      .sort((a, b) => rank[a.health] - rank[b.health]),
+);

@@ -1,10 +1,10 @@
 import { Button } from '@patternfly/react-core';
 import { useEffect, useRef } from 'react';
+import type { ClusterTab } from '../../routes/routes.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';
-import { stops } from './stops.ts';
 import { useTour } from './TourContext.tsx';
 import { texts } from './texts.ts';
 
@@ -89,3 +89,20 @@ function Card({ at, clusterKey, isEmbedded }: { at: number; clusterKey: string; 
     </aside>
   );
 }
+
+interface Stop {
+  title: string;
+  text: string;
+  tab: ClusterTab;
+  /** The part of the screen to highlight: `tour` of its panel. */
+  part?: string;
+}
+
+/** In the order in which the tour leads through them. */
+export const stops: readonly Stop[] = [
+  { ...texts.stops.problems, tab: 'overview', part: 'problems' },
+  { ...texts.stops.readiness, tab: 'overview', part: 'readiness' },
+  { ...texts.stops.priorities, tab: 'priorities' },
+  { ...texts.stops.vms, tab: 'vms' },
+  { ...texts.stops.history, tab: 'history' },
+];

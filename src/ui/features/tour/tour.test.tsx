@@ -6,8 +6,7 @@ import { ScreenSwitch } from '../../shell/ScreenSwitch.tsx';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
-import { stops } from './stops.ts';
-import { TourCard } from './TourCard.tsx';
+import { stops, TourCard } from './TourCard.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });

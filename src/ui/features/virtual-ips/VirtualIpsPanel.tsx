@@ -2,12 +2,14 @@ import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { VirtualIp } from '../../../contract/cluster/virtualIp.ts';
+import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
+import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { CellAction } from '../../components/lists/CellAction.tsx';
 import { Status } from '../../components/status/Status.tsx';
+import { useCall } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { AddVirtualIpDialog } from './AddVirtualIpDialog.tsx';
-import { MoveVirtualIpDialog } from './MoveVirtualIpDialog.tsx';
 import { RemoveVirtualIpDialog } from './RemoveVirtualIpDialog.tsx';
 import { texts } from './texts.ts';
 import { virtualIpStatus } from './virtualIpStatus.ts';
@@ -126,3 +128,30 @@ function Line({ virtualIp, live, changeable, open }: LineProps) {
 
 const hostsOf = ({ hosts }: Cluster): string[] =>
   hosts.filter(({ member }) => member !== null).map(({ name }) => name);
+
+const words = texts.move;
+
+interface MoveVirtualIpDialogProps {
+  clusterId: string;
+  virtualIp: VirtualIp;
+  hosts: readonly string[];
+  close: () => void;
+}
+
+function MoveVirtualIpDialog({ clusterId, virtualIp, hosts, close }: MoveVirtualIpDialogProps) {
+  const call = useCall();
+  const { name, on } = virtualIp;
+  const others = hosts.filter((host) => host !== on);
+  const [host, setHost] = useState(others[0] ?? '');
+  return (
+    <ActionDialog
+      title={words.title(name)}
+      action={words.action}
+      perform={() => call('virtualIp.move', { clusterId, name, host })}
+      close={close}
+    >
+      <HostSelect label={words.to} value={host} hosts={others} onChange={setHost} />
+      <p>{words.consequences(virtualIp.address, host)}</p>
+    </ActionDialog>
+  );
+}

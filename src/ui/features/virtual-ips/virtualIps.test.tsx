@@ -9,8 +9,8 @@ import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers } from '../../testing/scriptedBridge.ts';
+import { readVirtualIp } from './AddVirtualIpDialog.tsx';
 import { VirtualIpsPanel } from './VirtualIpsPanel.tsx';
-import { readVirtualIp } from './virtualIpForm.ts';
 import { virtualIpStatus } from './virtualIpStatus.ts';
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -2,7 +2,7 @@ import type RFB from '@novnc/novnc';
 import { type RefObject, useEffect, useRef, useState } from 'react';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { useConsoleClient } from '../../store/ConsoleContext.tsx';
-import { RfbChannel } from './rfbChannel.ts';
+import type { OpenedStream } from '../../store/streams.ts';
 
 /** Pauses before the next attempt, in milliseconds. A VM that migrates or reboots is back within seconds. */
 const retryMs = [500, 1000, 2000, 5000];
@@ -120,3 +120,31 @@ const finalKinds: readonly ErrorInfo['kind'][] = [
   'internal',
 ];
 const isFinal = ({ kind }: ErrorInfo): boolean => finalKinds.includes(kind);
+
+/** Presents an open stream to noVNC as a WebSocket. */
+class RfbChannel {
+  binaryType = 'arraybuffer';
+  readonly protocol = '';
+  readyState: 'open' | 'closed' = 'open';
+  onopen: (() => void) | null = null;
+  onmessage: ((message: { data: Uint8Array }) => void) | null = null;
+  onclose: ((event: object) => void) | null = null;
+  onerror: ((event: object) => void) | null = null;
+  readonly #stream: OpenedStream;
+
+  constructor(stream: OpenedStream) {
+    this.#stream = stream;
+  }
+
+  send(data: Uint8Array): void {
+    this.#stream.write(data);
+  }
+
+  /** Also called when the other side has closed the stream. */
+  close(): void {
+    if (this.readyState === 'closed') return;
+    this.readyState = 'closed';
+    this.#stream.close();
+    this.onclose?.({});
+  }
+}

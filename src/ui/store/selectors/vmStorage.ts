@@ -1,3 +1,4 @@
+import type { Finding } from '../../../contract/finding.ts';
 import type { VmsSection } from '../../../contract/host-api/hostState.ts';
 import {
   storageErrorPercent,
@@ -75,7 +76,7 @@ function fullnessOf({ folder, space, shared, hosts }: VmStorageRow): VmProblem[]
   const host = shared ? null : (hosts[0] ?? null);
   const used = space === null ? 0 : usedPercent(space);
   if (space === null || used < storageWarningPercent) return [];
-  const finding = {
+  const finding: Finding = {
     ...{ id: 'vm-storage-full', subject: folder, ...(host === null ? {} : { host: host.name }) },
     severity: used < storageErrorPercent ? ('warning' as const) : ('error' as const),
     title: `${folder} is ${Math.floor(used)} % full`,

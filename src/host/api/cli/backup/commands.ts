@@ -1,35 +1,57 @@
+import { setPriority } from 'node:os';
 import type { Command } from 'commander';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
+import { openHeld } from '../../../backup/targets/cluster-disk/openHeld.ts';
 import { findSource } from '../../../backup/targets/findPoints.ts';
+import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
+import { linuxPlatform } from '../../../backup/worker/platform.ts';
+import type { Runner } from '../../../ports/runner.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { addBootCommand } from './bootCommand.ts';
-import { addBrowseCommand } from './browseCommand.ts';
-import type { BackupContext } from './context.ts';
+import type { HostContext } from './context.ts';
 import { addCopyCommand } from './copyCommand.ts';
+import { addBackupDiskCommands } from './diskCommands.ts';
 import { addFilesCommand } from './filesCommand.ts';
-import { addFinishCommand } from './finishCommand.ts';
-import { addWorkCommand } from './hiddenCommands.ts';
+import { addBrowseCommand, addServeVmCommand, addWorkCommand } from './hiddenCommands.ts';
 import { addPointCommands } from './pointCommands.ts';
 import { addRemoteCommands } from './remoteCommands.ts';
 import { addRepositoryCommands } from './repositoryCommands.ts';
-import { addRestoreCommand } from './restoreCommands.ts';
-import { addServeVmCommand } from './serveVmCommand.ts';
+import { addRestoreCommands } from './restoreCommands.ts';
+import { addRunCommands } from './runCommands.ts';
+import { addBackupSettings } from './settingsCommand.ts';
+import { addBackupTasks } from './taskCommands.ts';
 
-/** `vmcl backup …`, except those that make backups. */
-export function addOtherCommands(backup: Command, context: BackupContext): void {
-  addPointCommands(backup, context);
-  addRepositoryCommands(backup, context);
-  addFilesCommand(backup, context);
-  const open = openGuestFiles(context.runner, context.platform.host.machine);
+type LinuxContext = HostContext & { runner: Runner };
+
+/** `vmcl backup …` */
+export function addBackupCommands(backup: Command, linux: LinuxContext): void {
+  const { host, runner } = linux;
+  const context = { ...linux, platform: linuxPlatform(host, runner) };
+  const all = [
+    addBackupSettings,
+    addBackupTasks,
+    addBackupDiskCommands,
+    addRunCommands,
+    addPointCommands,
+    addRepositoryCommands,
+    addFilesCommand,
+    addCopyCommand,
+    addRestoreCommands,
+    addRemoteCommands,
+    addServeVmCommand,
+    addWorkCommand,
+  ];
+  for (const add of all) add(backup, context);
+  const open = openGuestFiles(runner, host.machine);
   // A signal does not end it immediately: it first stops its appliance and servers.
   addBrowseCommand(backup, context, (where, signal) =>
     untilStopped(async () => open({ ...(await findSource(context.platform, where)), signal })),
   );
-  addCopyCommand(backup, context);
-  addRestoreCommand(backup, context);
-  addFinishCommand(backup, context);
-  addBootCommand(backup, context);
-  addRemoteCommands(backup, context);
-  addServeVmCommand(backup, context);
-  addWorkCommand(backup, context);
+}
+
+/** Serves the repository on a backup disk that this host holds to another host, which has connected for it. */
+export async function serveBackupDisk({ host, runner, terminal }: LinuxContext, name: string): Promise<void> {
+  // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower one.
+  setPriority(10);
+  const { images } = linuxPlatform(host, runner);
+  await serveRepository(() => openHeld(host, images, name), terminal.input, terminal.output);
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
+import { filesOf } from '../../../backup/sources/libvirt/definition.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { PointWriter } from '../../../backup/targets/repository/points/pointWriter.ts';
 import { images, runner, SampleRepository, signal } from '../../../backup/testing/sampleRepository.ts';
@@ -23,11 +24,16 @@ it('all VMs are copied but the one whose restore point is damaged', async () => 
     const vm = { uuid: '11111111-2222-4333-8444-555555555555', name: 'db' };
     const writer = await PointWriter.begin({ ...from.place, uuid: vm.uuid }, { full: false, signal });
     const facts = { vm, host: 'n1', consistency: 'crash', checkpoint: null } as const;
-    const damaged = await writer.publish({ ...facts, disks: [], at: from.at }, from.content);
+    const damaged = await writer.publish({ ...facts, disks: [], at: from.at }, filesOf(from.content));
     await rm(join(damaged.folder, 'domain.xml'));
 
     const never = () => Promise.reject(new Error('a VM was touched'));
-    const platform = { host, images, disks: { begin: never }, boots: { run: never } };
+    const platform = {
+      host,
+      images,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    };
     const output = new PassThrough();
     const terminal = { input: Readable.from([]), output, error: new PassThrough() };
     const codes: number[] = [];

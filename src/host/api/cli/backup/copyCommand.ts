@@ -1,14 +1,18 @@
 import type { Command } from 'commander';
 import { toErrorInfo } from '../../../../contract/errors.ts';
-import { MiB } from '../../../../util/units.ts';
 import { size } from '../../../../util/words.ts';
 import { copyLatest } from '../../../backup/run/copy.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import {
+  answer,
+  type BackupContext,
+  jsonOption,
+  progressLines,
+  repositoryCommand,
+  toNumber,
+} from './context.ts';
 import { findPoints } from './findPoints.ts';
-import { progressLines } from './progressLines.ts';
-import { toNumber } from './words.ts';
 
 interface CopyFlags {
   repository: string;
@@ -19,26 +23,27 @@ interface CopyFlags {
 
 /** `vmcl backup copy`: copies the latest restore point to another repository. */
 export function addCopyCommand(backup: Command, context: BackupContext): void {
-  const { platform, terminal, finish } = context;
-  backup
-    .command('copy [vm]')
-    .description('copy the latest restore point of a VM, or of each, to another repository')
-    .requiredOption(...repositoryOption)
+  const { platform, terminal } = context;
+  repositoryCommand(
+    backup,
+    'copy [vm]',
+    'copy the latest restore point of a VM, or of each, to another repository',
+  )
     .requiredOption('--to <place>', 'the other repository')
     .option('--limit <MiB>', 'read at most so much per second; 0: no limit', toNumber, 0)
     .option(...jsonOption)
-    .action(async (vm: string | undefined, { repository, to, limit, json }: CopyFlags) => {
-      const report = progressLines((line) => terminal.error.write(`${line}\n`));
-      const onProgress = json === true ? () => undefined : report;
+    .action(async (vm: string | undefined, flags: CopyFlags) => {
+      const { repository, to, limit, json } = flags;
+      const onProgress = progressLines(context, flags);
       const found = await findPoints(platform, { repository }, vm);
       const copied: object[] = [];
       let exitCode: number = exitCodes.done;
       const note = (result: object, text: string): void => {
         copied.push(result);
-        if (json !== true) print(context, text);
+        if (json !== true) terminal.output.write(`${text}\n`);
       };
       await untilStopped(async (signal) => {
-        const options = { from: repository, to, limit: limit * MiB, signal, onProgress };
+        const options = { from: repository, to, limit, signal, onProgress };
         for (const { good } of found) {
           const of = good[0]?.manifest.vm;
           if (of === undefined) continue;
@@ -56,7 +61,6 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
           }
         }
       });
-      if (json === true) print(context, JSON.stringify(copied));
-      finish(exitCode);
+      answer(context, flags, copied, [], exitCode);
     });
 }

@@ -6,7 +6,6 @@ import { beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { removeBackupDisk } from '../../../backup/schedule/clusterDisks.ts';
 import { readBackupSettings, setBackupSettings } from '../../../backup/schedule/settings.ts';
-import type { Runner } from '../../../ports/runner.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { plainSpec } from '../../../testing/fakeHypervisor.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -37,23 +36,14 @@ beforeEach(async () => {
 /** No time limit ends. */
 const forever = (ms: number): Promise<void> => (ms > 1000 ? new Promise(() => undefined) : Promise.resolve());
 
-/** mkfs.xfs, after which Pacemaker would mount the disk. */
-const run: Runner['run'] = async ([program, ...args]) => {
-  const uuid = /uuid=([0-9a-f-]+)/.exec(args.join(' '))?.[1] ?? '';
-  expect([program, args.at(-1)]).toEqual(['mkfs.xfs', device]);
-  for (const disk of fake.blockDevices) disk.signature = { type: 'xfs', label: 'minime-bd', uuid };
-  return { code: 0, stdout: '', stderr: '' };
-};
-
 async function vmcl(...argv: string[]): Promise<{ code: number | undefined; said: string }> {
   const output = new PassThrough();
   const terminal = { input: Readable.from([]), output, error: output };
   const codes: number[] = [];
   const finish = (exitCode: number): void => void codes.push(exitCode);
-  const runner = { run } as Runner;
   await runVmcl(fake.host, ['backup', ...argv], terminal, finish, {
     addMore: (program) =>
-      addBackupDiskCommands(program.command('backup'), { host: fake.host, runner, terminal, finish }),
+      addBackupDiskCommands(program.command('backup'), { host: fake.host, terminal, finish }),
   });
   output.end();
   return { code: codes[0], said: await text(output) };

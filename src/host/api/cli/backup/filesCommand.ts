@@ -8,7 +8,7 @@ import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts'
 import type { PointFiles } from '../../../backup/restore/files/pointFiles.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import { anyKeyOption, type BackupContext, jsonOption, repositoryCommand } from './context.ts';
 import { type FindOptions, findPoint } from './findPoints.ts';
 
 interface FilesFlags extends FindOptions {
@@ -21,10 +21,11 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
   const { platform, runner, terminal, finish } = context;
   const open = openGuestFiles(runner, platform.host.machine);
 
-  backup
-    .command('files <vm> <point> [path]')
-    .description('list what is in a restore point: its file systems, or a folder such as /dev/vda1/etc')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(
+    backup,
+    'files <vm> <point> [path]',
+    'list what is in a restore point: its file systems, or a folder such as /dev/vda1/etc',
+  )
     .option('--get', 'write the file to standard output, or the folder as .tar.gz')
     .option(...anyKeyOption)
     .option(...jsonOption)
@@ -34,7 +35,8 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
         const files = await open({ images: platform.images, point, points, signal });
         try {
           if (flags.get === true) await write(files, path, terminal.output, signal);
-          else await list(files, path, flags.json === true, (text) => print(context, text));
+          else
+            await list(files, path, flags.json === true, (text) => void terminal.output.write(`${text}\n`));
         } finally {
           await files.close();
         }

@@ -1,8 +1,7 @@
 import { MinimeError } from '../../../../contract/errors.ts';
-import { openRepository } from '../../../backup/targets/openRepository.ts';
+import { openRepository, type Storage } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { type Point, type Points, pointsOf } from '../../../backup/targets/repository/points/points.ts';
-import type { Platform } from '../../../backup/worker/platform.ts';
 
 export interface FindOptions {
   repository: string;
@@ -14,12 +13,12 @@ export interface FindOptions {
  * none.
  */
 export async function findPoints(
-  platform: Platform,
+  storage: Storage,
   { repository: place, anyKey }: FindOptions,
   vm?: string,
 ): Promise<Points[]> {
-  const repository = await openRepository(platform, place);
-  const keys = anyKey === true ? undefined : await signingKeys(platform.host);
+  const repository = await openRepository(storage, place);
+  const keys = anyKey === true ? undefined : await signingKeys(storage.host);
   const all: Points[] = [];
   for (const uuid of await repository.vms()) all.push(await pointsOf(repository, uuid, keys));
   const found = all.filter((points) => vm === undefined || isOf(vm, points));
@@ -32,20 +31,20 @@ const isOf = (vm: string, { good, bad }: Points): boolean =>
   bad.some(({ uuid }) => uuid === vm);
 
 /** All points of one VM. Rejects with `invalid-input` if several VMs have that name. */
-export async function findVm(platform: Platform, options: FindOptions, vm: string): Promise<Points> {
-  const [found, ...others] = await findPoints(platform, options, vm);
+export async function findVm(storage: Storage, options: FindOptions, vm: string): Promise<Points> {
+  const [found, ...others] = await findPoints(storage, options, vm);
   if (found === undefined || others.length > 0) throw ambiguous(vm);
   return found;
 }
 
 /** One point of a VM, with all points of that VM, since it may build on them. Without `name`: the latest. */
 export async function findPoint(
-  platform: Platform,
+  storage: Storage,
   options: FindOptions,
   vm: string,
   name: string | undefined,
 ): Promise<{ point: Point; points: readonly Point[] }> {
-  const { good, bad } = await findVm(platform, options, vm);
+  const { good, bad } = await findVm(storage, options, vm);
   const point = name === undefined ? good.at(-1) : good.find(({ manifest }) => manifest.name === name);
   if (point !== undefined) return { point, points: good };
   const damaged = name === undefined ? bad.at(-1) : bad.find((each) => each.name === name);

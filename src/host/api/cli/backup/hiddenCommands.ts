@@ -3,6 +3,8 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import { type BackupWorkName, backupWork } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { type OpenPoint, serveFiles } from '../../../backup/restore/files/serveFiles.ts';
+import { serveVm } from '../../../backup/restore/kvm/served/serveVm.ts';
 import { type WorkOptions, workers } from '../../../backup/worker/work.ts';
 import { parseJson } from '../../../util/json.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -44,6 +46,38 @@ export function addWorkCommand(backup: Command, { platform, terminal, finish }: 
       const isCancelled = stop.signal.aborted && !(error instanceof MinimeError);
       say({ error: isCancelled ? { kind: 'cancelled', message: 'It was cancelled.' } : toErrorInfo(error) });
     }
+    finish(exitCodes.done);
+  });
+}
+
+/** `vmcl backup browse`: the console starts it to show the files in a restore point. */
+export function addBrowseCommand(
+  backup: Command,
+  { terminal, finish }: Pick<BackupContext, 'terminal' | 'finish'>,
+  open: OpenPoint,
+): void {
+  const command = backup
+    .command('browse', { hidden: true })
+    .description('show the files inside a restore point; run by the console');
+  command.action(async () => {
+    await serveFiles(open, terminal.input, terminal.output);
+    finish(exitCodes.done);
+  });
+}
+
+/**
+ * `vmcl backup serve-vm`: `minime-restore-points@.service` runs it for each disk of a restore point that a VM
+ * reads. Its standard input and output are the connection to QEMU.
+ */
+export function addServeVmCommand(backup: Command, { platform, terminal, finish }: BackupContext): void {
+  const command = backup
+    .command('serve-vm', { hidden: true })
+    .description('serve a disk of a restore point to a VM; run by systemd');
+  command.action(async () => {
+    await serveVm(platform, terminal).catch((error: unknown) => {
+      // Usually no failure: QEMU ends without notice, since libvirt kills it.
+      platform.host.log.info({ error }, 'closed the connection of a VM to its restore point');
+    });
     finish(exitCodes.done);
   });
 }

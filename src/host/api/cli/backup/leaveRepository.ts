@@ -1,4 +1,11 @@
 import { isSamePlace } from '../../../../provision/unused.ts';
+import { requireQuorum } from '../../../backup/schedule/clusterDisks.ts';
+import {
+  forgetRepository,
+  mustBeWithoutJobs,
+  readBackupSettings,
+} from '../../../backup/schedule/settings.ts';
+import { allTold } from '../../../history/note.ts';
 import type { Host } from '../../../host.ts';
 import { adminHere } from '../admin.ts';
 
@@ -17,16 +24,13 @@ export async function leaveRepository(
     await leave?.();
     return;
   }
-  // Other backup commands do not need this, and should not wait for it.
-  const { forgetRepository, mustBeWithoutJobs } = await import('../../../backup/schedule/settings.ts');
-  const { requireQuorum } = await import('../../../backup/schedule/clusterDisks.ts');
   await mustBeWithoutJobs(host, place);
   if (leave === undefined) return;
   // Without it, the settings here may be old, and cannot be changed.
   await requireQuorum(host);
   await leave();
   await forgetRepository(host, place, await adminHere(host));
-  await (await import('../../../history/note.ts')).allTold(host);
+  await allTold(host);
 }
 
 /**
@@ -35,7 +39,6 @@ export async function leaveRepository(
  */
 export async function placeInSettings(host: Host, place: string): Promise<string | undefined> {
   if ((await host.config()) === undefined) return undefined;
-  const { readBackupSettings } = await import('../../../backup/schedule/settings.ts');
   const { repositories } = (await readBackupSettings(host)).settings;
   return repositories.find(({ folder }) => isSamePlace(folder, place))?.folder;
 }

@@ -12,9 +12,15 @@ import { withExplainedErrors } from '../../../backup/targets/repository/trouble.
 import { verify } from '../../../backup/targets/repository/verify.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import {
+  answer,
+  anyKeyOption,
+  type BackupContext,
+  jsonOption,
+  repositoryCommand,
+  toNumber,
+} from './context.ts';
 import { type FindOptions, findPoint, findPoints } from './findPoints.ts';
-import { toNumber } from './words.ts';
 
 interface PointFlags extends FindOptions {
   json?: boolean;
@@ -22,58 +28,49 @@ interface PointFlags extends FindOptions {
 
 /** Commands for existing restore points. */
 export function addPointCommands(backup: Command, context: BackupContext): void {
-  const { platform, finish } = context;
+  const { platform } = context;
   const { host } = platform;
 
-  backup
-    .command('list [vm]')
-    .description('restore points of a VM, or of all')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(backup, 'list [vm]', 'restore points of a VM, or of all')
     .option(...anyKeyOption)
     .option(...jsonOption)
-    .action(async (vm: string | undefined, { json, ...options }: PointFlags) => {
-      const found = await findPoints(platform, options, vm);
+    .action(async (vm: string | undefined, flags: PointFlags) => {
+      const found = await findPoints(platform, flags, vm);
       const points = found.flatMap(({ good }) => good);
       const damaged = found.flatMap(({ bad }) => bad);
-      if (json === true) {
-        print(
-          context,
-          JSON.stringify({
-            points: await Promise.all(
-              points.map(async (point) => {
-                const { manifest, kept, verified } = point;
-                return { ...manifest, kept, verified, boot: await readBoot(point) };
-              }),
-            ),
-            damaged,
-          }),
-        );
-      } else {
-        for (const point of points) print(context, describe(point));
-        for (const { problem } of damaged) print(context, `error: ${problem}`);
-      }
-      finish(damaged.length === 0 ? exitCodes.done : exitCodes.partly);
+      const shown = await Promise.all(
+        points.map(async (point) => ({
+          ...point.manifest,
+          kept: point.kept,
+          verified: point.verified,
+          boot: flags.json && (await readBoot(point)),
+        })),
+      );
+      const lines = [...points.map(describe), ...damaged.map(({ problem }) => `error: ${problem}`)];
+      answer(
+        context,
+        flags,
+        { points: shown, damaged },
+        lines,
+        damaged.length === 0 ? exitCodes.done : exitCodes.partly,
+      );
     });
 
-  backup
-    .command('verify [vm]')
-    .description('read restore points whole and compare every block with what was backed up')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(
+    backup,
+    'verify [vm]',
+    'read restore points whole and compare every block with what was backed up',
+  )
     .option('--point <name>', 'only this one')
     .option(...anyKeyOption)
     .option(...jsonOption)
-    .action(async (vm: string | undefined, { json, point, ...options }: PointFlags & { point?: string }) => {
-      const found = await findPoints(platform, options, vm);
+    .action(async (vm: string | undefined, flags: PointFlags & { point?: string }) => {
+      const found = await findPoints(platform, flags, vm);
+      const isWanted = (name: string): boolean => name === (flags.point ?? name);
       const verdicts = await untilStopped(async (signal) => {
         const all = [];
-        for (const points of found) {
-          all.push(
-            ...(await verify(host.clock, points, (name) => point === undefined || point === name, {
-              signal,
-              onProgress: () => undefined,
-            })),
-          );
-        }
+        for (const points of found)
+          all.push(...(await verify(host.clock, points, isWanted, { signal, onProgress: () => undefined })));
         return all;
       });
       if (verdicts.length === 0) {
@@ -83,58 +80,53 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
         ({ uuid, name, problems }) =>
           `${uuid} ${name}: ${problems.length === 0 ? 'good' : problems.join(' ')}`,
       );
-      print(context, json === true ? JSON.stringify(verdicts) : lines.join('\n'));
-      finish(verdicts.every(({ problems }) => problems.length === 0) ? exitCodes.done : exitCodes.storage);
+      const isGood = verdicts.every(({ problems }) => problems.length === 0);
+      answer(context, flags, verdicts, lines, isGood ? exitCodes.done : exitCodes.storage);
     });
 
-  backup
-    .command('trust')
-    .description(
-      'sign restore points that another cluster or host has signed, so that they can be restored, and new backups continue from them',
-    )
-    .requiredOption(...repositoryOption)
+  repositoryCommand(
+    backup,
+    'trust',
+    'sign restore points that another cluster or host has signed, so that they can be restored, and new backups continue from them',
+  )
     .option(...jsonOption)
-    .action(async ({ repository, json }: PointFlags) => {
-      const there = await openRepository(platform, repository);
+    .action(async (flags: PointFlags) => {
+      const there = await openRepository(platform, flags.repository);
       const keys = await signingKeys(host);
       const { trusted } = await withExplainedErrors(there, () =>
         trustAll(there, keys, { shouldContinue: () => true }),
       );
-      print(context, json === true ? JSON.stringify({ trusted }) : `Signed: ${trusted}`);
-      finish(exitCodes.done);
+      answer(context, flags, { trusted }, `Signed: ${trusted}`);
     });
 
-  backup
-    .command('keep <vm> <point>')
-    .description('keep a restore point, even when "prune" deletes others')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(backup, 'keep <vm> <point>', 'keep a restore point, even when "prune" deletes others')
     .option('--no-longer', 'it may be deleted again')
     .option(...jsonOption)
     .action(async (vm: string, name: string, flags: PointFlags & { longer: boolean }) => {
       const { point } = await findPoint(platform, flags, vm, name);
       await withExplainedErrors(point.repository, () => keep(point, flags.longer));
-      print(
-        context,
-        flags.json === true
-          ? JSON.stringify({ point: name, kept: flags.longer })
-          : describe({ ...point, kept: flags.longer }),
-      );
-      finish(exitCodes.done);
+      answer(context, flags, { point: name, kept: flags.longer }, describe({ ...point, kept: flags.longer }));
     });
 
-  backup
-    .command('prune [vm]')
-    .description('delete restore points of a VM, or of all, but those that are to stay')
-    .requiredOption(...repositoryOption)
-    .option('--last <count>', 'the last ones stay', toNumber, 0)
-    .option('--days <count>', 'the last one of each of so many days that have any', toNumber, 0)
-    .option('--weeks <count>', 'the same of weeks', toNumber, 0)
-    .option('--months <count>', 'of months', toNumber, 0)
-    .option('--years <count>', 'of years', toNumber, 0)
+  repositoryCommand(
+    backup,
+    'prune [vm]',
+    'delete restore points of a VM, or of all, but those that are to stay',
+  )
+    .option('--last <count>', 'keep this many of the latest restore points', toNumber, 0)
+    .option(
+      '--days <count>',
+      'keep the last restore point of each of this many days that have any',
+      toNumber,
+      0,
+    )
+    .option('--weeks <count>', 'keep the last restore point of each of this many weeks', toNumber, 0)
+    .option('--months <count>', 'keep the last restore point of each of this many months', toNumber, 0)
+    .option('--years <count>', 'keep the last restore point of each of this many years', toNumber, 0)
     .option('--yes', 'delete them; without this they are only listed')
     .option(...jsonOption)
     .action(async (vm: string | undefined, flags: PointFlags & Retention & { yes?: boolean }) => {
-      const { repository, last, days, weeks, months, years, yes, json } = flags;
+      const { repository, last, days, weeks, months, years, yes } = flags;
       const retention = { last, days, weeks, months, years };
       if (Object.values(retention).every((count) => count === 0)) {
         throw new MinimeError({
@@ -157,8 +149,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
       const heading = yes === true ? 'Deleted:' : 'Would be deleted (do it with --yes):';
       const text =
         old.length === 0 ? 'There is nothing to delete.' : [heading, ...old.map(describe)].join('\n');
-      print(context, json === true ? JSON.stringify({ deleted: yes === true, points: names }) : text);
-      finish(exitCodes.done);
+      answer(context, flags, { deleted: yes === true, points: names }, text);
     });
 }
 

@@ -39,7 +39,13 @@ async function removeMachine(reach: Reach, ...options: string[]): Promise<void> 
 
 async function remove(named: string, reach: Reach, ...options: string[]): Promise<void> {
   const never = () => Promise.reject(new Error('a VM was touched'));
-  const platform = { host: fake.host, images, disks: { begin: never }, boots: { run: never }, reach };
+  const platform = {
+    host: fake.host,
+    images,
+    source: { vms: never, definition: never, snapshot: never },
+    boots: { run: never },
+    reach,
+  };
   const runner = { run: () => Promise.reject(new Error('ssh was started')) } as unknown as Runner;
   const output = new PassThrough();
   const terminal = { input: Readable.from([]), output, error: output };

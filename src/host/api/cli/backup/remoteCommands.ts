@@ -13,7 +13,7 @@ import { sshKeyOf } from '../../../backup/targets/remote/sshKey.ts';
 import { openFolder } from '../../../backup/targets/repository/folder/folderRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { exitCodes } from '../exitCodes.ts';
-import { type BackupContext, jsonOption, print } from './context.ts';
+import { answer, type BackupContext, type JsonFlag, jsonOption } from './context.ts';
 import { leaveRepository, placeInSettings } from './leaveRepository.ts';
 
 /** Commands for repositories on machines outside the cluster: one runs on that machine, one on the hosts. */
@@ -37,7 +37,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       'make the repository ssh://USER@MACHINE/FOLDER, or renew its program and key: logs in there once, with your password or key',
     )
     .option(...jsonOption)
-    .action(async (text: string, { json }: { json?: boolean }) => {
+    .action(async (text: string, flags: JsonFlag) => {
       const program = await readFile(process.argv[1] ?? '');
       const folder = await addMachine({ host: platform.host, runner }, machineOf(text), program);
       const repository = await openRepository(platform, folder);
@@ -47,11 +47,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
         'This is its place for "vmcl backup settings", with the host key of that machine:',
         folder,
       ];
-      print(
-        context,
-        json === true ? JSON.stringify({ folder, id: repository.id, free, clones }) : lines.join('\n'),
-      );
-      finish(exitCodes.done);
+      answer(context, flags, { folder, id: repository.id, free, clones }, lines);
     });
 
   backup
@@ -61,9 +57,9 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
     )
     .option('--yes', 'do it; without this it is only shown')
     .option(...jsonOption)
-    .action(async (text: string, { yes, json }: { yes?: boolean; json?: boolean }) => {
+    .action(async (text: string, flags: JsonFlag & { yes?: boolean }) => {
       const place = machineOf(text);
-      const done = yes === true;
+      const done = flags.yes === true;
       const known = await placeInSettings(platform.host, formatMachinePlace(place));
       const folder = known ?? formatMachinePlace(place);
       await mustBeUnused(folder, async () => {
@@ -79,8 +75,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       const said = done
         ? `The hosts of this cluster have no access to ${place.folder} on ${place.machine} any more.`
         : `The hosts of this cluster would lose their access to ${place.folder} on ${place.machine}. Do it with --yes.`;
-      print(context, json === true ? JSON.stringify({ done }) : said);
-      finish(exitCodes.done);
+      answer(context, flags, { done }, said);
     });
 
   backup
@@ -90,12 +85,11 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
     )
     .option('--program <path>', 'where vmcl.cjs is on that machine', '.minime/vmcl.cjs')
     .option(...jsonOption)
-    .action(async (text: string, { program, json }: { program: string; json?: boolean }) => {
+    .action(async (text: string, { program, ...flags }: JsonFlag & { program: string }) => {
       const place = machineOf(text);
       const { publicKey } = sshKeyOf((await signingKeys(platform.host))[0], place);
       const line = authorizedLine({ node: 'node', program, folder: place.folder, publicKey });
-      print(context, json === true ? JSON.stringify({ publicKey, line }) : line);
-      finish(exitCodes.done);
+      answer(context, flags, { publicKey, line }, line);
     });
 }
 

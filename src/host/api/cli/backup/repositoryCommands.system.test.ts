@@ -19,7 +19,12 @@ describe('on a host without a console', () => {
     const folder = await mkdtemp(join(tmpdir(), 'minime-commands-'));
     const { host } = new FakeHost(folder);
     const never = () => Promise.reject(new Error('a VM was touched'));
-    const platform = { host, images, disks: { begin: never }, boots: { run: never } };
+    const platform = {
+      host,
+      images,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    };
     site = await SampleRepository.create(join(folder, 'repository'));
     site.keys = await signingKeys(host);
     run = async (...argv) => {

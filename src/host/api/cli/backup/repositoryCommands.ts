@@ -7,8 +7,7 @@ import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { deletePoint } from '../../../backup/targets/repository/prune.ts';
 import { survey } from '../../../backup/targets/repository/survey.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
-import { exitCodes } from '../exitCodes.ts';
-import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import { answer, anyKeyOption, type BackupContext, jsonOption, repositoryCommand } from './context.ts';
 import { type FindOptions, findVm } from './findPoints.ts';
 
 interface RepositoryFlags extends FindOptions {
@@ -17,14 +16,15 @@ interface RepositoryFlags extends FindOptions {
 
 /** Commands about a repository as a whole, and to delete single restore points. */
 export function addRepositoryCommands(backup: Command, context: BackupContext): void {
-  const { platform, finish } = context;
-  backup
-    .command('status')
-    .description('how full a repository is, how fast it grows, and the last restore point of each VM')
-    .requiredOption(...repositoryOption)
+  const { platform } = context;
+  repositoryCommand(
+    backup,
+    'status',
+    'how full a repository is, how fast it grows, and the last restore point of each VM',
+  )
     .option(...jsonOption)
-    .action(async ({ repository: place, json }: RepositoryFlags) => {
-      const repository = await openRepository(platform, place);
+    .action(async (flags: RepositoryFlags) => {
+      const repository = await openRepository(platform, flags.repository);
       const found = await survey(repository, await signingKeys(platform.host));
       const { size: all, free, perDay, vms } = found;
       const lines = [
@@ -34,14 +34,10 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
             `${name}  ${points} restore points, the last one ${last === undefined ? 'unusable' : new Date(last.at).toISOString()}`,
         ),
       ];
-      print(context, json === true ? JSON.stringify(found) : lines.join('\n'));
-      finish(exitCodes.done);
+      answer(context, flags, found, lines);
     });
 
-  backup
-    .command('delete <vm> <point>')
-    .description('delete one restore point, even a damaged one')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(backup, 'delete <vm> <point>', 'delete one restore point, even a damaged one')
     .option('--yes', 'delete it; without this it is only checked that it exists')
     .option(...anyKeyOption)
     .option(...jsonOption)
@@ -59,7 +55,6 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
       const deleted = flags.yes === true;
       const moment = new Date(timeOf(name)).toISOString();
       const text = deleted ? `Deleted: ${moment}` : `Would be deleted (do it with --yes): ${moment}`;
-      print(context, flags.json === true ? JSON.stringify({ deleted, vm: uuid, name }) : text);
-      finish(exitCodes.done);
+      answer(context, flags, { deleted, vm: uuid, name }, text);
     });
 }

@@ -1,21 +1,27 @@
 import { type Command, Option } from 'commander';
 import { type DiskFormat, diskFormats } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { testBoot } from '../../../backup/restore/kvm/boot/testBoot.ts';
+import { finishRestore } from '../../../backup/restore/kvm/finishRestore.ts';
 import {
-  planReplacement,
   type Replacement,
   type Restored,
-  type RestoreOptions,
-  restoreAsNew,
-  restoreDisks,
+  type RestoreTo,
+  restore,
 } from '../../../backup/restore/kvm/restore.ts';
-import type { Source } from '../../../backup/targets/repository/images/readChecked.ts';
-import { keepForRestore } from '../../../backup/targets/repository/prune.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { anyKeyOption, type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
+import {
+  answer,
+  anyKeyOption,
+  type BackupContext,
+  type JsonFlag,
+  jsonOption,
+  progressLines,
+  repositoryCommand,
+  toNumber,
+} from './context.ts';
 import { type FindOptions, findPoint } from './findPoints.ts';
-import { progressLines } from './progressLines.ts';
 
 interface RestoreFlags extends FindOptions {
   point?: string;
@@ -29,15 +35,14 @@ interface RestoreFlags extends FindOptions {
   json?: boolean;
 }
 
-export function addRestoreCommand(backup: Command, context: BackupContext): void {
-  const { platform, terminal, finish } = context;
+export function addRestoreCommands(backup: Command, context: BackupContext): void {
+  const { platform } = context;
   const { host, images } = platform;
-  backup
-    .command('restore <vm>')
-    .description(
-      'put the disks of a restore point into a folder, create a new VM from them, or roll back the VM',
-    )
-    .requiredOption(...repositoryOption)
+  repositoryCommand(
+    backup,
+    'restore <vm>',
+    'put the disks of a restore point into a folder, create a new VM from them, or roll back the VM',
+  )
     .option('--point <name>', 'which one; default: the last')
     .option('--into <folder>', 'where the disks go; nothing there is overwritten')
     .option('--as <name>', 'create a new VM with this name and these disks')
@@ -56,38 +61,71 @@ export function addRestoreCommand(backup: Command, context: BackupContext): void
     .option(...jsonOption)
     .action(async (vm: string, flags: RestoreFlags) => {
       const found = await findPoint(platform, flags, vm, flags.point);
-      const report = progressLines((line) => terminal.error.write(`${line}\n`));
-      const options: RestoreOptions = {
-        ...(flags.atOnce === true ? { format: 'qcow2', atOnce: true } : { format: flags.format }),
-        onProgress: flags.json === true ? () => undefined : report,
-        ...(flags.disk === undefined ? {} : { disks: flags.disk }),
-      };
-      const restored = await untilStopped((signal) => restore({ images, ...found, signal }, flags, options));
-      const point = found.point.manifest.name;
-      print(context, flags.json === true ? JSON.stringify({ point, ...restored }) : describe(restored));
-      finish(exitCodes.done);
+      const to = targetOf(flags);
+      const { disk: disks, atOnce: instant } = flags;
+      const preview = to.kind === 'in-place' && flags.yes !== true;
+      const format = instant === true ? 'qcow2' : flags.format;
+      const options = { disks, instant, format, preview, onProgress: progressLines(context, flags) };
+      const restored = await untilStopped((signal) =>
+        restore(host, { images, ...found, signal }, to, options),
+      );
+      const outcome = { point: found.point.manifest.name, done: !preview, ...restored };
+      answer(context, flags, outcome, describe(outcome));
     });
 
-  /** `done`: false if it only shows what it would do. */
-  const restore = async (
-    source: Source,
-    { into, as, replace, yes }: RestoreFlags,
-    options: RestoreOptions,
-  ): Promise<Outcome> => {
-    if (yes === true || replace !== true) await keepForRestore(source.point, host.clock.now());
-    if (replace === true && as === undefined) {
-      const { result, carryOut } = await planReplacement(host, source, into, options);
-      if (yes === true) await carryOut();
-      return { done: yes === true, ...result };
-    }
-    if (into === undefined || replace === true) throw unclear();
-    if (as === undefined && options.atOnce === true) throw unclear();
-    if (as === undefined) return { done: true, ...(await restoreDisks(source, into, options)) };
-    return { done: true, ...(await restoreAsNew(host, source, { into, name: as }, options)) };
-  };
+  repositoryCommand(
+    backup,
+    'finish <vm>',
+    'copy the disks of a running VM that was restored with --at-once, and verify its restore point; in a cluster that happens automatically',
+  )
+    .option(...jsonOption)
+    .action(async (vm: string, flags: FindOptions & JsonFlag) => {
+      const result = await untilStopped((signal) =>
+        finishRestore(
+          platform,
+          { repository: flags.repository, vm },
+          { signal, onProgress: () => undefined },
+        ),
+      );
+      const text = result.problems.join('\n') || `${vm} has all its data on its own disks.`;
+      answer(context, flags, result, text, result.problems.length === 0 ? exitCodes.done : exitCodes.storage);
+    });
+
+  repositoryCommand(
+    backup,
+    'test-boot <vm>',
+    'start a restore point without a network to see whether it boots; its screen is kept beside it (screen.png)',
+  )
+    .option('--point <name>', 'which one; default: the last')
+    .option('--wait <seconds>', 'how long the VM gets at most; default: some minutes', toNumber)
+    .option(...anyKeyOption)
+    .option(...jsonOption)
+    .action(async (vm: string, flags: FindOptions & JsonFlag & { point?: string; wait?: number }) => {
+      const found = await findPoint(platform, flags, vm, flags.point);
+      const report = await untilStopped((signal) =>
+        testBoot(
+          platform,
+          { images, ...found },
+          { signal, seconds: flags.wait, onProgress: () => undefined },
+        ),
+      );
+      answer(
+        context,
+        flags,
+        report,
+        report.text,
+        report.outcome === 'failed' ? exitCodes.storage : exitCodes.done,
+      );
+    });
 }
 
-type Outcome = { done: boolean } & Restored & Partial<Pick<Replacement, 'replaced'>>;
+function targetOf({ into: folder, as: name, replace, atOnce }: RestoreFlags): RestoreTo {
+  if (replace === true && name === undefined) return { kind: 'in-place', folder };
+  if (folder === undefined || replace === true || (name === undefined && atOnce === true)) throw unclear();
+  return name === undefined ? { kind: 'images', folder } : { kind: 'new-vm', folder, name };
+}
+
+type Outcome = { done: boolean } & Restored & Partial<Replacement>;
 
 function describe({ done, disks, vm, replaced }: Outcome): string {
   const lines = disks.map(({ target, path }) => `${target}: ${path}`);

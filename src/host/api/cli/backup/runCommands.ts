@@ -1,18 +1,25 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
 import { size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
+import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
-import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
-import { type BackupContext, jsonOption, print, repositoryOption } from './context.ts';
-import { progressLines } from './progressLines.ts';
-import { toNumber } from './words.ts';
+import {
+  answer,
+  type BackupContext,
+  type JsonFlag,
+  jsonOption,
+  progressLines,
+  repositoryCommand,
+  toNumber,
+} from './context.ts';
 
 interface RunFlags {
   repository: string;
@@ -26,7 +33,7 @@ interface RunFlags {
 
 /** Commands that make backups. */
 export function addRunCommands(backup: Command, context: BackupContext): void {
-  const { platform, runner, terminal, finish } = context;
+  const { platform, runner } = context;
   const { host } = platform;
 
   backup
@@ -36,54 +43,49 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
     )
     .option('--on-system-disk', 'also where nothing is mounted')
     .option(...jsonOption)
-    .action(async (place: string, { onSystemDisk, json }: { onSystemDisk?: boolean; json?: boolean }) => {
+    .action(async (place: string, flags: JsonFlag & { onSystemDisk?: boolean }) => {
       const folder = await folderHere(host, place);
       if (folder === undefined) throw notHere(place);
-      const made = await makeRepository(platform.images, resolve(folder), onSystemDisk === true);
+      const made = await makeRepository(platform.images, resolve(folder), flags.onSystemDisk === true);
       const kind = made.clones
         ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
         : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
-      print(context, json === true ? JSON.stringify(made) : `${folder}: ${size(made.free)} free.\n${kind}`);
-      finish(exitCodes.done);
+      answer(context, flags, made, [`${folder}: ${size(made.free)} free.`, kind]);
     });
 
-  backup
-    .command('run <vm>')
-    .description('back up a VM (name or uuid): reads what changed since its last restore point')
-    .requiredOption(...repositoryOption)
+  repositoryCommand(
+    backup,
+    'run <vm>',
+    'back up a VM (name or uuid): reads what changed since its last restore point',
+  )
     .option('--full', 'reuse nothing from earlier restore points')
     .option('--no-freeze', 'do not have the guest agent freeze the file systems')
-    .option('--limit <MiB>', "read at most so much of the VM's disks per second; 0: no limit", toNumber, 100)
+    .option(
+      '--limit <MiB>',
+      "read at most so much of the VM's disks per second; 0: no limit",
+      toNumber,
+      backupDefaults.limit,
+    )
     .option('--scratch <folder>', 'where QEMU keeps what the VM overwrites meanwhile; on a local disk')
-    .option('--reserve <MiB>', 'end the backup before less than this is free there', toNumber, 2048)
+    .option(
+      '--reserve <MiB>',
+      'end the backup before less than this is free there',
+      toNumber,
+      backupDefaults.reserve,
+    )
     .option(...jsonOption)
     .action(async (vm: string, flags: RunFlags) => {
-      const { repository, full, freeze, limit, scratch, reserve, json } = flags;
-      const report = progressLines((line) => terminal.error.write(`${line}\n`));
+      const source = libvirtSource(host, runner, { folder: flags.scratch, reserve: flags.reserve * MiB });
       const { point, read, stored, milliseconds } = await untilStopped((signal) =>
-        backUp(platform, vm, {
-          repository,
-          full: full === true,
-          freeze,
-          limit: limit * MiB,
-          reserve: reserve * MiB,
-          signal,
-          onProgress: json === true ? () => undefined : report,
-          ...(scratch === undefined ? {} : { scratchFolder: scratch }),
-        }),
+        backUp({ ...platform, source }, vm, { ...flags, signal, onProgress: progressLines(context, flags) }),
       );
       const { manifest, folder } = point;
       const summary = `${manifest.vm.name}: restore point ${manifest.name}, ${size(read)} read, ${size(stored)} stored`;
-      print(
-        context,
-        json === true
-          ? JSON.stringify({ ...manifest, folder, read, stored, milliseconds })
-          : [
-              `${summary}, ${(milliseconds / 1000).toFixed(1)} s`,
-              ...manifest.disks.map(describeReading),
-            ].join('\n'),
-      );
-      finish(exitCodes.done);
+      const lines = [
+        `${summary}, ${(milliseconds / 1000).toFixed(1)} s`,
+        ...manifest.disks.map(describeReading),
+      ];
+      answer(context, flags, { ...manifest, folder, read, stored, milliseconds }, lines);
     });
 
   backup
@@ -92,11 +94,10 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       'end the backup of a VM that runs on this host, or of all, also what a crash has left of one',
     )
     .option(...jsonOption)
-    .action(async (vm: string | undefined, { json }: { json?: boolean }) => {
+    .action(async (vm: string | undefined, flags: JsonFlag) => {
       const stopped = await stopBackups(host, runner, vm);
       const text = stopped.length === 0 ? 'No backup is running.' : `Ended: ${stopped.join(', ')}`;
-      print(context, json === true ? JSON.stringify({ stopped }) : text);
-      finish(exitCodes.done);
+      answer(context, flags, { stopped }, text);
     });
 }
 

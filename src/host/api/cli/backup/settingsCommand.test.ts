@@ -22,7 +22,7 @@ async function run(options: readonly string[], typed = ''): Promise<{ codes: num
   const codes: number[] = [];
   const finish = (exitCode: number): void => void codes.push(exitCode);
   await runVmcl(fake.host, ['backup', 'settings', ...options], terminal, finish, {
-    addMore: (program) => addBackupSettings(program.command('backup'), fake.host, finish, terminal),
+    addMore: (program) => addBackupSettings(program.command('backup'), { host: fake.host, finish, terminal }),
   });
   output.end();
   return { codes, said: await text(output) };

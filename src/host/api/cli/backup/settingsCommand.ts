@@ -4,11 +4,12 @@ import { type BackupSettings, backupSettingsSchema } from '../../../../contract/
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { limits, shownLimit } from '../../../../contract/limits.ts';
-import type { Host } from '../../../host.ts';
+import { readBackupSettings, setBackupSettings, tooNew } from '../../../backup/schedule/settings.ts';
+import { allTold } from '../../../history/note.ts';
 import { parseJson } from '../../../util/json.ts';
 import { adminHere } from '../admin.ts';
 import type { Terminal } from '../context.ts';
-import { exitCodes } from '../exitCodes.ts';
+import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
 
 const editSchema = z.object({
   /** That of the settings which were edited. */
@@ -17,31 +18,22 @@ const editSchema = z.object({
 });
 
 /** `vmcl backup settings`: the jobs and repositories that the console shows under Backups. */
-export function addBackupSettings(
-  backup: Command,
-  host: Host,
-  finish: (exitCode: number) => void,
-  { input, output }: Terminal,
-): void {
+export function addBackupSettings(backup: Command, context: HostContext): void {
+  const { host, terminal } = context;
   backup
     .command('settings')
     .description('the backup jobs and repositories of the cluster')
     .option('--set', 'replace them with what is on standard input: the output of --json, edited')
-    .option('--json', 'for programs')
-    .action(async ({ set, json }: { set?: boolean; json?: boolean }) => {
-      // Other backup commands do not need this, and should not wait for it.
-      const { readBackupSettings, setBackupSettings, tooNew } = await import(
-        '../../../backup/schedule/settings.ts'
-      );
-      if (set === true) {
-        const { settings, revision } = readEdit(await readInput(input));
+    .option(...jsonOption)
+    .action(async (flags: JsonFlag & { set?: boolean }) => {
+      if (flags.set === true) {
+        const { settings, revision } = readEdit(await readInput(terminal.input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
-        await (await import('../../../history/note.ts')).allTold(host);
+        await allTold(host);
       }
       const { revision, settings, unreadable } = await readBackupSettings(host);
       if (unreadable) throw tooNew();
-      output.write(`${json === true ? JSON.stringify({ revision, settings }) : describe(settings)}\n`);
-      finish(exitCodes.done);
+      answer(context, flags, { revision, settings }, describe(settings));
     });
 }
 

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import type { BackupTask } from '../../../../contract/backups/backup.ts';
 import { Tasks, type TaskWork } from '../../../backup/schedule/tasks.ts';
-import { backupsDisplay } from '../../../run-files/backupStatus.ts';
+import { backupStatusFile } from '../../../run-files/backupStatus.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { runVmcl } from '../run.ts';
@@ -17,7 +17,7 @@ beforeEach(async () => {
   const folder = await mkdtemp(`${tmpdir()}/minime-tasks-`);
   fake = new FakeHost(folder);
   await mkdir(fake.host.paths.run, { recursive: true });
-  const display = backupsDisplay(fake.host);
+  const display = backupStatusFile(fake.host);
   const onChange = (): void =>
     void display.show({ repositories: [], vms: [], problems: [], tasks: tasks.all() });
   tasks = new Tasks({ clock: fake.host.clock, onChange }, []);
@@ -31,7 +31,7 @@ async function run(...argv: string[]): Promise<{ codes: number[]; said: string }
   const codes: number[] = [];
   const finish = (exitCode: number): void => void codes.push(exitCode);
   await runVmcl(fake.host, ['backup', ...argv], terminal, finish, {
-    addMore: (program) => addBackupTasks(program.command('backup'), fake.host, finish, terminal),
+    addMore: (program) => addBackupTasks(program.command('backup'), { host: fake.host, finish, terminal }),
   });
   output.end();
   return { codes, said: await text(output) };

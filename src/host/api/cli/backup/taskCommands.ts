@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
 import type { BackupTask } from '../../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { Host } from '../../../host.ts';
-import type { Terminal } from '../context.ts';
-import { exitCodes } from '../exitCodes.ts';
+import { readBackupStatus } from '../../../run-files/backupStatus.ts';
+import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
 
 /** A task ends its tools first, which may wait for storage. */
 const endMs = 30_000;
@@ -12,37 +11,26 @@ const lookMs = 200;
 const shownId = 8;
 
 /** `vmcl backup tasks` and `vmcl backup cancel`: the tasks that the console shows under Backups. */
-export function addBackupTasks(
-  backup: Command,
-  host: Host,
-  finish: (exitCode: number) => void,
-  { output }: Terminal,
-): void {
-  const print = (text: string): void => void output.write(`${text}\n`);
-  const tasksHere = async (): Promise<readonly BackupTask[]> => {
-    // Other backup commands do not need this, and should not wait for it.
-    const { readShown } = await import('../../../run-files/backupStatus.ts');
-    return (await readShown(host))?.tasks ?? [];
-  };
+export function addBackupTasks(backup: Command, context: HostContext): void {
+  const { host } = context;
+  const tasksHere = async (): Promise<readonly BackupTask[]> => (await readBackupStatus(host))?.tasks ?? [];
 
   backup
     .command('tasks')
     .description(
       'backups, copies, restores and verifications of this host: those in progress, and the last ones',
     )
-    .option('--json', 'for programs')
-    .action(async ({ json }: { json?: boolean }) => {
+    .option(...jsonOption)
+    .action(async (flags: JsonFlag) => {
       const tasks = await tasksHere();
-      if (json === true) print(JSON.stringify(tasks));
-      else print(tasks.length === 0 ? 'There are none.' : tasks.map(describe).join('\n'));
-      finish(exitCodes.done);
+      answer(context, flags, tasks, tasks.length === 0 ? 'There are none.' : tasks.map(describe));
     });
 
   backup
     .command('cancel <task>')
     .description('cancel a task of this host, given by its ID or the beginning of it: see "tasks"')
-    .option('--json', 'for programs')
-    .action(async (wanted: string, { json }: { json?: boolean }) => {
+    .option(...jsonOption)
+    .action(async (wanted: string, flags: JsonFlag) => {
       const { id } = theOne(await tasksHere(), wanted);
       await host.agent.cancelBackupTask(id);
       let task: BackupTask | undefined;
@@ -55,8 +43,7 @@ export function addBackupTasks(
         if (task?.endedAt !== undefined) break;
       }
       if (task?.endedAt === undefined) throw stillEnding(id);
-      print(json === true ? JSON.stringify(task) : describe(task));
-      finish(exitCodes.done);
+      answer(context, flags, task, describe(task));
     });
 }
 

@@ -4,13 +4,12 @@ import { disksFromPoints, pointOfFile } from '../../../../contract/backups/point
 import { MinimeError } from '../../../../contract/errors.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import type { VmRecord } from '../../../ports/hypervisor.ts';
-import { openRepository } from '../../targets/openRepository.ts';
+import { openRepository, type Storage } from '../../targets/openRepository.ts';
 import { signingKeys } from '../../targets/repository/key.ts';
 import type { PointPlace } from '../../targets/repository/points/manifest.ts';
 import { pointsOf } from '../../targets/repository/points/points.ts';
 import type { Repository } from '../../targets/repository/repository.ts';
 import { verify } from '../../targets/repository/verify.ts';
-import type { Platform } from '../../worker/platform.ts';
 import { isForeignDisk } from './served/diskName.ts';
 
 /** In MiB/s. Limited because the guest reads from the same storage. */
@@ -31,16 +30,16 @@ interface Options {
  * its UUID or name.
  */
 export async function finishRestore(
-  platform: Platform,
+  storage: Storage,
   { repository: place, vm: wanted }: { repository: string; vm: string },
   { signal, onProgress }: Options,
 ): Promise<BackupWorkResult<'finish-restore'>> {
-  const { host } = platform;
+  const { host } = storage;
   const record = (await host.hypervisor.vms()).find(({ uuid, name }) => uuid === wanted || name === wanted);
   if (record === undefined)
     throw new MinimeError({ kind: 'not-found', message: `There is no VM ${wanted} on this host.` });
   const { uuid: vm } = record;
-  const used = await pointsUsedBy(platform, record, place);
+  const used = await pointsUsedBy(storage, record, place);
   const part = 1 / (used.length + 1);
   await resumeAfterError(host, vm, signal);
   try {
@@ -53,7 +52,7 @@ export async function finishRestore(
   }
   const problems: string[] = [];
   for (const [index, { place: from, at, isForeign }] of used.entries()) {
-    const repository = await openRepository(platform, from);
+    const repository = await openRepository(storage, from);
     // Of all other points, a VM gets no damaged data: see `serveVm.ts`.
     if (repository.address === undefined && !isForeign) {
       const points = await pointsOf(repository, at.uuid, await signingKeys(host));
@@ -88,7 +87,7 @@ interface UsedPoint {
 
 /** The points that a VM reads from now, and those it read from when an earlier call was cut short. */
 async function pointsUsedBy(
-  platform: Platform,
+  storage: Storage,
   { uuid, name, spec }: VmRecord,
   place: string,
 ): Promise<UsedPoint[]> {
@@ -96,8 +95,8 @@ async function pointsUsedBy(
   // The same repository may have been named in two ways.
   const add = ({ id }: Repository, point: UsedPoint): void =>
     void used.set(`${id}/${point.at.uuid}/${point.at.name}`, point);
-  const cluster = await clusterHosts(platform.host);
-  const repository = await openRepository(platform, place);
+  const cluster = await clusterHosts(storage.host);
+  const repository = await openRepository(storage, place);
   for (const { user, point } of await repository.uses()) {
     const from = pointOfFile(join(point, 'any'));
     if (user.uuid === uuid && from !== undefined)
@@ -106,7 +105,7 @@ async function pointsUsedBy(
   const others = spec.disks.flatMap(({ below = [] }) => below).filter((image) => !isForeignDisk(image));
   for (const { from } of disksFromPoints(spec.disks)) {
     const at = { uuid: from.vm, name: from.point };
-    const other = await openRepository(platform, from.repository);
+    const other = await openRepository(storage, from.repository);
     await other.noteUse(at, { uuid, name, cluster });
     add(other, {
       place: from.repository,

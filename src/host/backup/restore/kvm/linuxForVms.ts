@@ -3,11 +3,12 @@ import { dirname, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
-import { giveTo, isDenied, mustReach, userOf } from '../../../linux/libvirt/qemuUser.ts';
+import { giveTo, isDenied, userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { qemuOwner } from '../../../linux/libvirt/state-files/stateFiles.ts';
 import type { VmSpec } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import type { ForVms } from './forVms.ts';
+import type { ForVms } from '../../images/images.ts';
+import { mustReach } from '../../sources/libvirt/mustReach.ts';
 import { isMissing, startSocket } from './served/socketUnit.ts';
 
 export const linuxForVms = (runner: Runner): ForVms => ({

@@ -12,22 +12,23 @@ import { disksOf } from '../../sources/libvirt/jobXml.ts';
 import { mustBeOff } from '../../sources/mustBeOff.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
-import { contentOf } from '../../targets/repository/points/points.ts';
+import { keepForRestore } from '../../targets/repository/prune.ts';
 import { explainError } from '../../targets/repository/trouble.ts';
 import { type DiskFile, fileExists, restoreConflict, restoreFiles } from '../diskFiles.ts';
 import { changeDefinition } from './definition.ts';
+import { contentOf } from './pointContent.ts';
 import { onPoint, useRestored } from './useRestored.ts';
 import { mustStartAgain, notStarted, whileOff } from './whileOff.ts';
 
 export interface RestoreOptions {
   /** Targets of the disks to restore. Default: all. */
-  disks?: readonly string[];
+  disks?: readonly string[] | undefined;
   format: DiskFormat;
   /**
    * Create disks that read from the restore point, so that the VM can start now. `Hypervisor.pull` copies the
    * data while it runs. Not possible when restoring disks alone.
    */
-  atOnce?: boolean;
+  instant?: boolean | undefined;
   onProgress: (progress: Progress) => void;
 }
 
@@ -37,6 +38,28 @@ const nvramFolder = `${libvirtPaths.nvram}/.`;
 export interface Restored {
   disks: { target: string; path: string; format: DiskFormat }[];
   vm?: { uuid: string; name: string };
+}
+
+/** What a point is restored to. `folder`: where its disks go. */
+export type RestoreTo =
+  | { kind: 'images'; folder: string }
+  | { kind: 'new-vm'; folder?: string | undefined; name: string }
+  | { kind: 'in-place'; folder?: string | undefined };
+
+/** Every restore, from the console or the command line. `preview`: a roll-back only says what it would do. */
+export async function restore(
+  host: Host,
+  source: Source,
+  to: RestoreTo,
+  { preview = false, ...options }: ReplacementOptions & { preview?: boolean },
+): Promise<Restored & Partial<Replacement>> {
+  if (!preview) await keepForRestore(source.point, host.clock.now());
+  if (to.kind === 'images') return await restoreDisks(source, to.folder, options);
+  if (to.kind === 'new-vm')
+    return await restoreAsNew(host, source, { into: to.folder, name: to.name }, options);
+  const { result, carryOut } = await planReplacement(host, source, to.folder, options);
+  if (!preview) await carryOut();
+  return result;
 }
 
 /** Restores disks of a point to a folder, and overwrites nothing there. */
@@ -53,13 +76,13 @@ export async function restoreDisks(source: Source, into: string, options: Restor
 export async function restoreAsNew(
   host: Host,
   source: Source,
-  { into: wanted, name }: { into?: string; name: string },
+  { into: wanted, name }: { into?: string | undefined; name: string },
   options: RestoreOptions,
 ): Promise<Restored & Required<Pick<Restored, 'vm'>>> {
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
     throw restoreConflict(`There is a VM ${name} already.`);
   const into = wanted ?? (await folderOfFirst(host, source));
-  const files = await onPoint(host, source, await newFiles(source, into, options, name), options.atOnce);
+  const files = await onPoint(host, source, await newFiles(source, into, options, name), options.instant);
   const content = await contentOf(source.point);
   const uuid = randomUUID();
   const nvramPath = await freePath(source, nvramFolder, `${name}_VARS`, 'fd');
@@ -113,7 +136,7 @@ export async function planReplacement(
     const path = await freePath(source, folder, `${vm.name}-${disk.target}`, format);
     wanted.push({ disk, format, path });
   }
-  const files = await onPoint(host, source, wanted, options.atOnce);
+  const files = await onPoint(host, source, wanted, options.instant);
   const partly = options.disks !== undefined;
   if (partly && present === undefined) throw gone(vm.name);
   const oldNvram = present?.spec.nvramPath;

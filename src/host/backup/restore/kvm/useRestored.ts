@@ -8,14 +8,14 @@ import type { PointUse } from '../../targets/repository/repository.ts';
 import { type DiskFile, restoreFiles } from '../diskFiles.ts';
 import { imageBelow, mustBeServed } from './served/imageBelow.ts';
 
-/** With `atOnce`, the disks get no data of their own, and read from the restore point. */
+/** With `instant`, the disks get no data of their own, and read from the restore point. */
 export async function onPoint(
   host: Host,
   source: Source,
   files: readonly DiskFile[],
-  atOnce = false,
+  instant = false,
 ): Promise<readonly DiskFile[]> {
-  if (!atOnce) return files;
+  if (!instant) return files;
   return await Promise.all(
     files.map(async (file) => ({ ...file, below: await imageBelow(host, source, file.disk) })),
   );

@@ -1,26 +1,33 @@
+import { join } from 'node:path';
 import { disksFromPoints } from '../../../../contract/backups/pointPlace.ts';
-import { MinimeError } from '../../../../contract/errors.ts';
-import { isOff } from '../../../../contract/vm/vm.ts';
-import type { Host } from '../../../host.ts';
-import type { VmRecord } from '../../../ports/hypervisor.ts';
+import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
+import type { Hypervisor, VmContent } from '../../../ports/hypervisor.ts';
+import type { BackupSource, PointFile } from '../source.ts';
 
-/** The VM of this host with this name or UUID. Rejects if there is none, or if it cannot be backed up now. */
-export async function vmToBackUp(host: Host, name: string): Promise<VmRecord> {
-  const vm = (await host.hypervisor.vms()).find((each) => each.name === name || each.uuid === name);
-  if (vm === undefined)
-    throw new MinimeError({ kind: 'not-found', message: `There is no VM ${name} on this host.` });
-  if (disksFromPoints(vm.spec.disks).length > 0) throw beingRestored(vm.name);
-  if (vm.state === 'running' || vm.state === 'paused' || isOff(vm.state)) return vm;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: `The VM ${vm.name} cannot be backed up in its present state (${vm.state}).`,
-    remedy: 'Try again when it runs or is off.',
-  });
-}
+/** The files of a definition of the kind `libvirt`. `devices`: what those are that it names by their place on the host. */
+export const libvirtFiles = { xml: 'domain.xml', nvram: 'nvram.fd', devices: 'devices.json', tpm: 'tpm' };
 
-const beingRestored = (name: string): MinimeError =>
-  new MinimeError({
-    kind: 'busy',
-    message: `${name} still runs from its restore point, so it is not backed up yet.`,
-    remedy: 'It is backed up once its disks are copied, which happens while it runs.',
-  });
+export const filesOf = ({ xml, nvram, tpm, devices }: VmContent): PointFile[] => [
+  { path: libvirtFiles.xml, bytes: Buffer.from(xml) },
+  ...(nvram === undefined ? [] : [{ path: libvirtFiles.nvram, bytes: nvram }]),
+  ...(devices === undefined
+    ? []
+    : [{ path: libvirtFiles.devices, bytes: Buffer.from(JSON.stringify(devices)) }]),
+  ...tpm.map(({ path, bytes }) => ({ path: join(libvirtFiles.tpm, path), bytes })),
+];
+
+/** The VMs that this host runs itself. Embedded hosts describe theirs in libvirt's XML too. */
+export const hypervisorVms = (hypervisor: Hypervisor): Omit<BackupSource, 'snapshot'> => ({
+  vms: async () =>
+    (await hypervisor.vms()).map(({ uuid, name, state, spec }) => ({
+      uuid,
+      name,
+      state,
+      isBeingRestored: disksFromPoints(spec.disks).length > 0,
+    })),
+  definition: async ({ uuid }) => {
+    const content = await hypervisor.content(uuid);
+    const { memory, vcpus } = parseDomain(content.xml);
+    return { kind: 'libvirt', memory, vcpus, files: filesOf(content) };
+  },
+});

@@ -5,7 +5,7 @@ import { backupJobOf } from '../../../linux/libvirt/backupJob.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { startingVms } from '../../../run-files/starting.ts';
+import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 
 const lookMs = 250;
 const useAnother = `mount a larger local disk at ${libvirtPaths.backupScratch} on this host`;
@@ -13,8 +13,6 @@ const useAnother = `mount a larger local disk at ${libvirtPaths.backupScratch} o
  * libvirt and the host are queried only every so many looks, since that costs more than checking free space.
  */
 const looksPerQuestion = 8;
-/** A repository on dead storage must not keep the job open, and with it the old blocks of the guest. */
-const stalledMs = 120_000;
 /**
  * How often libvirt is asked whether it has dropped a job. Counted, because a busy host takes seconds for that, and may
  * stand still meanwhile.
@@ -71,22 +69,6 @@ export async function watchGuest(guarded: Guarded, signal: AbortSignal): Promise
     }
     mustProgress(clock, guarded.lastProgress());
   }
-}
-
-/** `last`: when something was last read or written, by `clock.elapsed`. Throws `timeout` if that is too long ago. */
-export function mustProgress(clock: Clock, last: number): void {
-  if (clock.elapsed() - last > stalledMs) throw stalled();
-}
-
-/** Rejects with `busy` while this host starts the VMs of a failed host. */
-export async function mustNotDelayFailover(host: Host): Promise<void> {
-  const [vm] = await startingVms(host);
-  if (vm === undefined) return;
-  throw new MinimeError({
-    kind: 'busy',
-    message: `No backup runs now: this host is starting VMs of a failed host (${vm.name}).`,
-    remedy: 'Run it again after the failover.',
-  });
 }
 
 /**
@@ -154,11 +136,4 @@ const stopped = (state: string): MinimeError =>
     kind: 'conflict',
     message: `The VM stopped during its backup (it is ${state}), so there is no new restore point.`,
     remedy: 'Run the backup again.',
-  });
-
-const stalled = (): MinimeError =>
-  new MinimeError({
-    kind: 'timeout',
-    message: `The backup was ended: nothing could be read or written for ${stalledMs / 1000} s.`,
-    remedy: 'Check the storage of the repository and that of the VM.',
   });

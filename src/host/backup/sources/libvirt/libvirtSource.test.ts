@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { VmRecord } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
-import { libvirtDisks } from './libvirtSource.ts';
+import { libvirtSource } from './libvirtSource.ts';
 
 it('a backup does not touch a VM that is being migrated', async () => {
   const { host } = new FakeHost('/nowhere');
@@ -15,10 +14,10 @@ it('a backup does not touch a VM that is being migrated', async () => {
   };
   const never = () => Promise.reject(new Error('libvirt was asked'));
   const runner = { run: never, must: never } as unknown as Runner;
-  const vm = { uuid, name: 'web', state: 'running' } as VmRecord;
-  const options = { repositoryId: 'x', last: null, tracked: new Map(), freeze: true, reserve: 0 };
+  const vm = { uuid, name: 'web', state: 'running', isBeingRestored: false } as const;
+  const options = { repositoryId: 'x', last: null, tracked: new Map(), freeze: true };
   await expect(
-    libvirtDisks(host, runner).begin(vm, { ...options, scratchFolder: '/' }),
+    libvirtSource(host, runner, { folder: '/', reserve: 0 }).snapshot(vm, options),
   ).rejects.toMatchObject({
     info: { kind: 'busy', message: expect.stringContaining('it is being migrated') as string },
   });

@@ -1,13 +1,18 @@
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
+import { MiB } from '../../../../util/units.ts';
 import type { Host } from '../../../host.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
+import { userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { exclusivelyOr } from '../../exclusively.ts';
-import type { VmDisks } from '../source.ts';
+import type { BackupSource, DiskSnapshot } from '../source.ts';
+import { hypervisorVms } from './definition.ts';
 import { mustHaveRoom } from './guard.ts';
-import { beginJob } from './runningVm.ts';
+import { mustReach } from './mustReach.ts';
+import { beginJob, type Scratch } from './runningVm.ts';
 import { readStopped } from './stoppedVm.ts';
 
 /** Longer than it takes to give snapshots back to libvirt once a VM has arrived. */
@@ -17,24 +22,30 @@ const moveWaitS = 5;
  * Reads the disks of VMs on this Linux host, running or not. A job never begins while the VM is being migrated: each
  * would prevent the other.
  */
-export function libvirtDisks(host: Host, runner: Runner): VmDisks {
+export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scratch> = {}): BackupSource {
   const virsh = new Virsh(runner);
+  const { reserve = backupDefaults.reserve * MiB } = scratch;
   return {
-    begin: async ({ uuid, name, state }, options) => {
+    ...hypervisorVms(host.hypervisor),
+    snapshot: async ({ uuid, name, state }, options) => {
       if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name });
-      const scratchFolder = options.scratchFolder ?? (await scratchDisk(host));
-      await mustHaveRoom(scratchFolder ?? libvirtPaths.state, options.reserve);
-      const chosen = scratchFolder === undefined ? {} : { scratchFolder };
-      const begin = async (): ReturnType<typeof beginJob> => {
-        if (scratchFolder !== undefined) {
-          const { mustReach, userOf } = await import('../../../linux/libvirt/qemuUser.ts');
-          const user = await userOf(runner, await virsh.run(['dumpxml', uuid, '--inactive']));
-          await mustReach(runner, user, scratchFolder);
-        }
-        return await beginJob({ host, virsh }, uuid, { ...options, ...chosen });
+      const folder = scratch.folder ?? (await scratchDisk(host));
+      await mustHaveRoom(folder ?? libvirtPaths.state, reserve);
+      const begin = async (): Promise<DiskSnapshot> => {
+        if (folder !== undefined)
+          await mustReach(
+            runner,
+            await userOf(runner, await virsh.run(['dumpxml', uuid, '--inactive'])),
+            folder,
+          );
+        return await beginJob({ host, virsh, scratch: { folder, reserve } }, uuid, options);
       };
-      const waiting = { waitS: moveWaitS, occupied: leaving(name) };
-      return await exclusivelyOr(host, `snapshots-${uuid}`, waiting, begin);
+      return await exclusivelyOr(
+        host,
+        `snapshots-${uuid}`,
+        { waitS: moveWaitS, occupied: leaving(name) },
+        begin,
+      );
     },
   };
 }

@@ -8,7 +8,7 @@ import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
 import { NbdClient } from '../../images/nbd/client.ts';
-import type { Job, JobOptions } from '../source.ts';
+import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { newCheckpoint, tidyCheckpoints } from './checkpoints.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
@@ -21,10 +21,20 @@ import {
   type VmDisk,
   withSameImage,
 } from './jobXml.ts';
+import { nbdView } from './nbdView.ts';
 import { removeScratchFiles, scratchName, socketName } from './scratchFiles.ts';
 import { whileFrozen } from './whileFrozen.ts';
 
+/** Where QEMU keeps what the guest overwrites during the backup. */
+export interface Scratch {
+  /** Default: the one that an admin has mounted for it, or else the one that libvirt created for this run of the VM. */
+  folder: string | undefined;
+  /** Bytes that must stay free there. */
+  reserve: number;
+}
+
 interface JobDeps {
+  scratch: Scratch;
   host: Host;
   virsh: Virsh;
 }
@@ -34,10 +44,11 @@ interface JobDeps {
  * has changed since a checkpoint. The caller ensures that there is only one job at a time. Rejects with
  * `busy` if another program is backing up the VM.
  */
-export async function beginJob(deps: JobDeps, uuid: string, options: JobOptions): Promise<Job> {
+export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOptions): Promise<DiskSnapshot> {
   const { host, virsh } = deps;
   const { clock } = host;
-  const { repositoryId, last, reserve } = options;
+  const { repositoryId, last } = options;
+  const { reserve } = deps.scratch;
   // A job is left over if a run was killed together with the process that would have ended it.
   await endBackupJob(virsh, clock, uuid);
   const definition = await virsh.run(['dumpxml', uuid]);
@@ -48,7 +59,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: JobOptions)
   const trackedBefore = withSameImage(disks, options.tracked);
   const before = last === null ? undefined : { name: last, disks: trackedBefore };
   const [{ mark, socket, scratchFolder, scratch }] = await Promise.all([
-    filesFor(virsh, { uuid, definition }, options.scratchFolder),
+    filesFor(virsh, { uuid, definition }, deps.scratch.folder),
     tidyCheckpoints(virsh, uuid, repositoryId, before),
   ]);
   const wanted = trackedBefore.length === 0 ? undefined : before;
@@ -94,13 +105,16 @@ export async function beginJob(deps: JobDeps, uuid: string, options: JobOptions)
           .map(({ target, image }) => [target, image]),
       ),
       consistent: frozen,
-      open: (target, what) =>
-        NbdClient.open({
-          socket,
-          name: target,
-          what: `the disk ${target}`,
-          context: what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`,
-        }),
+      open: async (target, what) =>
+        nbdView(
+          await NbdClient.open({
+            socket,
+            name: target,
+            what: `the disk ${target}`,
+            context: what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`,
+          }),
+          what,
+        ),
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),
       explain: (error) => explainLoss({ virsh, clock }, uuid, error),
@@ -117,7 +131,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: JobOptions)
 const isRefusal = (error: unknown): error is MinimeError =>
   error instanceof MinimeError && error.kind === 'tool-failed';
 
-type Begun = Pick<Job, 'incremental' | 'doubt' | 'checkpoint'>;
+type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'>;
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose

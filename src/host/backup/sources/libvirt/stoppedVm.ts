@@ -5,10 +5,11 @@ import type { Host } from '../../../host.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';
+import { mustProgress } from '../guards.ts';
 import { mustBeOff } from '../mustBeOff.ts';
-import type { Job } from '../source.ts';
-import { mustProgress } from './guard.ts';
+import type { DiskSnapshot } from '../source.ts';
 import { disksOf } from './jobXml.ts';
+import { nbdView } from './nbdView.ts';
 
 const lookMs = 5000;
 const endMs = 10_000;
@@ -27,7 +28,7 @@ interface Deps {
 export async function readStopped(
   { host, runner, virsh }: Deps,
   { uuid, name }: { uuid: string; name: string },
-): Promise<Job> {
+): Promise<DiskSnapshot> {
   const disks = disksOf(await virsh.run(['dumpxml', uuid, '--inactive']));
   for (const { target, path, device } of disks) if (path === '' && device === '') throw noFile(target);
   const files = disks.flatMap(({ path }) => (path === '' ? [] : [path]));
@@ -60,7 +61,7 @@ export async function readStopped(
       const what = `the disk ${target}`;
       const served = await serve(runner, graph, ['--read-only'], { what, context: 'base:allocation' });
       open.push(served);
-      return served.client;
+      return nbdView(served.client, 'all');
     },
     // A backup cannot harm a VM that is off, but one that hangs would delay those of all others.
     watch: async (lastProgress, signal) => {

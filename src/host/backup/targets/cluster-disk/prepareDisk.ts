@@ -1,7 +1,8 @@
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { HostDisks } from '../../../../contract/host-api/blockDevice.ts';
 import { deviceNamed } from '../../../../provision/blockDevices.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
 import { BACKUP_DISK_LABEL, sharedDisks } from './sharedDisks.ts';
 
 /** A host of the cluster. All of them must see the disk. */
@@ -11,13 +12,6 @@ export interface DiskHost {
   disks(reread?: string): Promise<HostDisks>;
 }
 
-/** The host that formats a disk. */
-export interface FormattingHost extends DiskHost {
-  /** Runs a program as root, for at most `timeoutMs`. Resolves whatever the exit code. */
-  exec(argv: readonly string[], options: { timeoutMs: number }): Promise<{ code: number; stderr: string }>;
-}
-
-const formatMs = 120_000;
 /** How many times, one second apart, a host is asked whether it sees what another host wrote. */
 const sightTries = 10;
 
@@ -29,39 +23,19 @@ export const findDisks = async (hosts: readonly DiskHost[]): Promise<SharedDisk[
  * with the UUID of its file system. Rejects with `conflict` if the disk is no longer free.
  */
 export async function prepareDisk(
-  [first, ...others]: readonly [FormattingHost, ...DiskHost[]],
+  host: Host,
+  hosts: readonly DiskHost[],
   wanted: { device: string; uuid: string },
-  pause: (ms: number) => Promise<unknown>,
 ): Promise<string> {
   const { device } = wanted;
-  const hosts = [first, ...others];
   const disk = (await findDisks(hosts)).find((each) => each.device === device);
   if (disk === undefined) throw notFree(device);
-  if (disk.uuid === undefined) await format(first, wanted);
+  if (disk.uuid === undefined)
+    await host.machine.formatXfs(device, { label: BACKUP_DISK_LABEL, uuid: wanted.uuid });
   const uuid = disk.uuid ?? wanted.uuid;
-  const seen = { device, uuid, by: first.name };
-  await Promise.all(hosts.map((host) => mustSee(host, seen, pause)));
+  const seen = { device, uuid, by: await nodeNameOf(host) };
+  await Promise.all(hosts.map((each) => mustSee(each, seen, (ms) => host.clock.sleep(ms))));
   return uuid;
-}
-
-/**
- * Without --force, mkfs.xfs refuses a disk that holds anything. Discarding all blocks of a large LUN can take
- * minutes and has no benefit here.
- */
-async function format(
-  host: FormattingHost,
-  { device, uuid }: { device: string; uuid: string },
-): Promise<void> {
-  const options = ['-q', '-K', '-L', BACKUP_DISK_LABEL, '-m', `reflink=1,uuid=${uuid}`];
-  const { code, stderr } = await host.exec(['mkfs.xfs', ...options, device], { timeoutMs: formatMs });
-  if (code === 0) return;
-  throw new MinimeError({
-    kind: 'storage',
-    host: host.name,
-    message: `${device} could not be formatted on ${host.name}.`,
-    cause: stderr.trim().split('\n').at(-1) ?? '',
-    remedy: 'Fix the cause, then try again. If mkfs.xfs is missing, install xfsprogs on all hosts.',
-  });
 }
 
 async function mustSee(
@@ -99,3 +73,12 @@ export const notFree = (device: string): MinimeError =>
     cause: 'It must be a whole disk that is empty on all hosts and used by none, nor by their VMs.',
     remedy: 'Choose another disk. Nothing was changed.',
   });
+
+export async function listDisks(host: Host, reread: string | undefined): Promise<HostDisks> {
+  const [devices, vms] = await Promise.all([host.machine.blockDevices(reread), host.hypervisor.vms()]);
+  const sources = vms.flatMap(({ spec }) => spec.disks.flatMap(({ source }) => source ?? []));
+  const vmDisks = sources.flatMap((source) =>
+    source.kind === 'file' || source.kind === 'block' ? source.path : [],
+  );
+  return { devices, vmDisks };
+}

@@ -1,4 +1,4 @@
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import type { BlockDevice, HostDisks } from '../../../../contract/host-api/blockDevice.ts';
 import { hostPaths } from '../../../../contract/hostPaths.ts';
 import { deviceNamed } from '../../../../provision/blockDevices.ts';

@@ -94,7 +94,13 @@ describe('a repository on another machine', () => {
     const { host } = new FakeHost(folder);
     const never = () => Promise.reject(new Error('a VM was touched'));
     const reach = (where: MachinePlace) => program.open(where.folder);
-    platform = { host, images, reach, disks: { begin: never }, boots: { run: never } };
+    platform = {
+      host,
+      images,
+      reach,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    };
     site.keys = await signingKeys(host);
   });
   const placeOfSite = (): string => `ssh://backup@nas${site.folder}`;

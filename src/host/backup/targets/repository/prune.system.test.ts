@@ -123,7 +123,12 @@ it('a restore point stays for a week after someone began to restore from it', as
   try {
     const fake = new FakeHost(folder);
     const never = () => Promise.reject(new Error('a VM was touched'));
-    const platform = { host: fake.host, images, disks: { begin: never }, boots: { run: never } };
+    const platform = {
+      host: fake.host,
+      images,
+      source: { vms: never, definition: never, snapshot: never },
+      boots: { run: never },
+    };
     const site = await SampleRepository.create(join(folder, 'repository'));
     site.keys = await signingKeys(fake.host);
     const made: Point[] = [];

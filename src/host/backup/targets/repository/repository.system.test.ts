@@ -17,10 +17,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../ports/clock.ts';
+import { contentOf } from '../../restore/kvm/pointContent.ts';
+import { filesOf } from '../../sources/libvirt/definition.ts';
 import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
 import { readme } from './folder/readme.ts';
-import { contentOf, type Point } from './points/points.ts';
+import type { Point } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
 import { prune } from './prune.ts';
 import { verify } from './verify.ts';
@@ -123,7 +125,10 @@ describe.each([
     await site.backUp();
     const writer = await PointWriter.begin(site.place, { full: false, signal });
     const facts = { vm: { uuid, name: 'web' }, host: 'n1', consistency: 'crash', checkpoint: null } as const;
-    const { folder } = await writer.publish({ ...facts, at: site.at + 1000, disks: [] }, site.content);
+    const { folder } = await writer.publish(
+      { ...facts, at: site.at + 1000, disks: [] },
+      filesOf(site.content),
+    );
     expect((await readdir(folder)).sort()).toEqual(['domain.xml', 'manifest.hmac', 'manifest.json']);
   });
 
@@ -131,7 +136,10 @@ describe.each([
     const devices = [{ kind: 'pci' as const, at: '0000:03:00.0', type: 'GPU 10de:1eb8' }];
     const writer = await PointWriter.begin(site.place, { full: false, signal });
     const facts = { vm: { uuid, name: 'web' }, host: 'n1', consistency: 'crash', checkpoint: null } as const;
-    const point = await writer.publish({ ...facts, at: site.at, disks: [] }, { ...site.content, devices });
+    const point = await writer.publish(
+      { ...facts, at: site.at, disks: [] },
+      filesOf({ ...site.content, devices }),
+    );
     expect(await contentOf(point)).toMatchObject({ ...site.content, devices });
   });
 

@@ -6,7 +6,7 @@ import { readPicture } from './picture.ts';
 import { servePictures } from './pictureServer.ts';
 import { readExactly } from './readExactly.ts';
 import { logIn, welcome } from './rfbLogin.ts';
-import { vncServerOf } from './vncServer.ts';
+import { vncServerOf } from './showScreen.ts';
 
 const domain = (devices: string) => `<domain type='kvm' id='3'><devices>${devices}</devices></domain>`;
 

@@ -6,13 +6,12 @@ import type { Readable } from 'node:stream';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import { SCREEN_PREAMBLE } from '../../../../contract/vm/vmScreen.ts';
-import { attribute, child, parseXml, text } from '../../../../util/xml.ts';
+import { attribute, child, children, parseXml, text } from '../../../../util/xml.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { Virsh } from '../virsh.ts';
 import { type PicturedVm, servePictures } from './pictureServer.ts';
 import { logIn, welcome } from './rfbLogin.ts';
-import { type VncServer, vncServerOf } from './vncServer.ts';
 
 const connectMs = 5000;
 
@@ -121,4 +120,29 @@ function withoutScreen(name: string, thrown: unknown): unknown {
     remedy:
       "Add <graphics type='vnc'/> and <video/> to its devices (virsh edit), then shut it down and start it. Or use its serial console.",
   });
+}
+
+interface VncServer {
+  at: { path: string } | { host: string; port: number };
+  password?: string;
+}
+
+/** The local address of a server that listens on all addresses. */
+const here: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };
+
+/**
+ * The VNC server of a running VM, from its live XML with secrets. Undefined if there is none to connect to.
+ */
+export function vncServerOf(xml: string): VncServer | undefined {
+  const devices = child(parseXml(xml, 'domain'), 'devices');
+  const graphics = children(devices, 'graphics').find((one) => attribute(one, 'type') === 'vnc');
+  const password = attribute(graphics, 'passwd');
+  const secret = password === '' ? {} : { password };
+  const listen = child(graphics, 'listen');
+  const path = attribute(graphics, 'socket') || attribute(listen, 'socket');
+  if (path !== '') return { at: { path }, ...secret };
+  const port = Number(attribute(graphics, 'port'));
+  if (!(port > 0) || attribute(listen, 'type') === 'none') return undefined;
+  const address = attribute(listen, 'address') || attribute(graphics, 'listen');
+  return { at: { host: here[address] ?? address, port }, ...secret };
 }

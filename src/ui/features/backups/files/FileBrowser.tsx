@@ -1,15 +1,26 @@
-import { Button, ModalBody, ModalFooter } from '@patternfly/react-core';
+import {
+  Breadcrumb,
+  BreadcrumbItem,
+  Bullseye,
+  Button,
+  ModalBody,
+  ModalFooter,
+  Spinner,
+} from '@patternfly/react-core';
+import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
+import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Nothing } from '../../../components/layout/Nothing.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { isEnded } from '../../operations/progress.ts';
 import { texts } from '../texts/index.ts';
 import { DownloadState } from './DownloadState.tsx';
-import { FolderPath } from './FolderPath.tsx';
-import { FolderView } from './FolderView.tsx';
-import { VolumesTable } from './VolumesTable.tsx';
+import { FolderTable } from './FolderTable.tsx';
+import { shownName, volumeWord } from './fileWords.ts';
+import { useListing } from './usePointFiles.ts';
 
 const words = texts.files;
 
@@ -89,5 +100,120 @@ export function FileBrowser({ id, volumes, again, close }: FileBrowserProps) {
         </div>
       </ModalFooter>
     </>
+  );
+}
+
+interface FolderPathProps {
+  volumes: readonly Volume[];
+  place: FilePlace;
+  isDisabled: boolean;
+  /** Null leads to the list of file systems. */
+  go: (place: FilePlace | null) => void;
+}
+
+/** The path of a folder; each part links to its folder. */
+function FolderPath({ volumes, place: { volume, folders }, isDisabled, go }: FolderPathProps) {
+  const found = volumes.find(({ name }) => name === volume);
+  const steps: { word: string; to: FilePlace | null }[] = [
+    { word: words.volumes, to: null },
+    { word: volumeWord(found ?? { name: volume, label: '' }), to: { volume, folders: [] } },
+    ...folders.map((name, depth) => ({
+      word: shownName(name),
+      to: { volume, folders: folders.slice(0, depth + 1) },
+    })),
+  ];
+  return (
+    <Breadcrumb aria-label={words.folder}>
+      {steps.map(({ word, to }, index) => (
+        <BreadcrumbItem
+          // A folder may contain another one with the same name.
+          key={`${index} ${word}`}
+          isActive={index === steps.length - 1}
+          render={({ className, ariaCurrent }) =>
+            index === steps.length - 1 || isDisabled ? (
+              <span className={className} aria-current={ariaCurrent}>
+                {word}
+              </span>
+            ) : (
+              <button type="button" className={className} onClick={() => go(to)}>
+                {word}
+              </button>
+            )
+          }
+        />
+      ))}
+    </Breadcrumb>
+  );
+}
+
+interface FolderViewProps {
+  id: string;
+  place: FilePlace;
+  chosen: ReadonlySet<string>;
+  isDisabled: boolean;
+  choose: (names: ReadonlySet<string>) => void;
+  open: (name: string) => void;
+  /** Opens the restore point again. */
+  again: () => void;
+}
+
+/** The contents of a folder. */
+function FolderView({ id, place, again, ...rest }: FolderViewProps) {
+  const { value, error } = useListing(id, place);
+  if (error !== null) return <ErrorNotice error={error} retry={{ label: words.openAgain, run: again }} />;
+  if (value === null) {
+    return (
+      <Bullseye>
+        <Spinner size="lg" aria-label={words.reading} />
+      </Bullseye>
+    );
+  }
+  if (value.entries.length === 0) return <p className="mm-dim">{words.empty}</p>;
+  return <FolderTable {...value} {...rest} />;
+}
+
+const columns = words.volumeColumns;
+
+interface VolumesTableProps {
+  volumes: readonly Volume[];
+  open: (name: string) => void;
+}
+
+/** The file systems in a restore point: partitions, LVM volumes and whatever else the guest has. */
+function VolumesTable({ volumes, open }: VolumesTableProps) {
+  if (volumes.length === 0) {
+    return <Nothing title={words.noVolumes}>{words.noVolumesHint}</Nothing>;
+  }
+  return (
+    <Table aria-label={words.volumes} variant="compact">
+      <Thead>
+        <Tr>
+          <Th>{columns.name}</Th>
+          <Th>{columns.label}</Th>
+          <Th>{columns.type}</Th>
+          <Th className="mm-figure">{columns.size}</Th>
+        </Tr>
+      </Thead>
+      <Tbody>
+        {volumes.map(({ name, label, type, size, canOpen }) => (
+          <Tr key={name}>
+            <Td dataLabel={columns.name}>
+              {canOpen ? (
+                <Button variant="link" isInline onClick={() => open(name)}>
+                  {shownName(name)}
+                </Button>
+              ) : (
+                shownName(name)
+              )}
+            </Td>
+            <Td dataLabel={columns.label}>{shownName(label)}</Td>
+            <Td dataLabel={columns.type}>{canOpen ? type : words.encrypted}</Td>
+            <Td dataLabel={columns.size} className="mm-figure">
+              {size === undefined ? '' : formatBytes(size)}
+            </Td>
+          </Tr>
+        ))}
+      </Tbody>
+    </Table>
   );
 }

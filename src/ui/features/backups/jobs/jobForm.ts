@@ -1,12 +1,11 @@
 import { type BackupJob, backupJobSchema, type ChosenVms } from '../../../../contract/backups/backup.ts';
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.jobProblems;
 
 /** A job as entered in the form. */
-export interface JobForm {
-  name: string;
-  repository: string;
+export interface JobForm extends Omit<BackupJob, 'from' | 'vms' | 'schedule'> {
   /** Repository whose restore points are copied. Empty if the job backs up VMs. */
   from: string;
   choice: ChosenVms['kind'];
@@ -21,9 +20,6 @@ export interface JobForm {
   days: number[];
   /** No backup starts after this time of day. Empty for no limit. */
   until: string;
-  retention: BackupJob['retention'];
-  limit: number;
-  verify: BackupJob['verify'];
 }
 
 export const allDays = [1, 2, 3, 4, 5, 6, 7];
@@ -32,8 +28,8 @@ const minutesADay = 24 * 60;
 export const newJob = (repository: string): JobForm => ({
   ...{ name: texts.job.nameOfFirst, repository, from: '', choice: 'all', except: [], only: [], pattern: '' },
   ...{ perDay: 1, firstAt: '02:00', times: ['02:00'], days: allDays, until: '' },
-  retention: { last: 3, days: 7, weeks: 4, months: 6, years: 0 },
-  limit: 100,
+  retention: backupDefaults.retention,
+  limit: backupDefaults.limit,
   verify: 'blocks',
 });
 
@@ -69,7 +65,7 @@ export type JobProblems = Partial<
 
 /** The job described by the form, or what is wrong with which field. */
 export function readJob(form: JobForm, taken: readonly string[]): { value: BackupJob } | JobFault {
-  const { name, repository, from, retention, limit, verify, perDay, firstAt, times, days, until } = form;
+  const { repository, from, perDay, firstAt, times, days, until } = form;
   if (from === repository) return { problems: { repository: words.sameRepository } };
   if (perDay !== null && !isTime(firstAt)) return { problems: { firstAt: words.firstAt } };
   if (until.trim() !== '' && !isTime(until)) return { problems: { until: words.until } };
@@ -77,10 +73,8 @@ export function readJob(form: JobForm, taken: readonly string[]): { value: Backu
     ...{ days, times: perDay === null ? times : timesOf(perDay, firstAt.trim()) },
     ...(until.trim() === '' ? {} : { until: timesOf(1, until.trim())[0] }),
   };
-  const read = backupJobSchema.safeParse({
-    ...(from === '' ? {} : { from }),
-    ...{ name, repository, vms: vmsOf(form), schedule, retention, limit, verify },
-  });
+  // The schema drops the fields that only the form has.
+  const read = backupJobSchema.safeParse({ ...form, from: from || undefined, vms: vmsOf(form), schedule });
   if (read.success) {
     return taken.includes(read.data.name) ? { problems: { name: words.nameTaken } } : { value: read.data };
   }

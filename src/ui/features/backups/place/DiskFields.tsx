@@ -1,13 +1,14 @@
 import { Alert, FormGroup, Radio, Spinner } from '@patternfly/react-core';
-import { useId } from 'react';
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import { useCallback, useEffect, useId, useState } from 'react';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
+import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { confirmationOf, type PlaceForm, type PlaceProblems } from './placeForm.ts';
-import { useDisks } from './useDisks.ts';
 
 const words = texts.disk;
 
@@ -72,3 +73,36 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
 }
 
 const shortName = ({ device }: SharedDisk): string => device.split('/').at(-1) ?? device;
+
+/** Disks that all hosts see and that can hold backups. Null while the hosts are looking for them. */
+function useDisks(clusterId: string): {
+  disks: readonly SharedDisk[] | null;
+  error: ErrorInfo | null;
+  again: () => void;
+} {
+  const call = useCall();
+  const [disks, setDisks] = useState<readonly SharedDisk[] | null>(null);
+  const [error, setError] = useState<ErrorInfo | null>(null);
+  const [tries, setTries] = useState(0);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each try looks anew.
+  useEffect(() => {
+    let isCurrent = true;
+    call('backups.disks', { clusterId }).then(
+      (found) => {
+        if (isCurrent) setDisks(found.disks);
+      },
+      (thrown: unknown) => {
+        if (isCurrent) setError(toErrorInfo(thrown));
+      },
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [call, clusterId, tries]);
+  const again = useCallback(() => {
+    setDisks(null);
+    setError(null);
+    setTries((before) => before + 1);
+  }, []);
+  return { disks, error, again };
+}

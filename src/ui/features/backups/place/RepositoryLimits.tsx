@@ -1,6 +1,6 @@
 import { Button, FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
-import { defaultAtOnce } from '../../../../contract/backups/backup.ts';
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { texts } from '../texts/index.ts';
@@ -34,7 +34,7 @@ function LimitsDialog({ clusterId, backups: now, repository: { name }, close }: 
   const [backups] = useState(now);
   const set = useSettings(clusterId, backups);
   const before = backups.settings.repositories.find((each) => each.name === name);
-  const [atOnce, setAtOnce] = useState(before?.atOnce ?? defaultAtOnce);
+  const [atOnce, setAtOnce] = useState(before?.atOnce ?? backupDefaults.maxConcurrent);
   const [limit, setLimit] = useState(before?.limit ?? 0);
   return (
     <FormDialog

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import { diskNameFor, type PlaceForm, readPlace } from './placeForm.ts';
 
 const form: PlaceForm = {

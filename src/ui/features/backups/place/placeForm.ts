@@ -1,5 +1,5 @@
 import { folderSchema } from '../../../../contract/backups/backup.ts';
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import type { HostAddress } from '../../../../contract/console-api/inventory.ts';
 import { type AddressFields, type AddressProblems, readAddress } from '../../host-connection/addressForm.ts';
 import { texts } from '../texts/index.ts';

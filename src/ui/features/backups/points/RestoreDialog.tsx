@@ -1,6 +1,13 @@
-import { Checkbox, FormGroup, Radio } from '@patternfly/react-core';
-import { useId, useState } from 'react';
-import type { PointView, RestoreStart, RestoreTarget } from '../../../../contract/backups/backupWork.ts';
+import { Checkbox, FormGroup, FormSelect, FormSelectOption, Radio } from '@patternfly/react-core';
+import { useEffect, useId, useState } from 'react';
+import {
+  type DiskFormat,
+  diskFormats,
+  type PointView,
+  type RestoreStart,
+  type RestoreTarget,
+} from '../../../../contract/backups/backupWork.ts';
+import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -9,7 +16,6 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
-import { FormatSelect } from './FormatSelect.tsx';
 import { PointDoubts } from './PointDoubts.tsx';
 import {
   hasDiskChoice,
@@ -19,7 +25,6 @@ import {
   readRestore,
 } from './restoreForm.ts';
 import { StartChoice } from './StartChoice.tsx';
-import { useBestHost } from './useBestHost.ts';
 
 const words = texts.restore;
 
@@ -194,4 +199,54 @@ export function RestoreDialog(props: RestoreDialogProps) {
       )}
     </FormDialog>
   );
+}
+
+interface FormatSelectProps {
+  value: DiskFormat;
+  /** Embedded hosts have no QEMU, which writes the other formats. */
+  onlyRaw: boolean;
+  onChange: (format: DiskFormat) => void;
+}
+
+/** The format of disk images. */
+function FormatSelect({ value, onlyRaw, onChange }: FormatSelectProps) {
+  const id = useId();
+  const offered = diskFormats.filter((format) => !onlyRaw || format === 'raw');
+  return (
+    <FormGroup label={words.format} fieldId={id}>
+      <FormSelect id={id} value={value} onChange={(_event, format) => onChange(format as DiskFormat)}>
+        {offered.map((format) => (
+          <FormSelectOption key={format} value={format} label={words.formats[format]} />
+        ))}
+      </FormSelect>
+      {onlyRaw ? <p className="mm-dim">{words.onlyRaw}</p> : null}
+    </FormGroup>
+  );
+}
+
+/** The host on which a restored VM should run. Null while that is not known, or if no host has room for it. */
+function useBestHost(
+  { clusterId, vm, isNew, repository }: Omit<CallInput<'backups.restoreHost'>, 'needs'>,
+  needs: PointView['needs'],
+): string | null {
+  const call = useCall();
+  const [best, setBest] = useState<string | null>(null);
+  const { uuid, name } = vm;
+  const { memory, vcpus } = needs ?? {};
+  useEffect(() => {
+    if (memory === undefined || vcpus === undefined) return;
+    let isCurrent = true;
+    const asked = { clusterId, vm: { uuid, name }, isNew, needs: { memory, vcpus }, repository };
+    call('backups.restoreHost', asked).then(
+      ({ host }) => {
+        if (isCurrent) setBest(host);
+      },
+      // The admin chooses the host then.
+      () => undefined,
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [call, clusterId, uuid, name, isNew, memory, vcpus, repository]);
+  return best;
 }

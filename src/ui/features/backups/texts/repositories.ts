@@ -1,4 +1,4 @@
-import type { SharedDisk } from '../../../../contract/console-api/calls/backupCalls.ts';
+import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import { count } from '../../../../util/words.ts';
 
 export type PlaceKind = 'folder' | 'disk' | 'machine';

@@ -14,8 +14,8 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { BackupRow, TaskRow } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { backupWord, copiedWord, reasonOf } from '../backupWords.ts';
+import { barsPath } from '../bars.ts';
 import { texts } from '../texts/index.ts';
-import { SizeTrend } from './SizeTrend.tsx';
 import { timesUsual } from './trend.ts';
 
 const words = texts.vms;
@@ -137,5 +137,23 @@ function CopyLine({ cluster, copy, known }: CopyLineProps) {
       </a>
       {reason === undefined || reason === known ? null : <div className="mm-because">{reason}</div>}
     </div>
+  );
+}
+
+/** What the latest backups of a VM stored, as small bars. `sizes`: oldest first. */
+function SizeTrend({ sizes }: { sizes: readonly number[] }) {
+  const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
+  if (sizes.length < 2 || most === 0) return null;
+  return (
+    <svg
+      className={timesUsual(sizes) === undefined ? 'mm-trend' : 'mm-trend mm-trend-unusual'}
+      viewBox={`0 0 ${sizes.length} 1`}
+      preserveAspectRatio="none"
+      role="img"
+      aria-label={words.trend(sizes.length, formatBytes(least), formatBytes(most))}
+    >
+      <title>{words.trend(sizes.length, formatBytes(least), formatBytes(most))}</title>
+      <path d={barsPath(sizes.map((size) => Math.max(0.05, size / most)))} />
+    </svg>
   );
 }

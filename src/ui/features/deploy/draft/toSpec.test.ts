@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
-import { deploymentSpecSchema } from '../../../../contract/deployment/deployment.ts';
+import { deploymentSpecSchema, type FenceAgent } from '../../../../contract/deployment/deployment.ts';
 import { sharedFolders, threeFacts } from '../../../testing/fixtures/facts.ts';
 import { withDefaults } from '../defaults/withDefaults.ts';
 import { type DeployDraft, emptyDraft } from './draft.ts';
-import { fieldNames, firstIncomplete, toSpec } from './toSpec.ts';
+import { fieldNames, type InputStep, inputSteps, type Problems, toSpec } from './toSpec.ts';
 
 const hostIds = ['kvm1', 'kvm2', 'kvm3'];
 const draft = withDefaults(
@@ -121,3 +120,8 @@ describe('the specification from the wizard’s fields', () => {
     expect(firstIncomplete(toSpec(draft, null).problems)).toBeNull();
   });
 });
+
+/** The first step with a problem. Null if the specification is complete. */
+function firstIncomplete(problems: Problems): InputStep | null {
+  return inputSteps.find((step) => Object.keys(problems[step]).length > 0) ?? null;
+}

@@ -1,5 +1,8 @@
-import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
-import { type DeploymentSpec, deploymentSpecSchema } from '../../../../contract/deployment/deployment.ts';
+import {
+  type DeploymentSpec,
+  deploymentSpecSchema,
+  type FenceAgent,
+} from '../../../../contract/deployment/deployment.ts';
 import { texts } from '../texts/index.ts';
 import { chosenCables, type DeployDraft } from './draft.ts';
 
@@ -40,11 +43,6 @@ export function toSpec(draft: DeployDraft, agent: FenceAgent | null): SpecResult
   addOwnProblems(draft, agent, problems);
   const clean = inputSteps.every((step) => Object.keys(problems[step]).length === 0);
   return parsed.success && clean ? { spec: parsed.data, problems } : { spec: null, problems };
-}
-
-/** The first step with a problem. Null if the specification is complete. */
-export function firstIncomplete(problems: Problems): InputStep | null {
-  return inputSteps.find((step) => Object.keys(problems[step]).length > 0) ?? null;
 }
 
 const number = (text: string) => (/^\d+$/.test(text.trim()) ? Number(text) : Number.NaN);

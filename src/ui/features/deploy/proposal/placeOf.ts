@@ -1,24 +1,31 @@
 import type { Finding } from '../../../../contract/finding.ts';
+import { isOfFamily } from '../../../../contract/findingIds.ts';
 import type { InputStep } from '../draft/toSpec.ts';
 import type { LineId } from './lines.ts';
+
+const aboutLinks = [
+  'heartbeat',
+  'serial',
+  'dispatch',
+  'port-in-use',
+  'address',
+  'addresses',
+  'uneven',
+  'duplicate-address',
+  'one-link',
+  'single-link',
+  'unencrypted',
+] as const;
 
 /** The line that a finding of the check concerns. Findings about a host itself belong to `hosts`. */
 export function lineOfFinding({ id, subject }: Finding, poisonPillDisks: readonly string[]): LineId {
   if (id === 'duplicate-name') return 'name';
-  if (
-    /^(heartbeat|serial|dispatch|port-in-use|address|uneven|duplicate-address|one-link|single-link|unencrypted)/.test(
-      id,
-    )
-  ) {
-    return 'links';
-  }
-  if (/^(shared-folder|storage-)/.test(id)) return 'folder';
-  if (/^(fence|poison-pill|watchdog-needs)/.test(id)) return 'fencing';
-  if (id.includes('watchdog')) return 'watchdog';
-  if (/^(device|image|no-quorum)/.test(id)) {
-    return subject !== undefined && poisonPillDisks.includes(subject) ? 'fencing' : 'quorumDisks';
-  }
-  return 'hosts';
+  if (isOfFamily(id, ...aboutLinks)) return 'links';
+  if (isOfFamily(id, 'shared-folder', 'storage')) return 'folder';
+  if (isOfFamily(id, 'fence', 'fenced', 'poison-pill', 'watchdog-needs')) return 'fencing';
+  if (isOfFamily(id, 'watchdog', 'no-watchdog', 'software-watchdog', 'shorter-watchdog')) return 'watchdog';
+  if (!isOfFamily(id, 'device', 'devices', 'image', 'no-quorum')) return 'hosts';
+  return subject !== undefined && poisonPillDisks.includes(subject) ? 'fencing' : 'quorumDisks';
 }
 
 /** The line that a field belongs to. The names of the fields are those of `fieldNames`. */

@@ -1,10 +1,10 @@
 import { useEffect, useRef } from 'react';
-import type { Action } from '../../../components/useAction.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectFreeHosts } from '../../../store/selectors/clusters.ts';
+import { type Action, useAction } from '../../../components/useAction.ts';
+import { useCall, useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
+import { selectClusters, selectFreeHosts } from '../../../store/selectors/clusters.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
+import { withDefaults } from '../defaults/withDefaults.ts';
 import { proposedHosts } from '../draft/eligibility.ts';
-import { useFacts } from './useFacts.ts';
 
 /**
  * Selects every host that can take part, until the admin changes the selection, and asks the selected hosts
@@ -36,4 +36,31 @@ export function useProposal(): Action<[]> {
     if (!isKnown && draft.hostIds.length > 0) void ask.current();
   }, [store, chosen]);
   return facts;
+}
+
+/** Asks the selected hosts for their facts, and proposes defaults based on them. */
+function useFacts() {
+  const call = useCall();
+  const client = useConsoleClient();
+  const store = useDeployStore();
+  return useAction(async () => {
+    const { hostIds } = store.getState().draft;
+    const { hosts, sharedFolders, errors } = await call('deploy.facts', { hostIds });
+    // The admin has selected other hosts meanwhile, and those are being asked.
+    if (store.getState().draft.hostIds.join() !== hostIds.join()) return;
+    const known = client.store.getState();
+    store.setState((state) => ({
+      facts: Object.fromEntries(hosts.map((facts) => [facts.hostId, facts])),
+      sharedFolders,
+      factErrors: errors,
+      draft: withDefaults(state.draft, {
+        facts: hosts,
+        sharedFolders,
+        consoleAddresses: hostIds.flatMap((id) => known.entries[id]?.address ?? []),
+        takenNames: selectClusters(known)
+          .filter((cluster) => !cluster.hosts.some(({ host }) => host !== null && hostIds.includes(host.id)))
+          .map((cluster) => cluster.name),
+      }),
+    }));
+  });
 }

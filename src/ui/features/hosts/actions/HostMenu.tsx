@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
+import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { navigate } from '../../../routes/useRoute.ts';
@@ -12,7 +13,6 @@ import { RemoveFromClusterDialog } from '../../deploy/cluster/RemoveFromClusterD
 import { texts } from '../texts/index.ts';
 import { canConnect, canDisconnect } from './canConnect.ts';
 import { HostPowerDialog } from './HostPowerDialog.tsx';
-import { RemoveFromConsoleDialog } from './RemoveFromConsoleDialog.tsx';
 
 const words = texts.actions;
 
@@ -88,5 +88,33 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
         />
       ) : null}
     </>
+  );
+}
+
+interface RemoveFromConsoleDialogProps {
+  host: HostIdentity;
+  inCluster: boolean;
+  close: () => void;
+  /** Called after the removal, so that a page about this host can close. */
+  removed?: (() => void) | undefined;
+}
+
+/** Removes a host from the inventory. Says that this does not affect the host itself. */
+function RemoveFromConsoleDialog({ host, inCluster, close, removed }: RemoveFromConsoleDialogProps) {
+  const call = useCall();
+  const remove = async () => {
+    await call('hosts.remove', { hostId: host.id });
+    removed?.();
+  };
+  return (
+    <ActionDialog
+      title={words.removeTitle(host.name)}
+      action={words.removeFromConsole}
+      perform={remove}
+      close={close}
+    >
+      <p>{words.removed}</p>
+      {inCluster ? <p>{words.staysInCluster}</p> : null}
+    </ActionDialog>
   );
 }

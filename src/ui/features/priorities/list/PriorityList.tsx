@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { type ReactNode, useCallback, useDeferredValue, useMemo, useState } from 'react';
 import type { Policy, Tier } from '../../../../contract/cluster/policy.ts';
+import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
 import { type ClusterVms, matches } from '../../../store/useClusterVms.ts';
 import type { Change } from '../model/change.ts';
 import { type ListRow, listRows } from '../model/listRows.ts';
@@ -13,7 +14,6 @@ import { ListGrid } from './ListGrid.tsx';
 import { ListFilter, ListTools, type Tool } from './ListTools.tsx';
 import { MoveToDialog } from './MoveToDialog.tsx';
 import { ruleMarks } from './ruleMarks.ts';
-import { TierActions } from './TierActions.tsx';
 import { TierDialog } from './TierDialog.tsx';
 import { type Carry, useOrderList } from './useOrderList.ts';
 
@@ -179,5 +179,48 @@ export function PriorityList(props: PriorityListProps) {
         <TierDialog policy={policy} tier={open.tier} before={open.before} change={change} close={close} />
       ) : null}
     </div>
+  );
+}
+
+const words = texts.tier;
+
+interface TierActionsProps {
+  policy: Policy;
+  index: number;
+  change: (change: Change) => void;
+  edit: () => void;
+  addAbove: () => void;
+}
+
+function TierActions({ policy, index, change, edit, addAbove }: TierActionsProps) {
+  const name = policy.tiers[index]?.name ?? '';
+  const last = policy.tiers.length - 1;
+  const move = (before: string | null) => change({ kind: 'move-tier', tier: name, before });
+  const items: ActionMenuItem[] = [
+    { label: words.addAbove, onClick: addAbove },
+    {
+      label: words.up,
+      isDisabled: index === 0,
+      onClick: () => move(policy.tiers[index - 1]?.name ?? null),
+    },
+    {
+      label: words.down,
+      isDisabled: index === last,
+      onClick: () => move(policy.tiers[index + 2]?.name ?? null),
+    },
+    {
+      label: words.remove,
+      isDisabled: last === 0,
+      description: index === 0 ? words.toNext : words.toPrevious,
+      onClick: () => change({ kind: 'remove-tier', tier: name }),
+    },
+  ];
+  return (
+    <>
+      <Button variant="link" isInline aria-label={words.editOf(name)} onClick={edit}>
+        {words.edit}
+      </Button>
+      <ActionMenu label={words.moreOf(name)} items={items} />
+    </>
   );
 }

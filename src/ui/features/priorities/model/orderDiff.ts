@@ -1,8 +1,7 @@
-import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Policy, Tier } from '../../../../contract/cluster/policy.ts';
 import { texts } from '../texts/changes.ts';
 import { texts as common } from '../texts/common.ts';
 import { longestIncreasing } from './longestRun.ts';
-import { matchTiers } from './matchTiers.ts';
 
 const words = texts.order;
 
@@ -186,4 +185,33 @@ export interface DiffLine {
   /** What the line is about. If two admins changed the same thing, this is the same in both lines. */
   about: string;
   text: string;
+}
+
+/**
+ * Maps the index of each tier in `before` to that of the same tier in `after`. Tiers match by name. A renamed
+ * tier matches the remaining one that has most of its VMs or, if it has no VMs, an empty one at the same
+ * place.
+ */
+function matchTiers(before: readonly Tier[], after: readonly Tier[]): Map<number, number> {
+  const matches = new Map<number, number>();
+  for (const [index, { name }] of before.entries()) {
+    const same = after.findIndex((tier) => tier.name === name);
+    if (same >= 0) matches.set(index, same);
+  }
+  const free = new Set(after.keys());
+  for (const index of matches.values()) free.delete(index);
+  for (const [index, tier] of before.entries()) {
+    if (matches.has(index)) continue;
+    const vms = new Set(tier.vms);
+    const [best] = [...free]
+      .map((other) => ({ other, shared: after[other]?.vms.filter((uuid) => vms.has(uuid)).length ?? 0 }))
+      .filter(({ other, shared }) =>
+        vms.size === 0 ? other === index && after[other]?.vms.length === 0 : shared * 2 > vms.size,
+      )
+      .sort((a, b) => b.shared - a.shared);
+    if (best === undefined) continue;
+    matches.set(index, best.other);
+    free.delete(best.other);
+  }
+  return matches;
 }

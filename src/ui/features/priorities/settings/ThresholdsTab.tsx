@@ -1,5 +1,5 @@
-import { Button } from '@patternfly/react-core';
-import type { Policy, Thresholds } from '../../../../contract/cluster/policy.ts';
+import { Button, Form, FormGroup, Radio, Slider } from '@patternfly/react-core';
+import type { OverCpu, Policy, Thresholds } from '../../../../contract/cluster/policy.ts';
 import { thresholdsOf } from '../../../../planner/figures.ts';
 import { GiB } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -7,10 +7,8 @@ import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { ClusterHost } from '../../../store/selectors/clusters.ts';
 import type { Change } from '../model/change.ts';
+import { exceeds, ThresholdBar } from '../ThresholdBar.tsx';
 import { texts } from '../texts/settings.ts';
-import { LiveBar } from './LiveBar.tsx';
-import { OverCpuChoice } from './OverCpuChoice.tsx';
-import { ThresholdSlider } from './ThresholdSlider.tsx';
 
 interface ThresholdsTabProps {
   policy: Policy;
@@ -190,5 +188,88 @@ function Override({ what, isOwn, inherited, readOnly, begin, end }: OverrideProp
         </Button>
       )}
     </span>
+  );
+}
+
+interface LiveBarProps {
+  label: string;
+  /** Share in use now, 0 to 100. */
+  used: number;
+  /** Share in use that must not be exceeded. */
+  limit: number;
+  text: string;
+}
+
+/** What is in use now, and the line of the threshold. */
+const LiveBar = ({ label, used, limit, text }: LiveBarProps) => (
+  <span className="mm-prio-live">
+    <ThresholdBar label={label} used={used} limit={limit} spoken={text} />
+    <span className={exceeds(used, limit) ? 'mm-prio-over' : 'mm-dim'}>{text}</span>
+  </span>
+);
+
+interface OverCpuChoiceProps {
+  value: OverCpu;
+  readOnly: boolean;
+  change: (change: Change) => void;
+}
+
+/** What happens to a VM if hosts have enough memory for it, but none would stay below its CPU threshold. */
+function OverCpuChoice({ value, readOnly, change }: OverCpuChoiceProps) {
+  return (
+    <Form className="mm-form" onSubmit={(event) => event.preventDefault()}>
+      <FormGroup role="radiogroup" label={words.overCpu} fieldId="over-cpu">
+        {(['start', 'leave-down'] as const).map((way) => (
+          <Radio
+            key={way}
+            id={`over-cpu-${way}`}
+            name="over-cpu"
+            label={words.overCpuOptions[way].label}
+            description={words.overCpuOptions[way].description}
+            isDisabled={readOnly}
+            isChecked={value === way}
+            onChange={() => change({ kind: 'set-over-cpu', overCpu: way })}
+          />
+        ))}
+      </FormGroup>
+    </Form>
+  );
+}
+
+interface ThresholdSliderProps {
+  label: string;
+  /** In the unit of `unit`, like `max`. */
+  value: number;
+  max: number;
+  step: number;
+  unit: string;
+  isDisabled: boolean;
+  onChange: (value: number) => void;
+}
+
+/** A slider with a number field. A typed value outside the range is set to the nearest end. */
+function ThresholdSlider({ label, value, max, step, unit, isDisabled, onChange }: ThresholdSliderProps) {
+  return (
+    <Slider
+      className="mm-prio-slider"
+      value={value}
+      min={0}
+      max={max}
+      step={step}
+      isInputVisible
+      inputValue={value}
+      inputLabel={unit}
+      inputAriaLabel={label}
+      thumbAriaLabel={label}
+      showBoundaries={false}
+      isDisabled={isDisabled}
+      onChange={(_event, next, input, setInput) => {
+        const wanted = input ?? next;
+        if (!Number.isFinite(wanted)) return;
+        const held = Math.min(max, Math.max(0, wanted));
+        if (input !== undefined) setInput?.(held);
+        onChange(held);
+      }}
+    />
   );
 }

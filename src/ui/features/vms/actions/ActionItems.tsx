@@ -1,11 +1,11 @@
 import { DropdownItem, DropdownList } from '@patternfly/react-core';
 import { useState } from 'react';
+import { routeHref, type VmView } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
-import { ViewItems } from './ViewItems.tsx';
 import { actionLabel, useAct } from './VmActions.tsx';
 
 const words = texts.menu;
@@ -42,4 +42,26 @@ export function ActionItems({ rows: now }: { rows: readonly VmRow[] }) {
       ))}
     </DropdownList>
   );
+}
+
+const views: readonly { view: VmView; label: string }[] = [
+  { view: 'screen', label: texts.menu.screen },
+  { view: 'console', label: texts.menu.console },
+];
+
+/** Null for a VM whose host is in no cluster: Minime has no screen for it. */
+function hrefOf({ clusterKey: key, uuid }: VmRow, view: VmView): string | null {
+  return key === null ? null : routeHref({ screen: 'vm-view', key, uuid, view });
+}
+
+/** Menu entries that open the screen or serial console of a VM. */
+function ViewItems({ row }: { row: VmRow }) {
+  return views.map(({ view, label }) => {
+    const href = hrefOf(row, view);
+    return href === null ? null : (
+      <DropdownItem key={view} to={href}>
+        {label}
+      </DropdownItem>
+    );
+  });
 }

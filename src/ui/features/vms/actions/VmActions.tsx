@@ -1,13 +1,15 @@
 import { createContext, type ReactNode, useContext, useMemo, useState } from 'react';
+import type { PowerAction } from '../../../../contract/vm/vmPower.ts';
+import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/actions.ts';
-import { ConfirmPowerDialog, lossBy } from './ConfirmPowerDialog.tsx';
 import { MigrateDialog } from './MigrateDialog.tsx';
 import { StartOnDialog } from './StartOnDialog.tsx';
 import { StartVmsDialog } from './StartVmsDialog.tsx';
-import { addressOf, type OfferedAction } from './targets.ts';
+import { addressOf, type OfferedAction, type Target } from './targets.ts';
 
 /** Performs an action on VMs, after a dialog if the action needs one. */
 type Act = (wanted: OfferedAction) => void;
@@ -82,5 +84,43 @@ function Dialog({ clusterId, asking, order, close }: DialogProps) {
     <StartVmsDialog clusterId={clusterId} vms={targets} close={close} />
   ) : (
     <StartOnDialog clusterId={clusterId} vm={first} close={close} />
+  );
+}
+
+const words = texts.confirm;
+
+/** What the action costs. Undefined if it needs no confirmation. */
+const lossBy = (action: PowerAction, vms: number): string | undefined =>
+  words.losses[action] ?? (vms > 1 ? words.lossesOfSeveral[action] : undefined);
+
+interface ConfirmPowerDialogProps {
+  action: PowerAction;
+  targets: readonly Target[];
+  perform: () => Promise<unknown>;
+  close: () => void;
+}
+
+/** Names the VMs, and says what they would lose. */
+function ConfirmPowerDialog({ action, targets, perform, close }: ConfirmPowerDialogProps) {
+  const what = targets.length === 1 ? (targets[0]?.name ?? '') : words.vms(targets.length);
+  return (
+    <ActionDialog
+      title={words.question(action, what)}
+      action={words.answer(action, what)}
+      isDanger
+      perform={perform}
+      close={close}
+    >
+      <p>{lossBy(action, targets.length)}</p>
+      <Bounded rows={targets.length} label={words.list}>
+        <ul className="mm-vm-names">
+          {targets.map(({ node, uuid, name }) => (
+            <li key={uuid}>
+              {name} <span className="mm-dim">{words.on(node)}</span>
+            </li>
+          ))}
+        </ul>
+      </Bounded>
+    </ActionDialog>
   );
 }

@@ -1,3 +1,4 @@
+import { EllipsisVIcon } from '@patternfly/react-icons';
 import { Td, Tr } from '@patternfly/react-table';
 import { memo, useLayoutEffect, useRef } from 'react';
 import { formatBytes } from '../../../../util/words.ts';
@@ -18,8 +19,6 @@ import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { VmCpu } from '../VmCpu.tsx';
 import { protectionStatus, rowStatus, syncTone } from '../vmWords.ts';
-import { MenuCell } from './MenuCell.tsx';
-import { TickCell } from './TickCell.tsx';
 import { isAway, vmRowKey } from './vmList.ts';
 
 const { columns, row: words } = texts;
@@ -163,4 +162,46 @@ function firstReason(row: VmRow): string {
   if (first === undefined) return words.noReason;
   const title = first.title.charAt(0).toLowerCase() + first.title.slice(1);
   return more.length > 0 ? words.andMore(title, more.length) : title;
+}
+
+interface MenuCellProps {
+  label: string;
+  onOpen: (button: HTMLButtonElement) => void;
+}
+
+/** The cell that opens the menu of its row. Made for long lists, like `Cell`. */
+function MenuCell({ label, onOpen }: MenuCellProps) {
+  return (
+    <td className="mm-menu-cell">
+      <button
+        type="button"
+        className="mm-toggle"
+        aria-label={label}
+        aria-haspopup="menu"
+        onClick={({ currentTarget }) => onOpen(currentTarget)}
+      >
+        <EllipsisVIcon />
+      </button>
+    </td>
+  );
+}
+
+interface TickCellProps {
+  label: string;
+  isTicked: boolean;
+  onTick: (isTicked: boolean) => void;
+}
+
+/** The cell that selects its row. Made for long lists, like `Cell`. */
+function TickCell({ label, isTicked, onTick }: TickCellProps) {
+  return (
+    <td className="mm-tick-cell">
+      <input
+        type="checkbox"
+        aria-label={label}
+        checked={isTicked}
+        onChange={({ currentTarget }) => onTick(currentTarget.checked)}
+      />
+    </td>
+  );
 }

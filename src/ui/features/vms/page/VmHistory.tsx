@@ -1,20 +1,22 @@
-import { useMemo } from 'react';
+import { useEffect, useMemo, useState } from 'react';
+import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { fullTime } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectEvents } from '../../../store/selectors/events.ts';
+import { selectFailovers } from '../../../store/selectors/failovers.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { eventStatus } from '../../history/eventWords.ts';
 import { titleOf } from '../../history/failoverWords.ts';
 import { outcomeTone } from '../../history/record/recordVms.ts';
 import { texts as recordTexts } from '../../history/record/texts.ts';
 import { texts } from '../texts/page.ts';
-import { useFailoverRecords } from './useFailoverRecords.ts';
 import { type StoryEntry, vmStory } from './vmStory.ts';
 
 const words = texts.history;
@@ -62,4 +64,44 @@ function What({ one, clusterKey }: { one: StoryEntry; clusterKey: string }) {
       <a href={routeHref({ screen: 'failover', key: clusterKey, id: record.id })}>{titleOf(record)}</a>
     </span>
   );
+}
+
+/** Each record takes a request to the hosts, so only the latest are read. */
+const LATEST = 10;
+
+/** The records of the latest failovers of a cluster, as they arrive. `error`: why some are missing. */
+function useFailoverRecords({ key, id: clusterId }: Cluster): {
+  records: FailoverRecord[];
+  error: ErrorInfo | null;
+} {
+  const call = useCall();
+  const failovers = useConsole(selectFailovers)[key];
+  // One line per failover, which changes when its record may have grown: until the failover ends, and
+  // sometimes later. This is a string because it stays equal while nothing happens, although hosts keep
+  // reporting their failovers.
+  const stages = (failovers ?? [])
+    .slice(0, LATEST)
+    .map(({ id, state, counts }) => `${id} ${state} ${counts.running}`)
+    .join('\n');
+  const [records, setRecords] = useState<ReadonlyMap<string, FailoverRecord>>(new Map());
+  const [error, setError] = useState<ErrorInfo | null>(null);
+  useEffect(() => {
+    if (clusterId === null) return undefined;
+    let left = false;
+    const read = async () => {
+      for (const [id] of stages.matchAll(/^\S+/gm)) {
+        const answer = await call('history.get', { clusterId, id });
+        if (left) return;
+        setRecords((known) => new Map(known).set(id, answer.record));
+      }
+      setError(null);
+    };
+    read().catch((thrown: unknown) => {
+      if (!left) setError(toErrorInfo(thrown));
+    });
+    return () => {
+      left = true;
+    };
+  }, [call, clusterId, stages]);
+  return { records: [...records.values()], error };
 }

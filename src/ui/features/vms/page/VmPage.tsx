@@ -6,7 +6,10 @@ import { UnknownPlace } from '../../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
+import type { VmRow } from '../../../store/selectors/vms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
+import { LoadCharts } from '../../load/LoadCharts.tsx';
+import { useMarks } from '../../load/marks.ts';
 import { Migrations } from '../actions/Migrations.tsx';
 import { VmActions } from '../actions/VmActions.tsx';
 import { VmProblems } from '../actions/VmProblems.tsx';
@@ -18,7 +21,6 @@ import { VmCpu } from '../VmCpu.tsx';
 import { VmsLink } from '../VmsLink.tsx';
 import { VmTabs } from '../VmTabs.tsx';
 import { protectionStatus, rowStatus } from '../vmWords.ts';
-import { VmCharts } from './VmCharts.tsx';
 import { VmForecast } from './VmForecast.tsx';
 import { VmHistory } from './VmHistory.tsx';
 import { VmPriority } from './VmPriority.tsx';
@@ -67,5 +69,16 @@ export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
       <VmCharts cluster={cluster} row={row} />
       <VmHistory cluster={cluster} row={row} />
     </Screen>
+  );
+}
+
+/** The load of a VM, wherever it ran. */
+function VmCharts({ cluster, row }: { cluster: Cluster; row: VmRow }) {
+  const marks = useMarks(cluster.key);
+  const hostIds = cluster.hosts.flatMap(({ host }) => (host?.freshness === 'live' ? [host.id] : []));
+  if (hostIds.length === 0) return null;
+  const { vcpus, memory } = row.shown.vm;
+  return (
+    <LoadCharts subject={{ hostIds, vm: row.uuid }} cpuMax={100 * vcpus} memoryMax={memory} marks={marks} />
   );
 }

@@ -1,9 +1,10 @@
+import type { FindingId } from '../../../../contract/findingIds.ts';
 import type { Cluster } from '../clusters.ts';
 import type { Incident } from './incidents.ts';
 import type { Problem } from './problems.ts';
 
 /** Findings about a host that only say that it is gone, or that repeat what the incident shows. */
-const ofTheHost: ReadonlySet<string> = new Set([
+const ofTheHost: ReadonlySet<FindingId> = new Set<FindingId>([
   'host-unreachable',
   'host-disconnected',
   'member-offline',
@@ -22,7 +23,7 @@ const ofTheHost: ReadonlySet<string> = new Set([
 ]);
 
 /** Findings that follow from any missing host. */
-const ofAnyHost: ReadonlySet<string> = new Set(['readiness-no-room', 'failover-peer-silent']);
+const ofAnyHost: ReadonlySet<FindingId> = new Set<FindingId>(['readiness-no-room', 'failover-peer-silent']);
 
 /**
  * True if a problem will go away by itself when the hosts of the incident are back. That includes everything

@@ -21,7 +21,7 @@ export function linkFindings(cluster: Cluster): Finding[] {
   const [first] = links;
   const lost = [...(first?.pairs ?? [])].filter(([key]) => links.every(({ pairs }) => pairs.has(key)));
   const silent = lost.length === 0 ? [] : [withoutHeartbeat(lost.map(([, pair]) => pair))];
-  const degraded = links.flatMap(({ link, down, total, pairs }) => {
+  const degraded = links.flatMap(({ link, down, total, pairs }): Finding[] => {
     for (const [key] of lost) pairs.delete(key);
     if (pairs.size === 0) return [];
     const { title, where } = describe(link, [...pairs.values()], online.size);

@@ -4,6 +4,7 @@ import type {
   FailoverSection,
   PolicySection,
   QuorumDisksSection,
+  SyncReport,
 } from '../../../../contract/host-api/hostState.ts';
 import { memoize } from '../../memoize.ts';
 import type { ConsoleState } from '../../state.ts';
@@ -17,7 +18,6 @@ import { connectionProblem } from './connectionProblem.ts';
 import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { readinessProblems } from './readinessProblems.ts';
-import { syncFindings } from './syncFindings.ts';
 import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
 import { watchdogFindings } from './watchdogFindings.ts';
 
@@ -233,4 +233,18 @@ class ProblemSink {
   sorted(): Problem[] {
     return [...this.#problems.values()].sort(byUrgency);
   }
+}
+
+/** The cluster section already reports where a quorum disk is. */
+const toldElsewhere = 'quorum-disk-not-here';
+
+/** Failures of a host's last sync, one finding per kind: a full disk affects every VM in the same way. */
+function syncFindings({ problems }: SyncReport): Finding[] {
+  const firsts = problems.filter(
+    ({ id }, index) => id !== toldElsewhere && problems.findIndex((one) => one.id === id) === index,
+  );
+  return firsts.map((first) => {
+    const others = problems.filter(({ id }) => id === first.id).length - 1;
+    return others === 0 ? first : { ...first, title: `${first.title} The same for ${others} more.` };
+  });
 }

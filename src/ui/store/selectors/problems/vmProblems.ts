@@ -1,3 +1,4 @@
+import type { FindingId } from '../../../../contract/findingIds.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { firstOf } from '../../../../util/words.ts';
 import type { VmProblem } from '../vmProblem.ts';
@@ -92,7 +93,7 @@ function crashed(row: VmRow): VmProblem {
 
 function summary(
   rows: VmRow[],
-  id: string,
+  id: FindingId,
   title: (count: string) => string,
   cause: string,
   remedy: string,

@@ -13,7 +13,7 @@ export interface BootedVm {
 export interface BootOptions {
   signal: AbortSignal;
   /** Longest duration of the test in seconds. Default: see `verdict.ts`. */
-  seconds?: number;
+  seconds?: number | undefined;
   /** Gets the elapsed share of the longest duration, 0 to 1. */
   onProgress: (share: number) => void;
 }

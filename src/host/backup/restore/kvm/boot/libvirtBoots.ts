@@ -12,15 +12,15 @@ import { bootVm, filesLeftBy } from '../../../../linux/libvirt/trial/mark.ts';
 import { Virsh } from '../../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../../linux/libvirt/virshDocuments.ts';
 import { lacksKvm } from '../../../../linux/machine/kvm.ts';
+import { CleanupProcess } from '../../../../linux/runner/cleanupProcess.ts';
 import type { Runner } from '../../../../ports/runner.ts';
 import { withoutLinks } from '../../../../util/unfollowing.ts';
 import { isServed, type ServedImage } from '../../../images/image.ts';
 import type { Images } from '../../../images/images.ts';
-import { mustNotDelayFailover } from '../../../sources/libvirt/guard.ts';
+import { mustNotDelayFailover } from '../../../sources/guards.ts';
 import { changeDefinition } from '../definition.ts';
 import { mustBeServed } from '../served/imageBelow.ts';
 import type { BootedVm, BootOptions, Boots } from './boots.ts';
-import { bootCleanup } from './endOfBoot.ts';
 import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
 import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
 
@@ -200,3 +200,26 @@ async function mustHaveDisk(folder: string): Promise<void> {
     remedy: 'Make room there.',
   });
 }
+
+/**
+ * Ends VM $1, which removes it from libvirt, then deletes the files and folders in the other arguments.
+ * Retries for a minute, since libvirt itself may be restarting.
+ */
+const script = `
+cat >/dev/null
+vm=$1
+shift
+virsh='virsh --connect qemu:///system'
+for try in $(seq 120); do
+  said=$($virsh destroy "$vm" 2>&1)
+  case $said in
+    *'failed to get domain'* | *'Domain not found'* | *'not running'*) break ;;
+  esac
+  sleep 0.5
+done
+rm -rf -- "$@"
+`;
+
+/** Ends a test boot when this program asks for it, or exits for any reason. */
+const bootCleanup = (uuid: string, files: readonly string[]): CleanupProcess =>
+  new CleanupProcess(script, [uuid, ...files]);

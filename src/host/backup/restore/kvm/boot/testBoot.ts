@@ -1,15 +1,16 @@
 import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
 import type { LowerImage } from '../../../images/image.ts';
+import type { Storage } from '../../../targets/openRepository.ts';
 import type { Source } from '../../../targets/repository/images/readChecked.ts';
 import { noteBoot } from '../../../targets/repository/points/bootNotes.ts';
-import { contentOf, imageOf } from '../../../targets/repository/points/points.ts';
-import type { Platform } from '../../../worker/platform.ts';
+import { imageOf } from '../../../targets/repository/points/points.ts';
+import { contentOf } from '../pointContent.ts';
 import { imageBelow } from '../served/imageBelow.ts';
-import type { BootOptions } from './boots.ts';
+import type { BootOptions, Boots } from './boots.ts';
 
 /** Starts a restore point to see whether it boots, and stores the result beside it. */
 export async function testBoot(
-  { host, boots, images }: Platform,
+  { host, boots, images }: Storage & { boots: Boots },
   { points, point }: Omit<Source, 'signal'>,
   options: BootOptions,
 ): Promise<BootReport> {

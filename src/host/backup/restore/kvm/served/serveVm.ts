@@ -4,13 +4,12 @@ import { openProcess } from '../../../../linux/ssh/ssh.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { type Client, type Disk, serveClient } from '../../../images/nbd/server.ts';
 import { findSource, missing } from '../../../targets/findPoints.ts';
-import { folderHere, openRepository } from '../../../targets/openRepository.ts';
+import { folderHere, openRepository, type Storage } from '../../../targets/openRepository.ts';
 import { failuresOf } from '../../../targets/remote/failures.ts';
 import { openWithin } from '../../../targets/remote/openWithin.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
 import { damaged, storedDisk } from '../../../targets/repository/points/points.ts';
 import type { Repository } from '../../../targets/repository/repository.ts';
-import type { Platform } from '../../../worker/platform.ts';
 import { CheckedDisk } from './checkedDisk.ts';
 import { readDiskName } from './diskName.ts';
 import { SteadyReader } from './steadyReader.ts';
@@ -19,13 +18,12 @@ const patientMs = 20_000;
 const retryMs = 2000;
 
 /** Serves the disk of a restore point that a VM asks for by its name (`diskName.ts`), until QEMU closes it. */
-export async function serveVm(platform: Platform, client: Client): Promise<void> {
-  const { log } = platform.host;
+export async function serveVm(storage: Storage, client: Client): Promise<void> {
+  const { log } = storage.host;
   const gone = new AbortController();
-  const onError = (error: unknown): void => log.error({ error }, 'a VM cannot read its restore point');
+  const onError = (error: unknown): void => log.error({ error }, 'cannot serve a restore point to a VM');
   try {
-    const open = (name: string) =>
-      patiently(platform.host.clock, () => openForVm(platform, name, gone.signal));
+    const open = (name: string) => patiently(storage.host.clock, () => openForVm(storage, name, gone.signal));
     await serveClient(client, open, onError);
   } finally {
     gone.abort();
@@ -43,10 +41,10 @@ async function patiently<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
   }
 }
 
-async function openForVm(platform: Platform, name: string, signal: AbortSignal): Promise<Disk> {
-  const { clock, log } = platform.host;
-  const { target, hashes, ...at } = readDiskName(name, await signingKeys(platform.host));
-  const { points, point } = await findSource(platform, at, hashes !== undefined);
+async function openForVm(storage: Storage, name: string, signal: AbortSignal): Promise<Disk> {
+  const { clock, log } = storage.host;
+  const { target, hashes, ...at } = readDiskName(name, await signingKeys(storage.host));
+  const { points, point } = await findSource(storage, at, hashes !== undefined);
   const disk = point.manifest.disks.find((each) => each.target === target);
   if (disk === undefined) throw missing(`${at.point} with a disk ${target}`, undefined);
   // Every block is compared with that list, so the VM gets what the admin has trusted, or nothing.
@@ -56,16 +54,16 @@ async function openForVm(platform: Platform, name: string, signal: AbortSignal):
   let reported = '';
   const onWait = (error: unknown): void => {
     const { message } = toErrorInfo(error);
-    if (message !== reported) log.warn({ error }, `a VM waits for ${point.repository.name}`);
+    if (message !== reported) log.warn({ error }, `waiting for ${point.repository.name} to serve a VM`);
     reported = message;
   };
-  const open = async () => (await openApart(platform, at.folder)).openDisk(stored);
+  const open = async () => (await openApart(storage, at.folder)).openDisk(stored);
   const reader = await SteadyReader.open(open, { clock, signal, onWait });
   // Not awaited: storage that is dead must not keep this program from ending.
   signal.addEventListener('abort', () => void reader.close().catch(() => undefined), { once: true });
   if (point.repository.address !== undefined || hashes !== undefined) return new CheckedDisk(reader, stored);
   // A VM can get its own disks from a damaged point in a folder. `finishRestore` then notes the damage.
-  return new CheckedDisk(reader, stored, (error) => log.error({ error }, 'a VM has read damaged data'));
+  return new CheckedDisk(reader, stored, (error) => log.error({ error }, 'served damaged data to a VM'));
 }
 
 /**
@@ -73,9 +71,9 @@ async function openForVm(platform: Platform, name: string, signal: AbortSignal):
  * that disk, it ends all processes that have a file of it open. This one must stay, so that the VM only waits until another
  * host has the disk.
  */
-async function openApart(platform: Platform, place: string): Promise<Repository> {
-  const folder = isDiskPlace(place) ? await folderHere(platform.host, place) : undefined;
-  if (folder === undefined) return await openRepository(platform, place);
+async function openApart(storage: Storage, place: string): Promise<Repository> {
+  const folder = isDiskPlace(place) ? await folderHere(storage.host, place) : undefined;
+  if (folder === undefined) return await openRepository(storage, place);
   const transport = openProcess([process.execPath, process.argv[1] ?? '', 'backup', 'serve', folder]);
   return await openWithin(transport, {
     ...{ name: place, failures: failuresOf(place) },

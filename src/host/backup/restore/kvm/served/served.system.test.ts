@@ -21,7 +21,7 @@ import { type RestoreOptions, restoreAsNew } from '../restore.ts';
 import { nameOfDisk, readDiskName } from './diskName.ts';
 
 const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"></driver><target dev="vda"></target><source file="/old/web.qcow2"></source></disk></devices></domain>`;
-const atOnce: RestoreOptions = { format: 'qcow2', atOnce: true, onProgress: () => undefined };
+const atOnce: RestoreOptions = { format: 'qcow2', instant: true, onProgress: () => undefined };
 
 describe('the name with which a VM asks for a disk', () => {
   const disk = {
@@ -68,7 +68,12 @@ describe('a VM that runs from a restore point on another machine', () => {
     fake = new FakeHost(folder);
     const never = () => Promise.reject(new Error('a VM was touched'));
     platform = {
-      ...{ host: fake.host, images, disks: { begin: never }, boots: { run: never } },
+      ...{
+        host: fake.host,
+        images,
+        source: { vms: never, definition: never, snapshot: never },
+        boots: { run: never },
+      },
       // One connection for all, as `reachOverSsh` does.
       reach: () => Promise.resolve(site.place.repository),
     };

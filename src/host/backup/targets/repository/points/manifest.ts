@@ -1,5 +1,6 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
+import { vmNeedsSchema } from '../../../../../contract/backups/backupWork.ts';
 import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
@@ -73,6 +74,11 @@ export const manifestSchema = z.object({
   consistency: z.enum(['clean', 'crash']),
   /** The libvirt checkpoint created at the same moment. */
   checkpoint: z.string().nullable(),
+  /**
+   * What kind of definition `files` hold, and what the VM takes of a host (`memory` in bytes). Absent in points of
+   * 0.2.0 and before, whose kind is `libvirt`.
+   */
+  definition: vmNeedsSchema.extend({ kind: z.string() }).optional(),
   /** One entry for each disk that was backed up. */
   disks: z.array(diskSchema),
   /** Definition, NVRAM and TPM state. */

@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
-import type { VmContent } from '../../../../ports/hypervisor.ts';
 import type { SigningKeys } from '../key.ts';
 import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
-import { devicesFile, type Point, pointsOf, storedDisk } from './points.ts';
+import { type Point, pointsOf, storedDisk } from './points.ts';
 
 export interface Place {
   repository: Repository;
@@ -14,7 +13,7 @@ export interface Place {
 
 export interface PointOptions {
   /** Reuse nothing from earlier points. */
-  full: boolean;
+  full?: boolean | undefined;
   signal: AbortSignal;
   longestChain?: number;
 }
@@ -100,14 +99,14 @@ export class PointWriter {
 
   async publish(
     facts: Omit<Manifest, 'format' | 'name' | 'number' | 'files'> & { at: number },
-    content: VmContent,
+    definition: readonly { path: string; bytes: Buffer }[],
   ): Promise<Point> {
     const { at, ...rest } = facts;
     const number = this.#number + 1;
     const disks = facts.disks.map((disk) => ({ ...disk, origin: this.#originOf(disk.target) ?? number }));
     const { repository, uuid, keys } = this.#place;
     const name = await this.#draft.freeName(at);
-    const files = filesOf(content);
+    const files = [...definition];
     const sums = files.map(({ path, bytes }) => ({ path, sha256: sha256(bytes) }));
     const manifest: Manifest = { format: 1, name, number, ...rest, disks, files: sums };
     const bytes = encodeManifest(manifest);
@@ -151,10 +150,3 @@ function isDamaged(points: readonly Point[], disk: ManifestDisk): boolean {
       manifest.number > bad.manifest.number && (verified?.at ?? 0) > (bad.verified?.at ?? 0),
   );
 }
-
-const filesOf = ({ xml, nvram, tpm, devices }: VmContent): { path: string; bytes: Buffer }[] => [
-  { path: 'domain.xml', bytes: Buffer.from(xml) },
-  ...(nvram === undefined ? [] : [{ path: 'nvram.fd', bytes: nvram }]),
-  ...(devices === undefined ? [] : [{ path: devicesFile, bytes: Buffer.from(JSON.stringify(devices)) }]),
-  ...tpm.map(({ path, bytes }) => ({ path: join('tpm', path), bytes })),
-];

@@ -3,9 +3,6 @@ import pMap from 'p-map';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
-import { type PassedDevice, passedDeviceSchema } from '../../../../../contract/vm/passedDevice.ts';
-import type { VmContent } from '../../../../ports/hypervisor.ts';
-import { parseJson } from '../../../../util/json.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { SigningKeys } from '../key.ts';
 import { type Note, type Repository, readNote, type StoredDisk } from '../repository.ts';
@@ -154,43 +151,12 @@ export async function readPointFile(point: Point, path: string, expected: string
   return bytes;
 }
 
-const definitionFile = 'domain.xml';
-
-/** The definition of the VM. Throws `storage` unless it is what was written. */
-export async function definitionOf(point: Point): Promise<string> {
-  const { sha256: expected = '' } = point.manifest.files.find(({ path }) => path === definitionFile) ?? {};
-  return (await readPointFile(point, definitionFile, expected)).toString();
-}
-
-/** What the devices are that the definition names by their place on the host. Absent if there are none. */
-export const devicesFile = 'devices.json';
-
-/**
- * Reads the definition of the VM, its devices, NVRAM and TPM state. Throws `storage` unless they are what was written.
- */
-export async function contentOf(point: Point): Promise<VmContent> {
-  const files = new Map<string, Buffer>();
+/** The files of the VM's definition. Throws `storage` unless they are what was written. */
+export async function pointFiles(point: Point): Promise<{ path: string; bytes: Buffer }[]> {
+  const files = [];
   for (const { path, sha256: expected } of point.manifest.files)
-    files.set(path, await readPointFile(point, path, expected));
-  const nvram = files.get('nvram.fd');
-  const tpm = [...files]
-    .filter(([path]) => path.startsWith('tpm/'))
-    .map(([path, bytes]) => ({ path: path.slice('tpm/'.length), bytes }));
-  const devices = files.get(devicesFile);
-  return {
-    xml: files.get(definitionFile)?.toString() ?? '',
-    tpm,
-    ...(nvram === undefined ? {} : { nvram }),
-    ...(devices === undefined ? {} : { devices: readDevices(point, devices) }),
-  };
-}
-
-function readDevices(point: Point, bytes: Buffer): PassedDevice[] {
-  try {
-    return passedDeviceSchema.array().parse(parseJson(bytes.toString()));
-  } catch {
-    throw damaged(point.manifest.name, devicesFile, 'it is no list of devices');
-  }
+    files.push({ path, bytes: await readPointFile(point, path, expected) });
+  return files;
 }
 
 /** `point`: its name. */

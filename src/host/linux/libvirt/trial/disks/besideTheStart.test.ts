@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { judgeMemory } from '../judgeMemory.ts';
-import { confinementObstacle } from './confinement.ts';
+import { confinementObstacle } from './diskObstacles.ts';
 
 let folder = '';
 beforeEach(async () => {

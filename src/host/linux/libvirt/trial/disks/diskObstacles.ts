@@ -9,9 +9,10 @@ import { parseDomain } from '../../definitions/domainXml.ts';
 import { mountAt } from '../../definitions/realPath.ts';
 import { findVolumes } from '../../definitions/volumes.ts';
 import { type DiskSources, differenceOf, disksStillUsed, remedyFor } from '../../devices/sameDisk.ts';
+import { textAt } from '../../devices/sysfs.ts';
 import type { Reach } from '../../migration/migrationRoute.ts';
+import { libvirtPaths } from '../../paths.ts';
 import type { Virsh } from '../../virsh.ts';
-import { confinementObstacle } from './confinement.ts';
 import { type ImageView, lookAtImage } from './image.ts';
 import { judgeNetworkDisk } from './networkDisk.ts';
 import type { Secrets } from './secrets.ts';
@@ -199,3 +200,35 @@ const servedByHomeHost = (target: string, path: string, home: string): TrialObst
   cause: `${path} is gone when ${home} fails.`,
   remedy: `Move the disk to storage that does not depend on ${home}.`,
 });
+
+/** Settings of SELinux without which VMs cannot use disks on these file systems. They are off by default. */
+const settings: Readonly<Record<string, string>> = {
+  nfs: 'virt_use_nfs',
+  nfs4: 'virt_use_nfs',
+  cifs: 'virt_use_samba',
+  smb3: 'virt_use_samba',
+  'fuse.sshfs': 'virt_use_fusefs',
+  'fuse.glusterfs': 'virt_use_fusefs',
+};
+
+/**
+ * Why SELinux on this host keeps VMs off disks on this type of file system. A trial start does not show it,
+ * because its disks are elsewhere.
+ */
+export async function confinementObstacle(
+  target: string,
+  fsType: string,
+  { selinux = '/sys/fs/selinux', config = libvirtPaths.config as string } = {},
+): Promise<TrialObstacle | undefined> {
+  const setting = settings[fsType];
+  if (setting === undefined || (await textAt(`${selinux}/enforce`)) !== '1') return undefined;
+  // Two numbers: the value in force, and the one to be committed.
+  if (!(await textAt(`${selinux}/booleans/${setting}`)).startsWith('0')) return undefined;
+  // An admin can have libvirt confine no VM at all.
+  if (/^\s*security_driver\s*=.*"none"/m.test(await textAt(config))) return undefined;
+  return {
+    title: `SELinux keeps VMs off the storage of disk ${target}`,
+    cause: `The disk is on ${fsType}, and ${setting} is off there.`,
+    remedy: `Allow it there: setsebool -P ${setting} on.`,
+  };
+}
