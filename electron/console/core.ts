@@ -115,7 +115,12 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
 
   const editor = thisEditor();
   const embedded = new EmbeddedCluster({
-    ...{ dataFolder: options.dataFolder, version, inventory, sessions, events, logger },
+    dataFolder: options.dataFolder,
+    version,
+    inventory,
+    sessions,
+    events,
+    logger,
     launch: options.launchEmbedded ?? (() => launchWorker(resources.embeddedProgram)),
   });
   const records = followRecords({ sessions, events, logger });
@@ -165,7 +170,8 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createDiskCalls({ sessions, editor }),
     ...createMachineCalls({ sessions, links, program: () => readFile(resources.hostProgram) }),
     ...createFileCalls({
-      ...{ sessions, operations },
+      sessions,
+      operations,
       folder: async () => options.downloadsFolder ?? (await defaultDownloadsFolder()),
     }),
     ...createDrillCalls({ sessions, operations, records, editor }),

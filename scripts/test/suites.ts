@@ -39,6 +39,7 @@ export const busySteps: readonly Suite[] = [
     runs: [
       ...['node', 'ui', 'pure'].map((part) => npx('tsc', '-p', `tsconfig.${part}.json`)),
       npx('oxlint', '--type-aware', '--deny-warnings'),
+      npx('tsx', 'scripts/lint/check.ts'),
       npx('biome', 'check', '.'),
       npx('knip'),
       build,

@@ -2,6 +2,7 @@
 
 /** The checks of a deployment, before and after it. One that cannot finish is a finding of its own. */
 export type CheckName =
+  | `folder${string}`
   | 'access' | 'addresses' | 'cables' | 'choices' | 'clocks' | 'devices' | 'dispatch'
   | 'distribution' | 'existing' | 'fence-agent' | 'fence-devices' | 'files' | 'heartbeat' | 'hypervisor'
   | 'identity' | 'mount' | 'packages' | 'port' | 'round-trip' | 'session' | 'space'

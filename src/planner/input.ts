@@ -32,11 +32,11 @@ export interface PlanVm {
   memory: number;
   vcpus: number;
   /** Measured use, in percent of one core. Absent if never measured; it is then estimated from the vCPUs. */
-  cpuPercent?: number;
+  cpuPercent?: number | undefined;
   /** True if it was just started on `host`, whose figures do not include it yet. */
   starting?: boolean;
   /** Why it can only start on the host it ran on. Absent if it can start elsewhere. */
-  unprotected?: string;
+  unprotected?: string | undefined;
   /** Hosts that cannot run this VM, and why: its start failed there, a bridge is missing … */
   excludedHosts?: readonly { host: string; reason: string }[];
   /** Hosts on which a trial of it succeeded. They are preferred to others. */

@@ -25,7 +25,11 @@ export function restoreHost(
       : [{ host: name, reason: `it cannot use the backup repository ${repository}` }],
   );
   const restored = {
-    ...{ uuid, name: vm.name, host: null, ...needs, provedHosts: tried.provedHosts },
+    uuid,
+    name: vm.name,
+    host: null,
+    ...needs,
+    provedHosts: tried.provedHosts,
     excludedHosts: [...withoutRepository, ...tried.excludedHosts],
   };
   const planned = plan({

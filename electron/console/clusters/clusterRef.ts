@@ -34,10 +34,10 @@ function withoutDoubt(cluster: KnownCluster, views: readonly HostView[]): KnownC
   if (first === undefined) return cluster;
   throw new MinimeError({
     kind: 'conflict',
-    ...(first.host === undefined ? {} : { host: first.host }),
+    host: first.host,
     message: `Nothing was done, because it is not confirmed which hosts belong to ${cluster.name}.`,
     cause: doubts.map(({ title }) => `${title}.`).join(' '),
-    ...(first.remedy === undefined ? {} : { remedy: first.remedy }),
+    remedy: first.remedy,
     details: doubts.map(({ title, cause }) => `${title}. ${cause ?? ''}`).join('\n'),
   });
 }

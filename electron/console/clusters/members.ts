@@ -112,10 +112,7 @@ async function deployedIdentity(sessions: Sessions, hostId: string): Promise<Mem
   if (config === null || machineId === null) return null;
   const { clusterId, nodeName } = hostConfigSchema.parse(JSON.parse(config.toString('utf8')));
   const { hostKey } = connection;
-  return {
-    ...{ clusterId, nodeName, machineId: machineId.toString('utf8').trim() },
-    ...(hostKey === undefined ? {} : { hostKey }),
-  };
+  return { clusterId, nodeName, machineId: machineId.toString('utf8').trim(), hostKey };
 }
 
 /**
@@ -193,7 +190,7 @@ function identityChanged(view: HostView | undefined): MinimeError {
   const host = view?.entry.address;
   return new MinimeError({
     kind: 'conflict',
-    ...(host === undefined ? {} : { host }),
+    host,
     message: `Nothing was confirmed, because ${host ?? 'a host'} reports something else now than what was shown.`,
     remedy: 'Look at what it reports now, then confirm it again.',
   });
@@ -205,6 +202,6 @@ function disputed({ entry }: HostView, { title, remedy }: { title: string; remed
     host: entry.address,
     message: `${entry.address} cannot be confirmed.`,
     cause: `${title}.`,
-    ...(remedy === undefined ? {} : { remedy }),
+    remedy,
   });
 }

@@ -44,7 +44,7 @@ export function surveysOf(state: ClusterState, failed: readonly string[] = []): 
       memoryFree,
       cores,
       cpuPercent,
-      ...(unavailable === undefined ? {} : { unavailable }),
+      unavailable,
       ...(view.sections.trials === undefined ? {} : { trials: surveyedTrials(view.sections.trials.trials) }),
       running: (counts ? runningVms(view) : [])
         // If a host is offline, a VM of it that an online host reports as running has moved there.
@@ -73,7 +73,7 @@ function surveyedVm(
     vcpus: vm.vcpus,
     ...(load === undefined ? {} : { cpuPercent: load.cpuPercent }),
     starting: false,
-    ...(unprotected === undefined ? {} : { unprotected }),
+    unprotected,
   };
 }
 

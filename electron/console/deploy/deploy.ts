@@ -117,7 +117,7 @@ export function isWorkingMember({ cib, existing, node }: Inspection): boolean {
 function refused(title: string, host: string | undefined): MinimeError {
   return new MinimeError({
     kind: 'conflict',
-    ...(host === undefined ? {} : { host }),
+    host,
     message: 'Nothing was deployed, because the check found an error.',
     cause: title,
     remedy: 'Fix what is listed as an error, then deploy again.',
@@ -135,7 +135,7 @@ function changed(): MinimeError {
 function notVerified(title: string, host: string | undefined): MinimeError {
   return new MinimeError({
     kind: 'tool-failed',
-    ...(host === undefined ? {} : { host }),
+    host,
     message: 'The cluster is deployed and running, but the verification found an error.',
     cause: title,
     remedy: 'Fix what is listed as an error, then verify again.',

@@ -198,7 +198,7 @@ function refused(target: string, { title, cause, remedy }: Finding): MinimeError
     kind: 'conflict',
     host: target,
     message: `The drill was not started: ${title}`,
-    ...(cause === undefined ? {} : { cause }),
+    cause,
     remedy: remedy ?? 'Nothing was changed. Fix this first.',
   });
 }

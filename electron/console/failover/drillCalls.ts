@@ -41,7 +41,10 @@ export function createDrillCalls({ sessions, operations, records, editor }: Dril
       const changes = [clusterId, ...cluster.ref.members.map(({ hostId }) => hostId)];
       return {
         operationId: operations.start({
-          ...{ kind: 'drill', title, changes, clusterName: cluster.name },
+          kind: 'drill',
+          title,
+          changes,
+          clusterName: cluster.name,
           run: async (operation) => {
             const { signal } = operation;
             await requireUnlocked({ hosts: sessions.connected(), changes, signal, by: editor, work: title });

@@ -79,7 +79,7 @@ function requireConsistent(policy: Policy, nameOf: (uuid: string) => string): vo
     kind: 'invalid-input',
     message: 'The policy contradicts itself, so it was not applied.',
     cause: problems.map(({ title }) => title).join(' '),
-    ...(first.remedy === undefined ? {} : { remedy: first.remedy }),
+    remedy: first.remedy,
   });
 }
 

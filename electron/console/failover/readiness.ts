@@ -252,6 +252,6 @@ function failed(thrown: unknown): Finding {
     severity: 'error',
     title: 'The effect of a failure cannot be calculated.',
     cause: message,
-    ...(remedy === undefined ? {} : { remedy }),
+    remedy,
   };
 }

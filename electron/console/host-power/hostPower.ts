@@ -119,7 +119,7 @@ async function startAgain(
       subject: name,
       title: `${name} went down with ${node} and was not started again.`,
       cause: problem.message,
-      ...(problem.remedy === undefined ? {} : { remedy: problem.remedy }),
+      remedy: problem.remedy,
     });
   }
 }

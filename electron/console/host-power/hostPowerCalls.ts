@@ -36,7 +36,10 @@ export const createHostPowerCalls = ({
     const changes = [entry.id];
     return {
       operationId: operations.start({
-        ...{ kind: 'host-power', title, changes, clusterName: cluster.name },
+        kind: 'host-power',
+        title,
+        changes,
+        clusterName: cluster.name,
         run: async (operation) => {
           const { signal } = operation;
           const mustBeUnlocked = () =>
@@ -44,7 +47,11 @@ export const createHostPowerCalls = ({
           await mustBeUnlocked();
           await runHostPower(
             {
-              ...{ session, node, action, withVms, by: editor },
+              session,
+              node,
+              action,
+              withVms,
+              by: editor,
               switchHost: async (...order) => {
                 // It may have taken hours to migrate its VMs.
                 await mustBeUnlocked();

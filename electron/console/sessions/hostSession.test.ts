@@ -205,7 +205,7 @@ describe('the session of a host', () => {
   test('shows which sections the host could not read, until they arrive', async () => {
     const { link, serve, reached, connections } = scriptedSession();
     const error = {
-      id: 'section-vms',
+      id: 'section-vms' as const,
       severity: 'error' as const,
       subject: 'vms',
       title: 'libvirt does not answer.',

@@ -111,8 +111,8 @@ async function openView(host: RemoteHost, signal: AbortSignal): Promise<RemoteSt
       kind: 'not-permitted',
       host: host.label,
       message: `The account on ${host.label} may not look at the cluster.`,
-      ...(cause === undefined ? {} : { cause }),
-      ...(details === undefined ? {} : { details }),
+      cause,
+      details,
       remedy: `Allow it there with visudo: ACCOUNT ALL=(root) NOPASSWD: ${viewCommand.join(' ')}`,
     });
   }

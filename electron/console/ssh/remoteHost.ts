@@ -7,7 +7,7 @@ export interface ExecOptions {
   stdin?: string | Uint8Array;
   /** Runs the command as root, through sudo if necessary. */
   asRoot?: boolean;
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** Milliseconds until the command is stopped with a `timeout` error. Default: 60 000. */
   timeoutMs?: number;
   /** Called for every complete line of standard output or error while the command runs. */

@@ -7,7 +7,7 @@ export interface SshTarget {
   port: number;
   user: string;
   /** Name in known_hosts, if it is not the host name (HostKeyAlias). */
-  hostKeyAlias?: string;
+  hostKeyAlias?: string | undefined;
   /** Private key files in the order they are tried. */
   identities: Identity[];
   /** True to use only the listed key files, and agent keys only if they are among them. */

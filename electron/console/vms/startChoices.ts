@@ -29,7 +29,9 @@ export function startChoices(state: ClusterState, wanted: readonly NamedVm[]): S
       return { ...vm, ...trials, excludedHosts: [...vm.excludedHosts, ...failed] };
     });
     const made = plan({
-      ...{ hosts, vms: [...others, ...candidates], failed: [] },
+      hosts,
+      vms: [...others, ...candidates],
+      failed: [],
       policy: host === null ? startedByHand(policy, uuids) : placedByHand(policy, uuids, host),
     });
     return {
@@ -65,7 +67,9 @@ function stoppedVm(state: ClusterState, { node, uuid, name }: NamedVm): StoppedV
     .find((one) => one.uuid === uuid);
   const unprotected = vm === undefined ? undefined : unprotectedReason(vm);
   return {
-    ...{ uuid, name, host: null },
+    uuid,
+    name,
+    host: null,
     memory: vm === undefined ? (stored?.memory ?? 0) : vm.hugePages === true ? 0 : vm.memory,
     vcpus: vm?.vcpus ?? stored?.vcpus ?? 1,
     // It can still start on its own host.

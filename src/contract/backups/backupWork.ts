@@ -202,13 +202,12 @@ export const backupWork = {
    */
   copy: {
     params: ofVm.extend({
-      ...{ toFolder: repositoryPlaceSchema, limit: count, ...atOnce },
+      toFolder: repositoryPlaceSchema,
+      limit: count,
+      ...atOnce,
       retention: retentionSchema,
     }),
-    result: z.object({
-      ...{ point: pointSummarySchema, read: bytes, made: z.boolean() },
-      ...afterwards,
-    }),
+    result: z.object({ point: pointSummarySchema, read: bytes, made: z.boolean(), ...afterwards }),
   },
   /** Keeps the place of a VM whose backup waits for others. `ahead`: how many these are. */
   queue: { params: ofVm, result: z.object({ ahead: count }) },

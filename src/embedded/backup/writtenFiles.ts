@@ -48,7 +48,11 @@ async function open({ images, points, point }: Source): Promise<PointFiles> {
     (all.get(volume) ?? []).filter((file) => folders.every((name, depth) => file.folders[depth] === name));
   return {
     volumes: point.manifest.disks.map(({ target, size }) => ({
-      ...{ name: `/dev/${target}`, type: 'embedded', label: '', size, canOpen: true },
+      name: `/dev/${target}`,
+      type: 'embedded',
+      label: '',
+      size,
+      canOpen: true,
     })),
     list: async (place) => ({ entries: entriesOf(within(place), place.folders.length), left: 0 }),
     read: async (choice) => {
@@ -65,10 +69,7 @@ function entriesOf(files: readonly WrittenFile[], depth: number): FileEntry[] {
   const own = files.filter((file) => file.folders.length === depth);
   return [
     ...[...folders].map((name) => ({ name, kind: 'folder' as const, size: 0 })),
-    ...own.map(({ name, data, at }) => ({
-      ...{ name, kind: 'file' as const, size: data.length },
-      ...(at === undefined ? {} : { changedAt: at }),
-    })),
+    ...own.map(({ name, data, at }) => ({ name, kind: 'file' as const, size: data.length, changedAt: at })),
   ].sort(byKindAndName);
 }
 

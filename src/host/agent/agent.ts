@@ -20,9 +20,9 @@ import { namesIn } from '../util/filesIfThere.ts';
 import { watchLosses } from './failoverAhead.ts';
 import { heldHomesFolder } from './heldHomes.ts';
 import { HomeSupervisor } from './homeSupervisor.ts';
-import { KeptJob } from './keptJob.ts';
+import { PeriodicLoop } from './periodicLoop.ts';
 import { regularSync } from './regularSync.ts';
-import { RepeatedJob } from './repeatedJob.ts';
+import { RetryLoop } from './retryLoop.ts';
 import { beginWatches } from './watches.ts';
 
 export interface AgentOptions {
@@ -36,26 +36,26 @@ export interface AgentOptions {
   self: string;
   /** Calls its listener when VMs change. */
   watch: Hypervisor['watch'];
-  /** Called with a log line whenever a job begins or ends. */
+  /** Called with a log line whenever a loop begins or ends. */
   tell: (text: string) => void;
   /**
-   * Ends this process at once because a job hangs: another host may be about to continue that job. systemd
+   * Ends this process at once because a loop hangs: another host may be about to continue that loop. systemd
    * starts a new agent, which continues from the journals.
    */
   die: (why: string) => void;
 }
 
-/** Runs everything that Minime does on a host: starts and stops jobs, and retries those that failed. */
+/** Runs everything that Minime does on a host: starts and stops loops, and retries those that failed. */
 export class Agent {
   readonly #options: AgentOptions;
-  readonly #sync: RepeatedJob;
-  readonly #moves: KeptJob;
-  #load: RepeatedJob | undefined;
-  #backups: { keeper: BackupKeeper; job: RepeatedJob } | undefined;
-  #trials: { keeper: TrialKeeper; job: RepeatedJob } | undefined;
+  readonly #sync: PeriodicLoop;
+  readonly #moves: RetryLoop;
+  #load: PeriodicLoop | undefined;
+  #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
+  #trials: { keeper: TrialKeeper; loop: PeriodicLoop } | undefined;
   readonly #homes = new Map<string, HomeSupervisor>();
   #watches: Watch[] = [];
-  #lookouts: RepeatedJob[] = [];
+  #lookouts: PeriodicLoop[] = [];
   #questions: Watch | undefined;
   #hypervisorLost = false;
   #ending = false;
@@ -67,7 +67,7 @@ export class Agent {
     const { host, shown = host, die } = options;
     this.#options = options;
     const strays = new StrayKeeper(host);
-    this.#sync = new RepeatedJob({
+    this.#sync = new PeriodicLoop({
       clock: host.clock,
       run: async () => {
         // The folder watch normally triggers this. Here it makes up for a lost event.
@@ -159,7 +159,7 @@ export class Agent {
 
   async lookAtBackups(): Promise<void> {
     await this.#backups?.keeper.takeRequests();
-    this.#backups?.job.request();
+    this.#backups?.loop.request();
   }
 
   async cancelBackupTask(id: string): Promise<void> {
@@ -171,24 +171,24 @@ export class Agent {
    */
   async leave(): Promise<void> {
     this.#leaving = true;
-    for (const job of this.#lookouts) job.stop();
+    for (const loop of this.#lookouts) loop.stop();
     this.#sync.stop();
-    this.#backups?.job.stop();
-    this.#trials?.job.stop();
+    this.#backups?.loop.stop();
+    this.#trials?.loop.stop();
     // Backups stop too: a VM that is being backed up cannot be moved.
     await Promise.all([this.#moves.stop(), this.#backups?.keeper.stop(), this.#trials?.keeper.stop()]);
   }
 
   /**
-   * Resolves when no job is running except a sync, which is safe to interrupt. The next agent continues them.
+   * Resolves when no loop is running except a sync, which is safe to interrupt. The next agent continues them.
    */
   async end(): Promise<void> {
     this.#ending = true;
     for (const watch of [...this.#watches, ...this.#lookouts]) watch.stop();
     this.#load?.stop();
     this.#sync.stop();
-    this.#backups?.job.stop();
-    this.#trials?.job.stop();
+    this.#backups?.loop.stop();
+    this.#trials?.loop.stop();
     const homes = [...this.#homes.values()].map((each) => each.stop());
     const keepers = [this.#backups?.keeper, this.#trials?.keeper].map((keeper) => keeper?.stop());
     await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
@@ -199,7 +199,7 @@ export class Agent {
   #beginLoadLog(): void {
     const { host, die } = this.#options;
     const log = new LoadLog(host);
-    this.#load = new RepeatedJob({
+    this.#load = new PeriodicLoop({
       clock: host.clock,
       run: () => log.note(),
       // The next sample follows in a minute; charts show a gap.
@@ -216,7 +216,7 @@ export class Agent {
     const { host, shown = host, die } = this.#options;
     const keeper = await BackupKeeper.begin({ ...host, hypervisor: shown.hypervisor });
     if (this.#ending) return;
-    const job = new RepeatedJob({
+    const loop = new PeriodicLoop({
       clock: host.clock,
       run: () => keeper.look(),
       onFailure: (error) => host.log.error({ error }, 'cannot check for due backups; retrying'),
@@ -227,14 +227,14 @@ export class Agent {
       limitMs: 15 * minuteMs,
       onStuck: () => die('looking at backups hangs'),
     });
-    this.#backups = { keeper, job };
+    this.#backups = { keeper, loop };
   }
 
   #beginTrials(): void {
     const { host, die } = this.#options;
     if (this.#ending) return;
     const keeper = new TrialKeeper(host);
-    const job = new RepeatedJob({
+    const loop = new PeriodicLoop({
       clock: host.clock,
       run: () => keeper.look(),
       onFailure: (error) => host.log.error({ error }, 'cannot run trial starts; retrying'),
@@ -246,10 +246,10 @@ export class Agent {
       limitMs: 15 * minuteMs,
       onStuck: () => die('a trial of a VM hangs'),
     });
-    this.#trials = { keeper, job };
+    this.#trials = { keeper, loop };
   }
 
-  /** Runs a job for each home host whose quorum disk is mounted here, and stops the jobs of all others. */
+  /** Runs a loop for each home host whose quorum disk is mounted here, and stops the loops of all others. */
   async #lookAtHomes(): Promise<void> {
     const { host, self } = this.#options;
     try {
@@ -258,9 +258,9 @@ export class Agent {
       for (const [home, care] of this.#homes) if (!held.includes(home)) void care.stop();
       for (const home of held) {
         if (this.#homes.has(home)) continue;
-        const care = new HomeSupervisor(host, home, this.#jobFor(home));
+        const care = new HomeSupervisor(host, home, this.#loopFor(home));
         this.#homes.set(home, care);
-        // The disk may have been mounted again while its job was stopping.
+        // The disk may have been mounted again while its loop was stopping.
         void care.ended.then(() => {
           this.#homes.delete(home);
           void this.#look();
@@ -272,16 +272,16 @@ export class Agent {
     }
   }
 
-  #jobFor(home: string): KeptJob {
+  #loopFor(home: string): RetryLoop {
     const { host, self } = this.#options;
     return home === self
       ? this.#kept('rejoin', (signal) => rejoin(host, { signal }))
       : this.#kept(`failover of ${home}`, (signal) => failover(host, home, { signal }));
   }
 
-  #kept(name: string, work: (signal: AbortSignal) => Promise<unknown>): KeptJob {
+  #kept(name: string, work: (signal: AbortSignal) => Promise<unknown>): RetryLoop {
     const { host, tell, die } = this.#options;
-    return new KeptJob({
+    return new RetryLoop({
       clock: host.clock,
       run: async (signal) => {
         tell(`${name} begins`);

@@ -3,26 +3,26 @@ import { pause } from '../../util/time.ts';
 import type { Host } from '../host.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { heldHomesFolder, homeLock } from './heldHomes.ts';
-import type { KeptJob } from './keptJob.ts';
+import { RetryLoop } from './retryLoop.ts';
 
 const lockWaitS = 5;
 const retryMs = 1000;
 
-/** Keeps a job running while the quorum disk of a home host is mounted here. */
+/** Keeps a loop running while the quorum disk of a home host is mounted here. */
 export class HomeSupervisor {
   readonly #host: Host;
   readonly #home: string;
-  readonly #job: KeptJob;
+  readonly #loop: RetryLoop;
   readonly #end = new AbortController();
-  /** True while we hold the lock of the home host, until we tell the job to stop. */
+  /** True while we hold the lock of the home host, until we tell the loop to stop. */
   #caring = false;
-  /** Resolves when the job has ended and the lock is free. */
+  /** Resolves when the loop has ended and the lock is free. */
   readonly ended: Promise<void>;
 
-  constructor(host: Host, home: string, job: KeptJob) {
+  constructor(host: Host, home: string, loop: RetryLoop) {
     this.#host = host;
     this.#home = home;
-    this.#job = job;
+    this.#loop = loop;
     this.ended = this.#run();
   }
 
@@ -31,9 +31,9 @@ export class HomeSupervisor {
     return this.ended;
   }
 
-  /** Runs the job once more. Does nothing while we do not hold the lock. */
+  /** Runs the loop once more. Does nothing while we do not hold the lock. */
   startAgain(): void {
-    if (this.#caring) this.#job.start();
+    if (this.#caring) this.#loop.start();
   }
 
   async #run(): Promise<void> {
@@ -56,9 +56,9 @@ export class HomeSupervisor {
     const held = await readIfExists(join(heldHomesFolder(this.#host), this.#home));
     if (held === undefined || signal.aborted) return;
     this.#caring = true;
-    this.#job.start();
+    this.#loop.start();
     await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     this.#caring = false;
-    await this.#job.stop();
+    await this.#loop.stop();
   }
 }

@@ -1,6 +1,6 @@
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
-import { RepeatedJob } from './repeatedJob.ts';
+import { PeriodicLoop } from './periodicLoop.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
 
@@ -13,13 +13,13 @@ export interface WatchOptions {
   die: (why: string) => void;
 }
 
-/** The jobs that look out for trouble. They run apart from the sync, which may wait for storage. */
+/** The loops that look out for trouble. They run apart from the sync, which may wait for storage. */
 export function beginWatches(
   host: Host,
   { shown, self, startOwnVms, requestSync, die }: WatchOptions,
-): RepeatedJob[] {
-  const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): RepeatedJob =>
-    new RepeatedJob({
+): PeriodicLoop[] {
+  const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): PeriodicLoop =>
+    new PeriodicLoop({
       clock: host.clock,
       run,
       onFailure: (error) => host.log.warn({ error }, `cannot ${what}`),

@@ -33,7 +33,7 @@ export async function fenceTest(
     await host.engine.fence(target, { signal, onProgress });
     await note(host, target, state.fencing.method);
     await noteEvent(host, fenceTestEvent(target, by, `It took ${seconds()} s.`));
-    return { ok: true, seconds: seconds(), ...(agent === undefined ? {} : { agent }) };
+    return { ok: true, seconds: seconds(), agent };
   } catch (error) {
     if (signal.aborted) throw cancelled(target);
     if (!(error instanceof MinimeError)) throw error;
@@ -44,7 +44,7 @@ export async function fenceTest(
       text: `An admin tried to fence ${target}, but fencing failed.`,
     });
     const problem = findingOf(error, { id: 'fence-test-failed', severity: 'error', host: target });
-    return { ok: false, seconds: seconds(), problem, ...(agent === undefined ? {} : { agent }) };
+    return { ok: false, seconds: seconds(), problem, agent };
   }
 }
 
@@ -70,7 +70,7 @@ export async function confirmFence(host: Host, target: string, by?: string): Pro
     severity: 'warning',
     host: target,
     text: `An admin confirmed that ${target} is off: it counts as fenced.`,
-    ...(by === undefined ? {} : { by }),
+    by,
   });
   return {};
 }
@@ -81,7 +81,7 @@ const fenceTestEvent = (target: string, by: string | undefined, detail: string):
   host: target,
   text: `An admin fenced ${target}.`,
   details: [detail],
-  ...(by === undefined ? {} : { by }),
+  by,
 });
 
 function refuse(target: string, { members, localNode, engine, quorate }: EngineState): void {

@@ -127,14 +127,7 @@ function rehearsed(
   const planned = plan.vms.find((vm) => vm.uuid === uuid);
   if (planned?.outcome === 'start') {
     const problems = obstacles.get(uuid);
-    return {
-      uuid,
-      name,
-      outcome: 'starts',
-      host: planned.host,
-      reasons: yieldedTexts(planned),
-      ...(problems === undefined ? {} : { problems }),
-    };
+    return { uuid, name, outcome: 'starts', host: planned.host, reasons: yieldedTexts(planned), problems };
   }
   const why = planned === undefined ? [] : [staysDownText(planned), ...planned.refused.map(refusalText)];
   return { uuid, name, outcome: 'stays-down', reasons: why };

@@ -75,10 +75,7 @@ export async function ownFailovers(
           signal,
           handover,
           watch,
-          readOptions: ({ settled }: ReadyHome) => ({
-            withoutRecord: 'all',
-            ...(settled === undefined ? {} : { settled }),
-          }),
+          readOptions: ({ settled }: ReadyHome) => ({ withoutRecord: 'all', settled }),
           wasHandledHere,
           show,
           onBegin: (state: RoundState) => {

@@ -27,7 +27,7 @@ const journalSchema = z.object({
 });
 
 export interface EventJournal {
-  lookedUntil?: number;
+  lookedUntil?: number | undefined;
   /** Newest first. */
   events: ClusterEvent[];
 }
@@ -64,7 +64,7 @@ function parseJournal(text: string): EventJournal {
   const { lookedUntil } = found;
   return {
     events: found.events.flatMap((event) => clusterEventSchema.safeParse(event).data ?? []),
-    ...(lookedUntil === undefined ? {} : { lookedUntil }),
+    lookedUntil,
   };
 }
 

@@ -38,7 +38,7 @@ export function nextSample(
     const spent = before === undefined ? -1 : cpuTimeNs - before.cpuTimeNs;
     // The CPU time of a restarted VM begins at zero.
     const cpuPercent = spent < 0 || elapsedMs <= 0 ? undefined : Math.round((spent / elapsedMs) * 1e-3) / 10;
-    return [uuid, { cpuTimeNs, memoryUsed, ...(cpuPercent === undefined ? {} : { cpuPercent }) }] as const;
+    return [uuid, { cpuTimeNs, memoryUsed, cpuPercent }] as const;
   });
   return { at: young ? last.at : now, vms: Object.fromEntries(vms) };
 }

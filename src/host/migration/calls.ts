@@ -19,7 +19,7 @@ export async function beginMaintenance(host: Host, by?: string): Promise<void> {
     severity: 'info',
     host: self,
     text: `${self} entered maintenance.`,
-    ...(by === undefined ? {} : { by }),
+    by,
   });
   await addRequest(host, { kind: 'evacuate', reason: 'maintenance' });
   await host.agent.startMoves();
@@ -41,7 +41,7 @@ export async function endMaintenance(
     severity: 'info',
     host: name,
     text: `${name} left maintenance${bringHome ? '; its VMs move home' : ''}.`,
-    ...(by === undefined ? {} : { by }),
+    by,
   });
   if (!bringHome) return;
   const disk = await diskOf(host, name);

@@ -19,7 +19,7 @@ export interface Candidate {
   chosen?: true;
   memory: number;
   vcpus: number;
-  cpuPercent?: number;
+  cpuPercent?: number | undefined;
   /** Why it cannot be moved at all, for example because of a local disk or a passed-through device. */
   unmovable?: string;
   /** Hosts that lack what it needs, or to which a move has failed. */

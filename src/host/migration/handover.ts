@@ -135,11 +135,7 @@ const noteMovedFrom = (
   state: MovedVm['state'],
 ): Promise<void> =>
   changeOwnMoved(host, (moved) =>
-    withMoved(moved, {
-      ...{ uuid, name, to, at: Math.floor(host.clock.now()), state },
-      ...(chosen === undefined ? {} : { chosen }),
-      ...(home === undefined ? {} : { home }),
-    }),
+    withMoved(moved, { uuid, name, to, at: Math.floor(host.clock.now()), state, chosen, home }),
   );
 
 const forgetMovedFrom = (host: Host, uuid: string): Promise<void> =>

@@ -232,7 +232,7 @@ export class MoveList {
     return {
       reason: this.#requests[0]?.reason ?? 'maintenance',
       startedAt: this.#startedAt,
-      ...(this.#endedAt === undefined ? {} : { endedAt: this.#endedAt }),
+      endedAt: this.#endedAt,
       cancelled,
       vms: [...this.#moves.values()].map(({ uuid, name, state, goesTo, to, percent, reason, askedAt }) => {
         const target = goesTo ?? to;
@@ -240,7 +240,7 @@ export class MoveList {
           uuid,
           name,
           state,
-          ...(target === undefined ? {} : { to: target }),
+          to: target,
           ...(percent === undefined ? {} : { percent }),
           ...(reason === undefined ? {} : { reason }),
           ...(askedAt === undefined ? {} : { askedAt }),

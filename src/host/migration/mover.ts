@@ -232,12 +232,10 @@ class Mover {
       const self = await nodeNameOf(this.#host);
       const what = names.length === 1 ? (names[0] ?? '') : `${names.length} VMs`;
       await noteEvent(this.#host, {
-        ...{
-          kind: 'vm-power',
-          severity: 'info',
-          host: self,
-          text: `${what} migrated from ${self} to ${to}.`,
-        },
+        kind: 'vm-power',
+        severity: 'info',
+        host: self,
+        text: `${what} migrated from ${self} to ${to}.`,
         ...(names.length === 1 ? {} : { details: names }),
       });
     }

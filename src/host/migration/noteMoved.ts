@@ -45,5 +45,5 @@ function updated(vm: MovedVm, listedBy: string, { uuid, to, home, chosen }: Repo
   if (listedBy !== home) return { ...vm, to, home };
   const { chosen: _, home: __, ...rest } = vm;
   // `at` stays: it shows how long the VM has been away, and which of two homes it left first.
-  return { ...rest, to, ...(chosen === undefined ? {} : { chosen }) };
+  return { ...rest, to, chosen };
 }

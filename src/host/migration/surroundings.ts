@@ -51,7 +51,7 @@ export async function moveContextOf(host: Host): Promise<MoveContext> {
         name: vm.name,
         memory: memoryNeeded(ordinaryMemory(vm.spec), resident.get(vm.uuid)),
         vcpus: vm.spec.vcpus,
-        ...(cpuPercent === undefined ? {} : { cpuPercent }),
+        cpuPercent,
         ...liveFitness(vm, view),
       };
     },

@@ -53,14 +53,18 @@ export async function acknowledge(
   const at = Math.floor(host.clock.now());
   const made = problems.map(
     ({ forHours, ...problem }): Acknowledgement => ({
-      ...{ ...problem, by, at },
+      ...problem,
+      by,
+      at,
       ...(forHours === undefined ? {} : { until: at + forHours * hourMs }),
     }),
   );
   const about = new Set(made.map(({ problem }) => problem));
   await change(host, (before) => [...made, ...before.filter(({ problem }) => !about.has(problem))]);
   await noteEvent(host, {
-    ...{ kind: 'problem-acknowledged', severity: 'info', by },
+    kind: 'problem-acknowledged',
+    severity: 'info',
+    by,
     text: `Acknowledged: ${made[0]?.title.replace(/\.$/, '') ?? ''}${made.length > 1 ? ` and ${made.length - 1} more` : ''}.`,
     ...(made[0]?.note === undefined ? {} : { details: [made[0].note] }),
   });

@@ -21,7 +21,7 @@ export interface VmDisk {
   target: string;
   device: 'disk' | 'cdrom' | 'floppy' | 'lun';
   /** Absent if the drive is empty. */
-  source?: VmSource;
+  source?: VmSource | undefined;
   /** The VM starts even if the source is missing. */
   optional: boolean;
   /**
@@ -80,7 +80,7 @@ export interface VmSpec {
   secrets?: string[];
   nvramPath?: string;
   /** What is wrong with its data: it was started directly from a restore point that was damaged. */
-  damage?: string;
+  damage?: string | undefined;
 }
 
 /** What the VM takes of the memory that all programs of its host share. */
@@ -115,12 +115,12 @@ export interface VmRecord {
   incoming?: boolean;
   autostart: boolean;
   /** Set while it is paused. */
-  pause?: Pause;
+  pause?: Pause | undefined;
   /**
    * Why the VM is off. `by-will`: its owner or an admin shut it down, saved it or moved it. `crashed`: its
    * process ended by itself. Absent if it is off but never ran, or if the reason is no longer known.
    */
-  off?: 'by-will' | 'crashed';
+  off?: 'by-will' | 'crashed' | undefined;
   /**
    * Why part of the VM cannot be read, as a sentence. We list it anyway, so that one VM never hides the
    * others: unknown parts of `spec` are empty, and `definitionHash` is meaningless.
@@ -230,12 +230,12 @@ export interface VmTrials {
  */
 export interface VmContent {
   xml: string;
-  nvram?: Buffer;
+  nvram?: Buffer | undefined;
   tpm: ContentFile[];
   /** Absent if it has none. */
   snapshots?: Snapshot[];
   /** What the devices are that the VM names by their place on its host. Absent if there are none. */
-  devices?: PassedDevice[];
+  devices?: PassedDevice[] | undefined;
 }
 
 export interface DefineOptions {

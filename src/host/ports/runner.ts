@@ -1,7 +1,7 @@
 export interface RunOptions {
   /** Milliseconds until `run` rejects with `timeout`, even if the tool cannot be killed. Default 10 000. */
   timeoutMs?: number;
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** Text for the tool's standard input. Default empty. */
   input?: string;
   /** The tool gets this file descriptor as its descriptor 3. */

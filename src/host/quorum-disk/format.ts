@@ -74,7 +74,7 @@ export function encodeDefinition(definition: Definition, key: Buffer, before?: B
       kind: each.kind,
       data: pack(Buffer.from(each.xml)),
     })),
-    ...(content.devices === undefined ? {} : { devices: content.devices }),
+    devices: content.devices,
   };
   const { hmac: _, ...old } =
     before === undefined ? { hmac: '' } : signedSchema.parse(parseJson(before.toString('utf8')));
@@ -111,7 +111,7 @@ function decode(bytes: Buffer, text: string, key: Buffer): Verdict {
       ...(snapshots.length === 0
         ? {}
         : { snapshots: snapshots.map(({ kind, data }) => ({ kind, xml: unpack(data).toString('utf8') })) }),
-      ...(devices === undefined ? {} : { devices }),
+      devices,
     };
     return { state: 'good', definition: { ...rest, content }, file: bytes };
   } catch (error) {

@@ -5,7 +5,7 @@ import { writeUntilReboot } from '../util/atomicFile.ts';
 const progressEveryMs = 1000;
 
 /**
- * Publishes the current state of an agent's job as a file, in the folder that consoles follow. Lost at a
+ * Publishes the current state of an agent's loop as a file, in the folder that consoles follow. Lost at a
  * reboot.
  */
 export class StatusFile<T> {
@@ -34,7 +34,7 @@ export class StatusFile<T> {
     if (this.#host.clock.elapsed() - this.#shownAt >= progressEveryMs) void this.show(value());
   }
 
-  /** Never rejects: a job must not wait for its display. */
+  /** Never rejects: a loop must not wait for its display. */
   async #write(text: string): Promise<void> {
     const { run } = this.#host.paths;
     try {

@@ -35,10 +35,7 @@ export async function withSyncShown<T>(host: Host, work: () => Promise<T>): Prom
 export async function readSyncState(host: Host): Promise<NonNullable<QuorumDisksSection['sync']>> {
   const runningSince = await readRunningSince(host);
   const last = (await readRecord(host.paths.run))?.report;
-  return {
-    ...(runningSince === undefined ? {} : { runningSince }),
-    ...(last === undefined ? {} : { last }),
-  };
+  return { runningSince, last };
 }
 
 async function readRunningSince(host: Host): Promise<number | undefined> {

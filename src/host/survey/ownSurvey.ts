@@ -64,7 +64,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     running,
     announced,
     ...(inDoubt.length === 0 ? {} : { inDoubt }),
-    ...(unavailable === undefined ? {} : { unavailable }),
+    unavailable,
     ...(rejoining ? { rejoining } : {}),
     ...(trials.length === 0 ? {} : { trials }),
     ...(records === undefined

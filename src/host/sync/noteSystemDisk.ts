@@ -17,8 +17,12 @@ export async function noteSystemDisk(host: Host): Promise<void> {
     const { told, news } = await noteOutage(
       host,
       {
-        ...{ kind: 'system-disk' as const, severity: severity === 'error' ? 'error' : 'warning' },
-        ...{ host: self, subject: trouble, text: title, details: [cause, remedy] },
+        kind: 'system-disk' as const,
+        severity: severity === 'error' ? 'error' : 'warning',
+        host: self,
+        subject: trouble,
+        text: title,
+        details: [cause, remedy],
       },
       { over: trouble !== found },
     );

@@ -47,13 +47,7 @@ export async function removeVirtualIp(
 }
 
 async function note(host: Host, by: string | undefined, subject: string, text: string): Promise<void> {
-  await noteEvent(host, {
-    kind: 'virtual-ip',
-    severity: 'info',
-    subject,
-    text,
-    ...(by === undefined ? {} : { by }),
-  });
+  await noteEvent(host, { kind: 'virtual-ip', severity: 'info', subject, text, by });
 }
 
 function requireQuorum(state: EngineState): EngineState {

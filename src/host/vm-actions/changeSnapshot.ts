@@ -40,10 +40,7 @@ export async function changeSnapshot(
     throw error;
   }
   const text = `${doneWords[change.what](vm.name, change.name)} on ${self}.`;
-  await noteEvent(host, {
-    ...{ kind: 'vm-power', severity: 'info', host: self, text },
-    ...(by === undefined ? {} : { by }),
-  });
+  await noteEvent(host, { kind: 'vm-power', severity: 'info', host: self, text, by });
 }
 
 /** The hypervisor stops a VM before it reverts to a snapshot, and may find out only then that it cannot. */

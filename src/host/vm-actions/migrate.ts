@@ -42,10 +42,7 @@ export async function migrateVm(
     throw error;
   }
   const text = `${vm.name} migrated from ${self} to ${to}.`;
-  await noteEvent(host, {
-    ...{ kind: 'vm-power', severity: 'info', host: self, text },
-    ...(by === undefined ? {} : { by }),
-  });
+  await noteEvent(host, { kind: 'vm-power', severity: 'info', host: self, text, by });
 }
 
 /** Follows the progress that the agent publishes. Rejects with the reason if the VM stays here. */

@@ -57,7 +57,9 @@ export async function offerStart(host: Host, uuid: string): Promise<StartOffer> 
   const failed = members.filter((member) => !member.online).map(({ name }) => name);
   const view = { surveyed, policy, failed, up: [], now: host.clock.elapsed() };
   return {
-    ...{ name: vm.name, home, targets: startTargets(vm, online, view) },
+    name: vm.name,
+    home,
+    targets: startTargets(vm, online, view),
     ...(home === self ? {} : { savedAt: definition.savedAt }),
   };
 }
@@ -101,8 +103,11 @@ export async function startVmOn(
     await untilStarted(host, { uuid, name, home, askedAt }, waiting);
   }
   await noteEvent(host, {
-    ...{ kind: 'vm-power', severity: 'info', host: to, text: `${name} started on ${to}.` },
-    ...(by === undefined ? {} : { by }),
+    kind: 'vm-power',
+    severity: 'info',
+    host: to,
+    text: `${name} started on ${to}.`,
+    by,
   });
 }
 

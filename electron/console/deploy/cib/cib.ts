@@ -48,14 +48,18 @@ export function wantedConfiguration(spec: DeploymentSpec, timing: SbdTiming): Xm
     element('constraints', {}, [
       ...nodes.map((node) =>
         element('rsc_location', {
-          ...{ id: homeConstraintId(node), rsc: groupId(node) },
-          ...{ node, score: String(HOME_SCORE) },
+          id: homeConstraintId(node),
+          rsc: groupId(node),
+          node,
+          score: String(HOME_SCORE),
         }),
       ),
       ...nodes.map((node, index) =>
         element('rsc_location', {
-          ...{ id: fallbackConstraintId(node), 'rsc-pattern': `^${groupId('')}` },
-          ...{ node, score: String(FALLBACK_SCORE - index) },
+          id: fallbackConstraintId(node),
+          'rsc-pattern': `^${groupId('')}`,
+          node,
+          score: String(FALLBACK_SCORE - index),
         }),
       ),
       ...fenceConstraints(spec),

@@ -34,12 +34,7 @@ export async function hostFacts(hostId: string, host: RemoteHost, signal?: Abort
     addresses,
     blockDevices: devices.map((device) => {
       const content = contentOf(device);
-      return {
-        path: device.path,
-        size: device.size,
-        aliases: device.aliases,
-        ...(content === undefined ? {} : { content }),
-      };
+      return { path: device.path, size: device.size, aliases: device.aliases, content };
     }),
     watchdogs: watchdogs.devices,
     ...(watchdogs.driver === null ? {} : { watchdogDriver: watchdogs.driver }),

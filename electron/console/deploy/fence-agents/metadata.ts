@@ -52,10 +52,7 @@ export async function fenceAgentForm(
   signal?: AbortSignal,
 ): Promise<FenceAgent> {
   requireAgentName(agent);
-  const answer = await host.exec([agent, '-o', 'metadata'], {
-    maxOutput: MAX_METADATA,
-    ...(signal === undefined ? {} : { signal }),
-  });
+  const answer = await host.exec([agent, '-o', 'metadata'], { maxOutput: MAX_METADATA, signal });
   if (answer.code === 127) {
     throw new MinimeError({
       kind: 'not-found',

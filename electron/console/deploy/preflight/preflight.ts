@@ -100,7 +100,7 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
 }
 
 type Check = (
-  id: string,
+  name: CheckName,
   host: string | null,
   title: string,
   work: () => Promise<Finding[]>,
@@ -192,7 +192,7 @@ function failedCheck(name: CheckName, title: string, error: ErrorInfo): Finding 
     unsupported: 'unsupported-distribution',
   };
   return bad(ids[error.kind] ?? `${name}-failed`, error.message, {
-    ...(error.host === undefined ? {} : { host: error.host }),
+    host: error.host,
     cause: error.cause ?? `“${title}” did not come to its end.`,
     remedy: error.remedy ?? 'Remove the cause, then check again.',
   });

@@ -52,8 +52,14 @@ export async function openRemoteStream(
   };
 
   const { rest, pid } = await awaitPreamble(context, channel, {
-    ...{ line, preamble, err, stop, endedEarly: ended },
-    ...{ timeoutMs: options.timeoutMs, signal: options.signal, onTerminal: options.size !== undefined },
+    line,
+    preamble,
+    err,
+    stop,
+    endedEarly: ended,
+    timeoutMs: options.timeoutMs,
+    signal: options.signal,
+    onTerminal: options.size !== undefined,
   });
   if (options.size !== undefined) {
     channel.on('data', (chunk: Buffer) => {
@@ -61,7 +67,9 @@ export async function openRemoteStream(
     });
   }
   return handOver(channel, {
-    ...{ first: rest, lost, signal: options.signal },
+    first: rest,
+    lost,
+    signal: options.signal,
     failure: () => (exit === 0 ? null : ended()),
     end: () => ({ code: exit, stderr }),
     // Closing the terminal sends SIGHUP, which ends the program.
@@ -85,7 +93,10 @@ export async function openRemoteShell(
     exit = code;
   });
   return handOver(channel, {
-    ...{ first: Buffer.alloc(0), lost, signal, graceMs: 0 },
+    first: Buffer.alloc(0),
+    lost,
+    signal,
+    graceMs: 0,
     failure: () => null,
     end: () => ({ code: exit, stderr: '' }),
     stop: () => channel.close(),

@@ -61,7 +61,8 @@ async function resolve(
   const isJump = settings.firstOf('proxyjump', 'proxycommand') === 'proxyjump';
   const jump = isJump ? settings.one('proxyjump') : undefined;
   const tokens = {
-    ...{ ...bare, hostname },
+    ...bare,
+    hostname,
     ...(alias === undefined ? {} : { hostKeyAlias: alias }),
     ...(jump === undefined ? {} : { jump }),
   };
@@ -83,7 +84,7 @@ async function resolve(
     hostname,
     port,
     user,
-    ...(alias === undefined ? {} : { hostKeyAlias: alias }),
+    hostKeyAlias: alias,
     identities: identities(address, settings, path, ssh),
     identitiesOnly: settings.isYes('identitiesonly'),
     agent: agentOf(settings, environment, path),

@@ -111,12 +111,7 @@ export function vmclProgram(
     .description('note in the history of the cluster what was deployed or changed; run by the console')
     .option('--by <admin>', 'who did it')
     .action(async (text: string, { by }: { by?: string }) => {
-      const { told } = await noteEvent(host, {
-        kind: 'deployment',
-        severity: 'info',
-        text,
-        ...(by === undefined ? {} : { by }),
-      });
+      const { told } = await noteEvent(host, { kind: 'deployment', severity: 'info', text, by });
       await told;
       finish(exitCodes.done);
     });

@@ -34,11 +34,11 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
       ...(config === undefined ? [] : heartbeatProblems(heard, state, self)),
     ],
     ...(config === undefined ? {} : { id: config.clusterId }),
-    ...(name === undefined ? {} : { name }),
-    ...(state.transport === undefined ? {} : { transport: state.transport }),
-    ...(state.votes === undefined ? {} : { votes: state.votes }),
-    ...(state.waitsFor === undefined ? {} : { waitsFor: state.waitsFor }),
-    ...(state.timing === undefined ? {} : { timing: state.timing }),
+    name,
+    transport: state.transport,
+    votes: state.votes,
+    waitsFor: state.waitsFor,
+    timing: state.timing,
   };
 }
 

@@ -106,7 +106,7 @@ function notQuorate({ votes, waitsFor }: EngineState): Finding {
     severity: 'error',
     title: 'This part of the cluster has no quorum, so it starts no VMs.',
     remedy: 'Bring back hosts or the links to them.',
-    ...(cause === undefined ? {} : { cause }),
+    cause,
   };
 }
 

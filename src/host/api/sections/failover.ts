@@ -24,8 +24,8 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
   return {
     rejoined,
     problems: [...twice.problems, ...away.problems, ...own.problems, ...moved.problems],
-    ...(moved.vms === undefined ? {} : { movedAway: moved.vms }),
-    ...(moves === undefined ? {} : { moves }),
+    movedAway: moved.vms,
+    moves,
   };
 }
 

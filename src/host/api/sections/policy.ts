@@ -32,7 +32,7 @@ export async function readPolicySection(
     policy: found?.policy ?? null,
     maintenance,
     ...(found === null ? {} : { editedAt: found.editedAt, editedBy: found.editedBy }),
-    ...(fenceTested === undefined ? {} : { fenceTested }),
+    fenceTested,
     notifications: notifications.view,
     acknowledged,
     problems: [

@@ -53,7 +53,9 @@ export class StorageReader {
     return (await this.#thinPools())
       .filter(({ volumes }) => devices.some((device) => volumes.includes(device)))
       .map(({ name, size, free }) => ({
-        ...{ folder: name, source: name, shared: false },
+        folder: name,
+        source: name,
+        shared: false,
         space: { size, free: coarse(free) },
       }));
   }

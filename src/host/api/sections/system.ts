@@ -41,11 +41,7 @@ export async function readSystem(
     kernel: identity.kernel,
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
-    hypervisor: {
-      kind: host.hypervisor.kind,
-      reachable: version !== undefined,
-      ...(version === undefined ? {} : { version }),
-    },
+    hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
     problems,
   };
 }

@@ -57,7 +57,7 @@ function describe(record: VmRecord, view: PortabilityView): Vm {
     uuid: record.uuid,
     name: record.name,
     state: record.state,
-    ...(record.pause === undefined ? {} : { pause: record.pause }),
+    pause: record.pause,
     memory: record.spec.memory,
     ...(record.spec.hugePages === true ? { hugePages: true as const } : {}),
     vcpus: record.spec.vcpus,

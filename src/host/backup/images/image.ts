@@ -17,7 +17,7 @@ export type ImageFormat = 'raw' | 'qcow2';
 export interface DiskImage {
   path: string;
   format: DiskFormat;
-  backing?: ImageFile;
+  backing?: ImageFile | undefined;
 }
 
 /** An image of a restore point. */

@@ -75,7 +75,7 @@ export async function makeImage(
       : backingOptions(join('..', basename(dirname(before.path)), basename(before.path)), before.format);
   // With subclusters a write of 4 KiB takes 4 KiB of space, otherwise 64 KiB.
   await createQcow2(runner, path, size, ['-o', 'extended_l2=on', ...backing]);
-  return { path, format: 'qcow2', ...(before === undefined ? {} : { backing: before }) };
+  return { path, format: 'qcow2', backing: before };
 }
 
 /** Options of `qemu-img create` for an image on top of another. -u: do not open the other one. */

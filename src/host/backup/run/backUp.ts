@@ -296,7 +296,7 @@ async function allSucceed<T>(works: readonly Promise<T>[]): Promise<T[]> {
 
 /** Resolves when the disk is complete in the new point, and on stable storage. */
 async function finished({ to, read, trackedImage }: Copied): Promise<ManifestDisk> {
-  return { ...(await to.finish()), read, ...(trackedImage === undefined ? {} : { trackedImage }) };
+  return { ...(await to.finish()), read, trackedImage };
 }
 
 const cancelled = (): MinimeError =>

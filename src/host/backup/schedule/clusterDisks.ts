@@ -1,7 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import { formatDiskPlace, type SharedDisk } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { HostCallParams } from '../../../contract/host-api/hostProtocol.ts';
-import { uuidFrom } from '../../../provision/derivedUuid.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../../host.ts';
 import {
@@ -65,7 +65,7 @@ export async function makeBackupDisk(
   { device, name: wanted, by }: HostCallParams<'backupDisk.make'>,
 ): Promise<{ folder: string }> {
   const { name } = await planBackupDisk(host, device, wanted);
-  const empty = { device, uuid: uuidFrom('minime backup disk', (await configOf(host)).clusterId, device) };
+  const empty = { device, uuid: randomUUID() };
   const uuid = await prepareDisk(host, await diskHosts(host), empty);
   await addBackupDisk(host, { spec: { name, uuid }, by });
   for (const end = host.clock.elapsed() + mountMs; ; await host.clock.sleep(lookMs)) {
@@ -151,10 +151,7 @@ const isNeeded = (place: string, host: string, vm: string): MinimeError =>
   });
 
 async function note(host: Host, by: string | undefined, text: string): Promise<void> {
-  await noteEvent(host, {
-    ...{ kind: 'backups-changed', severity: 'info', text },
-    ...(by === undefined ? {} : { by }),
-  });
+  await noteEvent(host, { kind: 'backups-changed', severity: 'info', text, by });
 }
 
 /** Rejects with `conflict` unless this host may change backup repositories. */

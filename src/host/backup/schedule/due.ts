@@ -107,7 +107,11 @@ export function backupStatuses({ settings, vms, known, now }: Situation): VmBack
         const madeAt = from === undefined || last === undefined ? last?.at : (copiedAt ?? last.at);
         const isOld = madeAt === undefined || madeAt < due || !isPlausible(madeAt, now);
         return {
-          ...{ uuid, name, job: jobName, repository, ...(from === undefined ? {} : { from }) },
+          uuid,
+          name,
+          job: jobName,
+          repository,
+          ...(from === undefined ? {} : { from }),
           ...told,
           ...(isNewer && isOld ? { dueSince: due } : { next: nextDue(job.schedule, now) }),
           interval: nextDue(job.schedule, now) - due,

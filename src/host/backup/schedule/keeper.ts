@@ -238,7 +238,8 @@ export class BackupKeeper {
       this.#memory.usesOf(id),
     );
     return {
-      ...{ repositories, vms },
+      repositories,
+      vms,
       tasks: this.#tasks.all(),
       problems: [
         ...backupProblems(this.#self, vms, repositories),

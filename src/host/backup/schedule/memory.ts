@@ -120,9 +120,12 @@ export class BackupMemory {
     this.#madeAt.set(keyOf(repository, uuid), this.#host.clock.elapsed());
     const { verifiedAt = this.#host.clock.now(), damage, bootFailure } = this.known(repository, uuid);
     this.#content.known[keyOf(repository, uuid)] = {
-      ...{ last, points, failures: 0, ...(copiedAt === undefined ? {} : { copiedAt }) },
+      last,
+      points,
+      failures: 0,
+      copiedAt,
       // We do not know whether the new point boots until it is tested.
-      ...(bootFailure === undefined ? {} : { bootFailure }),
+      bootFailure,
       // If a point was damaged, verify the next one soon.
       verifiedAt: damage === undefined ? verifiedAt : 0,
     };
@@ -138,20 +141,14 @@ export class BackupMemory {
     const { damage: _, ...before } = this.known(repository, uuid);
     // A newer point most likely has the same damage, unless it was made because of it: verify it soon.
     const verifiedAt = damage === undefined || isLatest ? this.#host.clock.now() : 0;
-    this.#content.known[keyOf(repository, uuid)] = {
-      ...{ ...before, verifiedAt },
-      ...(damage === undefined ? {} : { damage }),
-    };
+    this.#content.known[keyOf(repository, uuid)] = { ...before, verifiedAt, damage };
     await this.#write();
   }
 
   /** `failure`: undefined unless the test failed. */
   async bootTested(repository: string, uuid: string, failure: string | undefined): Promise<void> {
     const { bootFailure: _, ...before } = this.known(repository, uuid);
-    this.#content.known[keyOf(repository, uuid)] = {
-      ...before,
-      ...(failure === undefined ? {} : { bootFailure: failure }),
-    };
+    this.#content.known[keyOf(repository, uuid)] = { ...before, bootFailure: failure };
     await this.#write();
   }
 
@@ -162,7 +159,10 @@ export class BackupMemory {
     const now = this.#host.clock.now();
     this.#content.known[keyOf(repository, uuid)] = {
       ...before,
-      ...{ failures, error, failedAt: now, failingSince: Math.min(before.failingSince ?? now, now) },
+      failures,
+      error,
+      failedAt: now,
+      failingSince: Math.min(before.failingSince ?? now, now),
     };
     await this.#write();
   }

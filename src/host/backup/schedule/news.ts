@@ -50,7 +50,9 @@ export class BackupAlerts {
     await this.#memory.setTold(now);
     const names = [...new Set([...bad, ...damaged].map(({ name }) => name))];
     const event = {
-      ...{ kind: 'backups-failing' as const, severity: 'error' as const, host: self },
+      kind: 'backups-failing' as const,
+      severity: 'error' as const,
+      host: self,
       text: `Backups of ${names.length} ${names.length === 1 ? 'VM' : 'VMs'} on ${self} need attention.`,
       details: [
         ...damaged.map(({ name, damage }) => `${name} runs with damaged data. ${damage}`),

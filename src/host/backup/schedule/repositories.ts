@@ -105,10 +105,7 @@ export class Repositories {
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
       const { id, size, free, clones, perDay } = survey;
       const use = usesOf(id);
-      return {
-        ...{ name, folder, id, size, free, clones },
-        ...{ perDay: growthPerDay(use) ?? perDay, use: [...use] },
-      };
+      return { name, folder, id, size, free, clones, perDay: growthPerDay(use) ?? perDay, use: [...use] };
     });
   }
 }

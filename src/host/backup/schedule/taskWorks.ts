@@ -143,7 +143,10 @@ export class TaskFactory {
         const options = backupOptionsSchema.safeParse(jobs.find(({ from }) => from === undefined)).data;
         const to = this.#repository(repository);
         const params = {
-          ...{ folder: to.folder, vm: vm.uuid, ...options, ...limitsOf(to, options?.limit) },
+          folder: to.folder,
+          vm: vm.uuid,
+          ...options,
+          ...limitsOf(to, options?.limit),
           ...(jobs.length === 0 ? {} : { retention: retentionOf(jobs) }),
         };
         return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
@@ -174,7 +177,10 @@ export class TaskFactory {
         if (from === undefined) throw noCopies(vm.name, repository);
         const to = this.#repository(repository);
         const params = {
-          ...{ folder: this.#folderOf(from), vm: vm.uuid, toFolder: to.folder, ...limitsOf(to, limit) },
+          folder: this.#folderOf(from),
+          vm: vm.uuid,
+          toFolder: to.folder,
+          ...limitsOf(to, limit),
           retention: retentionOf(jobs),
         };
         return await this.#host.backupWork.do('copy', params, { signal, onProgress });

@@ -220,12 +220,17 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
   const [boot, needs] = await Promise.all([readBoot(point), needsOf(point)]);
   return {
     ...summaryOf(point),
-    ...{ host: manifest.host, kept, ...(needs === undefined ? {} : { needs }) },
+    host: manifest.host,
+    kept,
+    needs,
     usedBy: uses.filter((use) => use.point === folder).map(({ user }) => user.name),
-    ...(verified === undefined ? {} : { verified }),
-    ...(boot === undefined ? {} : { boot }),
+    verified,
+    boot,
     disks: manifest.disks.map(({ target, size, stored, read, changed }) => ({
-      ...{ target, size, stored, changed },
+      target,
+      size,
+      stored,
+      changed,
       ...(read.what === 'all' ? { readAll: read.why ?? 'its changes are not known' } : {}),
     })),
   };

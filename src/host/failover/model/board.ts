@@ -38,7 +38,7 @@ export interface DiskLock {
   /** Absent if QEMU did not name the file. */
   path?: string;
   /** The dead host that has left it, as far as that is known. */
-  of?: string;
+  of?: string | undefined;
   /** When that host died, or else when the lock was first met. */
   since: number;
   leaseS?: number;

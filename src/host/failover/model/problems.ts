@@ -220,7 +220,8 @@ export function vmsDown(vms: readonly BoardVm[], unixOffset: number): Finding[] 
       severity: 'error',
       host: home,
       down: mine.map(({ uuid, name, attempts }) => ({
-        ...{ uuid, name },
+        uuid,
+        name,
         ...(hasLostDisk(attempts) ? { isLost: true as const } : {}),
       })),
       title: `${mine.length === 1 ? '1 VM' : `${mine.length} VMs`} of ${home} could not be started.`,

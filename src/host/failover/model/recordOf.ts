@@ -63,8 +63,8 @@ export function recordOf(view: RecordView): FailoverRecord {
     owners: view.owners.map(({ host, from }) => ({ host, from: Math.floor(from) })),
     times: {
       begun: Math.floor(view.begunAt),
-      ...(detected === undefined ? {} : { detected }),
-      ...(fenced === undefined ? {} : { fenced }),
+      detected,
+      fenced,
       ...(view.mountedAt === undefined ? {} : { mounted: Math.floor(view.mountedAt) }),
       ...(planned === undefined ? {} : { planned: Math.floor(planned) }),
       ...(view.endedAt === undefined ? {} : { ended: Math.floor(view.endedAt) }),
@@ -80,8 +80,8 @@ export function recordOf(view: RecordView): FailoverRecord {
       }),
       ...handledElsewhere(view),
     ].sort((a, b) => a.tier - b.tier),
-    ...(plan === undefined ? {} : { plan }),
-    ...(view.drill === undefined ? {} : { drill: view.drill }),
+    plan,
+    drill: view.drill,
     findings: [...view.findings],
   };
 }
@@ -176,7 +176,7 @@ function vmOf(
     home: homeOf(vm),
     tier: vm.tier,
     tierName: policy.tiers[vm.tier]?.name ?? '',
-    ...(vm.planned === undefined ? {} : { planned: vm.planned }),
+    planned: vm.planned,
     attempts: withReportedAttempts(vm, told),
     outcome,
     ...(runs && vm.host !== undefined ? { host: vm.host } : {}),
@@ -187,7 +187,7 @@ function vmOf(
     ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
     ...(isWaiting(vm) && vm.retry !== undefined ? { nextTry: Math.floor(vm.retry.at + unixOffset) } : {}),
     reasons: [...vm.reasons],
-    ...(why === undefined ? {} : { why }),
+    why,
     handedOver: isHandedOver(vm),
   };
 }

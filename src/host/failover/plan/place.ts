@@ -66,6 +66,6 @@ function placeOthers(vms: readonly BoardVm[], { surveyed, policy, failed, up, no
       // Its home is tried again, even if all other hosts are ruled out for good.
       ...placed.map((one) => (one.outcome === 'down' && isUp.has(one.uuid) ? { ...one, final: false } : one)),
     ],
-    ...(made === undefined ? {} : { plan: made }),
+    plan: made,
   };
 }

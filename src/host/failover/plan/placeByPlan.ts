@@ -19,7 +19,7 @@ export type Placed =
 export interface Placement {
   placed: Placed[];
   /** Undefined if no plan was needed. */
-  plan?: Plan;
+  plan?: Plan | undefined;
 }
 
 /**
@@ -64,8 +64,8 @@ function candidate(vm: BoardVm, failed: readonly string[], trials?: TrialsOfVm):
     host: failed.includes(home) ? home : null,
     memory,
     vcpus,
-    ...(cpuPercent === undefined ? {} : { cpuPercent }),
-    ...(unprotected === undefined ? {} : { unprotected }),
+    cpuPercent,
+    unprotected,
     excludedHosts: [
       ...vm.excluded,
       ...(unfit ?? []),

@@ -15,7 +15,7 @@ export interface ReadyHome {
   loss: HostLoss;
   mountedAt: number;
   /** If the home is up: uuids of VMs that run there, or were shut down there by their owners. */
-  settled?: ReadonlySet<string>;
+  settled?: ReadonlySet<string> | undefined;
 }
 
 interface Watched {
@@ -117,8 +117,11 @@ export class HomeWatch {
     const judged = await Promise.all(
       disks.map(async (disk) => {
         const known = this.#known.get(disk) ?? {
-          ...{ since: clock.now(), seenAt: clock.elapsed() },
-          ...{ done: false, lacking: [], begun: [] },
+          since: clock.now(),
+          seenAt: clock.elapsed(),
+          done: false,
+          lacking: [],
+          begun: [],
         };
         this.#known.set(disk, known);
         return known.done ? [] : [{ disk, known, ...(await this.#judge(disk, known)) }];
@@ -127,7 +130,7 @@ export class HomeWatch {
     for (const { disk, known, loss, settled, finding } of judged.flat()) {
       if (finding !== undefined) found.push(finding);
       if (loss === undefined) waiting++;
-      else ready.push({ disk, loss, mountedAt: known.since, ...(settled === undefined ? {} : { settled }) });
+      else ready.push({ disk, loss, mountedAt: known.since, settled });
     }
     this.#problems = found;
     this.#waiting = waiting;

@@ -25,7 +25,7 @@ export interface ReadOptions {
   /**
    * If the home is up: its VMs that need nothing, because they run there or were shut down by their owners.
    */
-  settled?: ReadonlySet<string>;
+  settled?: ReadonlySet<string> | undefined;
   /** At home: when we noticed that VMs had stopped by themselves since this host came back, by uuid. */
   crashed?: ReadonlyMap<string, number>;
   /**

@@ -207,8 +207,12 @@ async function finishHandovers(state: RoundState, read: readonly ReadReady[]): P
       const belongsTo = contents.view.guests.get(uuid);
       try {
         await home.disk.handOver({
-          ...{ uuid, name, to: handedTo, at: Math.floor(handedAt), state: 'away' },
-          ...(belongsTo === undefined ? {} : { home: belongsTo }),
+          uuid,
+          name,
+          to: handedTo,
+          at: Math.floor(handedAt),
+          state: 'away',
+          home: belongsTo,
         });
       } catch (error) {
         report(state, notHandedOver(name, home.disk.home, handedTo, toErrorInfo(error).message));

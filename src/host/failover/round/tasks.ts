@@ -37,11 +37,6 @@ export class Tasks {
   failed(error: unknown): void {
     const { message, cause } = toErrorInfo(error);
     this.#state.world.log.error({ error }, 'cannot finish a step of the failover; retrying');
-    report(this.#state, {
-      id: 'failover-step-failed',
-      severity: 'warning',
-      title: message,
-      ...(cause === undefined ? {} : { cause }),
-    });
+    report(this.#state, { id: 'failover-step-failed', severity: 'warning', title: message, cause });
   }
 }

@@ -36,7 +36,7 @@ export function awaitLock(state: RoundState, vm: BoardVm, reason: string): void 
   const isHidden = path === undefined || path === vm.lock?.path;
   vm.lock = {
     since: lostAt === undefined ? now : Math.min(now, lostAt - unixOffset(state)),
-    ...(of === undefined ? {} : { of }),
+    of,
     ...vm.lock,
     ...(path === undefined ? {} : { path }),
     isHeld: true,

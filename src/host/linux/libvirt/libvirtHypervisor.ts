@@ -126,9 +126,13 @@ export class LibvirtHypervisor implements Hypervisor {
       if (definition === undefined) continue;
       const { name, state, persistent, autostart, pause, inHandover, off } = vm;
       records.push({
-        ...{ uuid, name, state, persistent, autostart },
-        ...(pause === undefined ? {} : { pause }),
-        ...(off === undefined ? {} : { off }),
+        uuid,
+        name,
+        state,
+        persistent,
+        autostart,
+        pause,
+        off,
         // On arrival libvirt turns it into a persistent VM.
         ...(inHandover && !persistent ? { incoming: true } : {}),
         ...(await this.#contents.summary(uuid, definition, owners)),

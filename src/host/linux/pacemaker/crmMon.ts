@@ -89,7 +89,7 @@ function quorumDiskOf(resource: XmlElement, failures: readonly ResourceFailure[]
     home: attribute(resource, 'id').slice(diskPrefix.length),
     mountedOn: on,
     state: state === 'started' ? 'mounted' : state,
-    ...(failure === undefined ? {} : { failure }),
+    failure,
   };
 }
 

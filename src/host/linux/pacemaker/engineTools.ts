@@ -174,7 +174,7 @@ export function parseFenceHistory(xml: string): FenceEvent[] {
       target: attribute(event, 'target'),
       action: attribute(event, 'action'),
       outcome: status === 'success' ? 'success' : status === 'failed' ? 'failed' : 'pending',
-      ...(at === undefined ? {} : { at }),
+      at,
       ...(client === '' ? {} : { client }),
       ...(by === '' ? {} : { by }),
     };

@@ -21,7 +21,7 @@ export interface Evidence {
   /**
    * Since when this process has continuously found the host gone. Used if no alert shows when it was lost.
    */
-  goneSince?: number;
+  goneSince?: number | undefined;
 }
 
 /**

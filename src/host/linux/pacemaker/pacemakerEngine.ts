@@ -142,10 +142,7 @@ export class PacemakerEngine implements ClusterEngine {
     const isGone = state.members.some(({ name, online }) => name === target && !online);
     if (isGone && !this.#goneSince.has(target)) this.#goneSince.set(target, Date.now());
     const goneSince = this.#goneSince.get(target);
-    return lossFrom(state, target, {
-      events,
-      ...(goneSince === undefined ? {} : { goneSince }),
-    });
+    return lossFrom(state, target, { events, goneSince });
   }
 
   async confirmFenced(target: string): Promise<void> {

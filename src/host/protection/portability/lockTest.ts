@@ -70,12 +70,7 @@ export class LockTest {
       (one) => one.folder === folder && JSON.stringify(one.nfs) === JSON.stringify(nfs),
     );
     const kept = known === undefined ? earlier : known.mount === mount ? known.locks : undefined;
-    const locks: FolderLocks = structuredClone(kept) ?? {
-      folder,
-      ...(nfs === undefined ? {} : { nfs }),
-      seenBy: [],
-      notSeenBy: [],
-    };
+    const locks: FolderLocks = structuredClone(kept) ?? { folder, nfs, seenBy: [], notSeenBy: [] };
     this.#known.set(folder, { mount, locks });
     const untried = others.filter((name) => !locks.seenBy.includes(name) && !locks.notSeenBy.includes(name));
     // The root file system means that the storage is not mounted yet, unless this host serves it.

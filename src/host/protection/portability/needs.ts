@@ -13,7 +13,8 @@ export function needsOf({ spec }: Pick<VmRecord, 'spec'>, view: PortabilityView)
   );
   return [
     ...requirementsOf(spec).map(({ kind, what, isOn }) => ({
-      ...{ kind, what },
+      kind,
+      what,
       onHosts: Object.fromEntries(peers.map(([host, facts]) => [host, isOn(facts)])),
     })),
     ...all('processor', processorOf(spec)),
@@ -25,7 +26,8 @@ export function needsOf({ spec }: Pick<VmRecord, 'spec'>, view: PortabilityView)
     ...all('secret', spec.secrets ?? []),
     ...all('device', spec.hugePages === true ? ['huge pages'] : []),
     ...spec.hostDevices.map(({ name, replaceable }) => ({
-      ...{ kind: 'device' as const, what: name },
+      kind: 'device' as const,
+      what: name,
       ...(replaceable ? {} : { onHosts: nowhereElse }),
     })),
     ...(spec.tpm === 'passthrough'

@@ -36,7 +36,7 @@ export function composeFacts(
     bridges: [...network.bridges].sort(),
     cards: [...network.cards].sort(),
     folders,
-    ...(hypervisor.cpuModel === undefined ? {} : { cpuModel: hypervisor.cpuModel }),
+    cpuModel: hypervisor.cpuModel,
   };
 }
 

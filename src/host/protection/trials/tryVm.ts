@@ -32,7 +32,12 @@ export async function tryVm(
   const result = await unlessUrgent(host, signal, start, find);
   const { uuid, name } = definition;
   return {
-    ...{ uuid, name, home, at: host.clock.now(), hostFingerprint },
-    ...{ definition: fingerprint(definition), ...result },
+    uuid,
+    name,
+    home,
+    at: host.clock.now(),
+    hostFingerprint,
+    definition: fingerprint(definition),
+    ...result,
   };
 }

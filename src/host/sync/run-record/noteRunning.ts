@@ -65,7 +65,9 @@ export async function presentRecord(
     // A disk that was created anew is newer than the cluster's note about the old one.
     stamp: before?.stamp ?? Math.floor(now),
     vms: wantedOf({
-      ...{ usage, portability, unfinished },
+      usage,
+      portability,
+      unfinished,
       vms: vms.filter(({ uuid }) => !stale.has(uuid)),
       before: before?.vms ?? [],
     }),

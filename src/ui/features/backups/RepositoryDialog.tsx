@@ -49,8 +49,13 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   const set = useSettings(clusterId, backups);
   const [name, setName] = useState(isFirst ? words.nameOfFirst : '');
   const [form, setForm] = useState<PlaceForm>({
-    ...{ kind: 'folder', folder: isEmbedded ? '/shared/backup' : '', address: '', port: '', user: '' },
-    ...{ disk: null, confirmed: '' },
+    kind: 'folder',
+    folder: isEmbedded ? '/shared/backup' : '',
+    address: '',
+    port: '',
+    user: '',
+    disk: null,
+    confirmed: '',
   });
   const [problems, setProblems] = useState<PlaceProblems & { name?: string }>({});
   const [job, setJob] = useState<JobForm>(newJob(words.nameOfFirst));

@@ -18,7 +18,7 @@ export interface Notice {
   body: string;
   href: string;
   /** When this stage began. Absent if that is not known. */
-  since?: number;
+  since?: number | undefined;
 }
 
 /**
@@ -73,7 +73,7 @@ function noticeOf(failover: Failover, clusterKey: string, cluster: string): Noti
         stage: 'ended',
         title: words.ended(title),
         body: words.outcome(cluster, countsText(counts)),
-        ...(ended === undefined ? {} : { since: ended }),
+        since: ended,
       };
   }
 }

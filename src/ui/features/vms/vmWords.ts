@@ -32,7 +32,7 @@ interface VmStatus {
   tone: Tone;
   word: string;
   /** Why the VM is paused although no admin paused it, or on which hosts it cannot start. */
-  because?: string;
+  because?: string | undefined;
 }
 
 const pauseTone: Record<Pause['reason'], Tone> = {
@@ -79,11 +79,7 @@ function leftStatus({ told }: StrandedVm): VmStatus {
     case 'refused':
       return told.byRule === true
         ? { tone: 'off', word: texts.down, because: texts.byRule }
-        : {
-            tone: 'error',
-            word: texts.down,
-            ...(told.reasons[0] === undefined ? {} : { because: told.reasons[0] }),
-          };
+        : { tone: 'error', word: texts.down, because: told.reasons[0] };
   }
 }
 

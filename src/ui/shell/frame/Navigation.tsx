@@ -86,9 +86,13 @@ const tabs: readonly ClusterTab[] = [
 
 /** The tab of the cluster that a screen belongs to. */
 const tabOfScreen: Partial<Record<Route['screen'], ClusterTab>> = {
-  ...{ host: 'hosts', 'host-log': 'hosts', 'host-terminal': 'hosts' },
-  ...{ vm: 'vms', 'vm-view': 'vms' },
-  ...{ 'restore-points': 'backups', failover: 'history' },
+  host: 'hosts',
+  'host-log': 'hosts',
+  'host-terminal': 'hosts',
+  vm: 'vms',
+  'vm-view': 'vms',
+  'restore-points': 'backups',
+  failover: 'history',
 };
 
 const tabOf = (route: Route): ClusterTab | undefined =>

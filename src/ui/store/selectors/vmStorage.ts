@@ -77,7 +77,9 @@ function fullnessOf({ folder, space, shared, hosts }: VmStorageRow): VmProblem[]
   const used = space === null ? 0 : usedPercent(space);
   if (space === null || used < storageWarningPercent) return [];
   const finding: Finding = {
-    ...{ id: 'vm-storage-full', subject: folder, ...(host === null ? {} : { host: host.name }) },
+    id: 'vm-storage-full',
+    subject: folder,
+    ...(host === null ? {} : { host: host.name }),
     severity: used < storageErrorPercent ? ('warning' as const) : ('error' as const),
     title: `${folder} is ${Math.floor(used)} % full`,
     cause: `${formatBytes(space.free)} free. When it is full, VMs that write to it are paused.`,

@@ -16,7 +16,7 @@ export interface Extent {
 
 interface Pending {
   /** Receives the data of a read. Undefined for requests that return none. */
-  data?: Buffer;
+  data?: Buffer | undefined;
   offset: number;
   /** How much of the data is there, from its beginning. QEMU sends the parts in order. */
   received: number;
@@ -111,7 +111,7 @@ export class NbdClient implements Image {
         extents: [],
         resolve: () => resolve(pending),
         reject,
-        ...(data === undefined ? {} : { data }),
+        data,
       };
       this.#pending.set(cookie, pending);
       this.#joinWrites();

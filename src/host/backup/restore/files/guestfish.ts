@@ -107,10 +107,7 @@ export class Guestfish {
     await writeFile(file, Buffer.concat(args));
     const xargs = ['xargs', '--null', `--arg-file=${file}`, '--exit', `--max-chars=${argumentBytes}`];
     const { code, stdout, stderr } = await this.#runner
-      .run([...xargs, 'guestfish', `--remote=${this.#pid}`, '--'], {
-        timeoutMs,
-        ...(signal === undefined ? {} : { signal }),
-      })
+      .run([...xargs, 'guestfish', `--remote=${this.#pid}`, '--'], { timeoutMs, signal })
       .catch((error: unknown) => {
         throw toErrorInfo(error).kind === 'timeout' ? noAnswer(name, timeoutMs) : error;
       });

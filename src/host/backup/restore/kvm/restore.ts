@@ -88,7 +88,9 @@ export async function restoreAsNew(
   const nvramPath = await freePath(source, nvramFolder, `${name}_VARS`, 'fd');
   const xml = changeDefinition(content.xml, {
     copy: { uuid, name },
-    ...{ disks: byTarget(files), nvramPath, isPatient: true },
+    disks: byTarget(files),
+    nvramPath,
+    isPatient: true,
   });
   const vm = { uuid, name };
   const user = { ...vm, cluster: await clusterHosts(host) };

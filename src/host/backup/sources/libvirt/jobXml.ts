@@ -62,7 +62,7 @@ export interface JobPlan {
   scratch: (target: string) => string;
   disks: readonly VmDisk[];
   /** The checkpoint from which changes are requested, and the disks that have it. */
-  since?: { checkpoint: string; targets: ReadonlySet<string> };
+  since?: { checkpoint: string; targets: ReadonlySet<string> } | undefined;
 }
 
 export function backupXml({ socket, scratch, disks, since }: JobPlan): string {

@@ -156,12 +156,12 @@ export async function beginBest(
   let refusal: unknown;
   for (const attempt of attempts) {
     const { since } = attempt;
-    const job = backupXml({ ...plan, ...(since === undefined ? {} : { since }) });
+    const job = backupXml({ ...plan, since });
     const marks = attempt.checkpoint === null ? [] : [checkpointXml(attempt.checkpoint, plan.disks)];
     try {
       await withDocuments(virsh, ['backup-begin', uuid], [job, ...marks]);
       const incremental = since?.targets ?? new Set<string>();
-      return { incremental, checkpoint: attempt.checkpoint, ...(doubt === undefined ? {} : { doubt }) };
+      return { incremental, checkpoint: attempt.checkpoint, doubt };
     } catch (error) {
       // Only a refusal by libvirt is a reason to try another way.
       if (!isRefusal(error)) throw error;

@@ -112,6 +112,6 @@ const notHeld = ({ name, failure }: BackupDisk): MinimeError =>
   new MinimeError({
     kind: 'unreachable',
     message: `No host holds the backup disk ${name} at the moment.`,
-    ...(failure === undefined ? {} : { cause: failure }),
+    cause: failure,
     remedy: `If a host has just failed, another one takes the disk over. ${patience}`,
   });

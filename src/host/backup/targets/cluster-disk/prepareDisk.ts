@@ -62,7 +62,7 @@ export const notMounted = (name: string, failure: string | undefined): MinimeErr
   new MinimeError({
     kind: 'timeout',
     message: `No host has mounted the backup disk ${name}.`,
-    ...(failure === undefined ? {} : { cause: failure }),
+    cause: failure,
     remedy: 'Fix the cause, then add the same disk again: it continues from here.',
   });
 

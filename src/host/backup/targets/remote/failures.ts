@@ -45,7 +45,8 @@ export function refusal(name: string, said: string): MinimeError {
     return new MinimeError({
       kind: 'auth-failed',
       message: `${name} does not accept the key of this cluster.`,
-      ...{ ...cause, remedy: setUpAgain },
+      ...cause,
+      remedy: setUpAgain,
     });
   if (said.includes('Host key verification failed') || said.includes('host key is known'))
     return new MinimeError({
@@ -58,7 +59,8 @@ export function refusal(name: string, said: string): MinimeError {
     return new MinimeError({
       kind: 'not-found',
       message: `The program of Minime does not start on the machine of ${name}.`,
-      ...{ ...cause, remedy: setUpAgain },
+      ...cause,
+      remedy: setUpAgain,
     });
   return new MinimeError({
     kind: 'unreachable',

@@ -7,7 +7,10 @@ export async function openRemote(connection: RepositoryConnection, name: string)
   const { id, folder } = await connection.hello();
   const ask = connection.ask.bind(connection);
   return {
-    ...{ id, folder, name, isHere: false },
+    id,
+    folder,
+    name,
+    isHere: false,
     room: () => ask('room', {}),
     tryWriting: async (bytes) => void (await ask('tryWriting', { bytes })),
     vms: async () => (await ask('vms', {})).vms,

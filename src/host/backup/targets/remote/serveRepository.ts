@@ -89,7 +89,7 @@ export async function serveRepository(
 function failureOf(error: unknown): Failure {
   const { code, path, message } = error as NodeJS.ErrnoException;
   if (error instanceof MinimeError || typeof code !== 'string') return { info: toErrorInfo(error) };
-  return { system: { code, message, ...(path === undefined ? {} : { path }) } };
+  return { system: { code, message, path } };
 }
 
 /** What one host has open. */

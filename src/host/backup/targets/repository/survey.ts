@@ -36,7 +36,9 @@ export async function survey(
       const [newest] = found;
       const name = newest?.manifest.vm.name ?? uuid;
       vms.push({
-        ...{ uuid, name, points: names.length },
+        uuid,
+        name,
+        points: names.length,
         ...(newest === undefined ? {} : { last: summaryOf(newest) }),
         ...(recent === 0 ? {} : { recent: last.slice(0, recent).map(storedOf).reverse() }),
       });

@@ -24,7 +24,7 @@ export async function readContent(
   await eachTpmFile(join(tpmFolder, uuid), async (path, file, size) => {
     tpm.push({ path, bytes: await readMeasured(file, size) });
   });
-  return { xml, tpm, ...(nvram === undefined ? {} : { nvram }) };
+  return { xml, tpm, nvram };
 }
 
 /** Shows whether the state files have changed, without reading them. */

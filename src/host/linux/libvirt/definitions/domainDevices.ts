@@ -83,7 +83,8 @@ function usbDevice(source: XmlElement | undefined, address: XmlElement | undefin
   const at = address === undefined ? '' : `${attribute(address, 'bus')}.${attribute(address, 'device')}`;
   const isNamed = child(source, 'vendor') !== undefined;
   return {
-    ...{ kind: 'usb', at },
+    kind: 'usb',
+    at,
     ...(isNamed ? { type: usbType(id('vendor'), id('product')) } : {}),
     ...(attribute(source, 'startupPolicy') === 'optional' ? { isOptional: true } : {}),
   };

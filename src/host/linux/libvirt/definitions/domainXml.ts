@@ -45,7 +45,7 @@ export function parseDomain(xml: string): VmSpec & { uuid: string; name: string 
     tpm: tpmOf(devices),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(nvramPath === '' ? {} : { nvramPath }),
-    ...(damage === undefined ? {} : { damage }),
+    damage,
   };
 }
 
@@ -96,7 +96,7 @@ function diskOf(disk: XmlElement): VmDisk {
     device: device === 'cdrom' || device === 'floppy' || device === 'lun' ? device : 'disk',
     optional: policy === 'optional',
     ...(policy === 'requisite' ? { optionalLive: true as const } : {}),
-    ...(from === undefined ? {} : { source: from }),
+    source: from,
     ...(below.length === 0 ? {} : { below }),
   };
 }

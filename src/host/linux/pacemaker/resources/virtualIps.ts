@@ -122,7 +122,7 @@ export function virtualIpsIn(configuration: XmlElement): VirtualIpSpec[] {
           name,
           address,
           prefixLength: Number(values.get('cidr_netmask') ?? 32),
-          ...(networkCard === undefined ? {} : { networkCard }),
+          networkCard,
           ...(preferred === undefined ? {} : { preferredHost: attribute(preferred, 'node') }),
         },
       ];

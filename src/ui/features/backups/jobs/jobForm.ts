@@ -26,8 +26,18 @@ export const allDays = [1, 2, 3, 4, 5, 6, 7];
 const minutesADay = 24 * 60;
 
 export const newJob = (repository: string): JobForm => ({
-  ...{ name: texts.job.nameOfFirst, repository, from: '', choice: 'all', except: [], only: [], pattern: '' },
-  ...{ perDay: 1, firstAt: '02:00', times: ['02:00'], days: allDays, until: '' },
+  name: texts.job.nameOfFirst,
+  repository,
+  from: '',
+  choice: 'all',
+  except: [],
+  only: [],
+  pattern: '',
+  perDay: 1,
+  firstAt: '02:00',
+  times: ['02:00'],
+  days: allDays,
+  until: '',
   retention: backupDefaults.retention,
   limit: backupDefaults.limit,
   verify: 'blocks',
@@ -37,13 +47,17 @@ export function formOf({ vms, schedule, from = '', ...job }: BackupJob): JobForm
   const [firstAt = '02:00'] = schedule.times;
   const isRegular = timesOf(schedule.times.length, firstAt).join() === schedule.times.join();
   return {
-    ...{ ...job, from },
+    ...job,
+    from,
     choice: vms.kind,
     except: vms.kind === 'all' ? vms.except : [],
     only: vms.kind === 'only' ? vms.vms : [],
     pattern: vms.kind === 'named' ? vms.pattern : '',
     perDay: isRegular ? schedule.times.length : null,
-    ...{ firstAt, times: schedule.times, days: schedule.days, until: schedule.until ?? '' },
+    firstAt,
+    times: schedule.times,
+    days: schedule.days,
+    until: schedule.until ?? '',
   };
 }
 
@@ -70,7 +84,8 @@ export function readJob(form: JobForm, taken: readonly string[]): { value: Backu
   if (perDay !== null && !isTime(firstAt)) return { problems: { firstAt: words.firstAt } };
   if (until.trim() !== '' && !isTime(until)) return { problems: { until: words.until } };
   const schedule = {
-    ...{ days, times: perDay === null ? times : timesOf(perDay, firstAt.trim()) },
+    days,
+    times: perDay === null ? times : timesOf(perDay, firstAt.trim()),
     ...(until.trim() === '' ? {} : { until: timesOf(1, until.trim())[0] }),
   };
   // The schema drops the fields that only the form has.

@@ -63,7 +63,8 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const targets = point.disks.map(({ target }) => target);
   // What changes nothing that exists. A rollback discards what the VM has written since.
   const [selected, setSelected] = useState<{ kind: RestoreTarget['kind']; isGone: boolean }>({
-    ...{ kind: isGone ? 'in-place' : 'new-vm', isGone },
+    kind: isGone ? 'in-place' : 'new-vm',
+    isGone,
   });
   // If the VM turns up meanwhile, bringing it back would roll it back.
   const isUnsafe = selected.kind === 'in-place' && selected.isGone && !isGone;
@@ -73,7 +74,9 @@ export function RestoreDialog(props: RestoreDialogProps) {
   // A copy may have the IP address of the VM, and do its work a second time.
   const start = chosenStart ?? (kind === 'new-vm' && !isGone ? 'no' : 'when-complete');
   const [form, setForm] = useState<Omit<RestoreForm, 'kind' | 'start'>>({
-    ...{ disks: targets, name: words.nameOfNew(vm.name), folder: '' },
+    disks: targets,
+    name: words.nameOfNew(vm.name),
+    folder: '',
     format: 'raw',
   });
   const [chosenHost, setHost] = useState<string>();
@@ -104,17 +107,23 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const sameVm = isGone ? words.bringBack(vm.name) : words.rollBack(vm.name);
   const stays = isGone ? '' : `${words.staysAsItIs(vm.name)} `;
   const inPlace: Choice = {
-    ...{ kind: 'in-place', label: sameVm, action: sameVm },
+    kind: 'in-place',
+    label: sameVm,
+    action: sameVm,
     description: isGone ? words.bringBackMeaning : words.rollBackMeaning(moment, formatSpan(now - point.at)),
   };
   const newVm: Choice = {
-    ...{ kind: 'new-vm', label: words.newVm, action: words.newVmAction },
+    kind: 'new-vm',
+    label: words.newVm,
+    action: words.newVmAction,
     description: `${stays}${words.newVmMeaning}`,
   };
   const kinds: Choice[] = [
     ...(isGone ? [inPlace, newVm] : [newVm, inPlace]),
     {
-      ...{ kind: 'images', label: words.images, action: words.imagesAction },
+      kind: 'images',
+      label: words.images,
+      action: words.imagesAction,
       description: `${stays}${words.imagesMeaning}`,
     },
   ];

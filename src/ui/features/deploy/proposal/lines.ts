@@ -30,7 +30,10 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
   const facts = draft.hostIds.flatMap((id) => known.facts[id] ?? []);
   const reason = (part: DraftPart, text: string) => (draft.touched.includes(part) ? words.own : text);
   const line = (id: LineId, step: InputStep, values: string[], why: string): Line => ({
-    ...{ id, step, title: words.titles[id], values: values.filter((value) => value !== '') },
+    id,
+    step,
+    title: words.titles[id],
+    values: values.filter((value) => value !== ''),
     reason: why,
   });
   const names = draft.hostIds.map((id) => draft.nodeNames[id] ?? id);

@@ -47,7 +47,7 @@ export function useDeployment(isAsking: boolean): Deployment {
   const running = useConsole((known) => known.operations.find(({ id }) => id === runId));
   const start = useAction(async (planId?: string) => {
     if (spec === null) return;
-    const { operationId } = await call('deploy.run', { spec, ...(planId === undefined ? {} : { planId }) });
+    const { operationId } = await call('deploy.run', { spec, planId });
     store.setState({ runId: operationId, check: { operationId, spec: specKey(spec) }, step: 'run' });
   });
 

@@ -25,7 +25,8 @@ export function judgeNeeds(needs: readonly VmNeed[], { tried, untried }: Trials)
       // The trials know these by type, which says more than their address on one host.
       .filter(({ kind, onHosts }) => kind !== 'device' || onHosts !== undefined || devices.length === 0)
       .map(({ kind, what, onHosts }) => ({
-        ...{ kind, what },
+        kind,
+        what,
         onHosts: new Map([
           ...tried.map(({ host, trial }) => {
             const isProved = trial.obstacles.length === 0;

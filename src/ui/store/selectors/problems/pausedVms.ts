@@ -72,7 +72,7 @@ function problemOf({ reason, place, storage, rows }: Group): VmProblem {
       cause: one
         ? `It stays paused on ${first.shown.host.name} until an admin resumes it.`
         : `${firstOf(names, named)}. They stay paused on ${hosts.join(', ')} until an admin resumes them.`,
-      ...(remedies[reason] === undefined ? {} : { remedy: remedies[reason] }),
+      remedy: remedies[reason],
     },
     ...(reason === 'fault'
       ? {}

@@ -30,7 +30,7 @@ export interface Problem {
   /** The host on which to investigate it. */
   hostId: string | null;
   /** VMs that the admin can resume. */
-  resume?: PausedOnHost[];
+  resume?: PausedOnHost[] | undefined;
   /** If the reporting host is unreachable: since when. */
   staleSince: number | null;
 }
@@ -210,10 +210,7 @@ class ProblemSink {
     if (finding === null || finding === undefined || finding.severity === 'ok') return;
     const key = [clusterKey, finding.id, finding.host, finding.subject].join('|');
     if (this.#problems.has(key)) return;
-    this.#problems.set(key, {
-      ...{ key, finding, clusterKey, hostId: host?.id ?? null, staleSince: null },
-      ...(resume === undefined ? {} : { resume }),
-    });
+    this.#problems.set(key, { key, finding, clusterKey, hostId: host?.id ?? null, staleSince: null, resume });
   }
 
   /**

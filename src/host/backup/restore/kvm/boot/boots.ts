@@ -27,5 +27,8 @@ export interface Boots {
    * Rejects if the test proves nothing: with `busy` if the host has no room for the VM or has something more
    * urgent to do.
    */
-  run(vm: BootedVm, options: BootOptions): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer }>;
+  run(
+    vm: BootedVm,
+    options: BootOptions,
+  ): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer | undefined }>;
 }

@@ -82,7 +82,9 @@ async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Pla
     disks.set(target, { path, format: 'qcow2', below });
   }
   const isolated = isolatedDomain(content.xml, {
-    ...{ uuid, name, disks: new Set(disks.keys()) },
+    uuid,
+    name,
+    disks: new Set(disks.keys()),
     serialPath: serialPathIn(folder),
   });
   const nvramPath = join(folder, 'nvram.fd');
@@ -111,7 +113,7 @@ async function watch(
   { host, virsh, uuid, folder }: Running,
   { hadAgent }: BootedVm,
   { signal, onProgress, seconds: longest }: BootOptions,
-): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer }> {
+): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer | undefined }> {
   const { clock, hypervisor } = host;
   const began = clock.elapsed();
   let screen: Buffer | undefined;
@@ -131,7 +133,7 @@ async function watch(
     const state = { seconds, isRunning, agentAnswers, hasPrompt: hasLoginPrompt(said), stillSince };
     const { share, report } = verdictOf(state, hadAgent, longest);
     onProgress(share);
-    if (report !== undefined) return { report, ...(screen === undefined ? {} : { screen }) };
+    if (report !== undefined) return { report, screen };
   }
 }
 

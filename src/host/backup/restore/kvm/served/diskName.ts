@@ -15,7 +15,7 @@ export interface DiskInPoint extends InPoint {
   /**
    * For a point that another cluster has signed: the SHA-256 of the disk's hash list when an admin chose to trust it.
    */
-  hashes?: string;
+  hashes?: string | undefined;
 }
 
 /**
@@ -41,11 +41,7 @@ export function readDiskName(name: string, keys: SigningKeys): DiskInPoint {
   if (place === undefined || !isOurs) throw notOurs();
   const { repository: folder, vm, point } = place;
   const [target = '', hashes] = basename(path).split('@');
-  return {
-    ...inPointSchema.parse({ folder, vm, point }),
-    target,
-    ...(hashes === undefined ? {} : { hashes }),
-  };
+  return { ...inPointSchema.parse({ folder, vm, point }), target, hashes };
 }
 
 /** True for the name of a disk that another cluster has signed. False for other names, and for paths of images. */

@@ -37,7 +37,9 @@ export async function imageBelow(
   const name = nameOfDisk(
     {
       folder: repository.address ?? resolve(repository.folder),
-      ...{ vm: manifest.vm.uuid, point: manifest.name, target: disk.target },
+      vm: manifest.vm.uuid,
+      point: manifest.name,
+      target: disk.target,
       ...(isOurs ? {} : { hashes: disk.hashes.sha256 }),
     },
     keys,

@@ -75,8 +75,5 @@ async function openApart(storage: Storage, place: string): Promise<Repository> {
   const folder = isDiskPlace(place) ? await folderHere(storage.host, place) : undefined;
   if (folder === undefined) return await openRepository(storage, place);
   const transport = openProcess([process.execPath, process.argv[1] ?? '', 'backup', 'serve', folder]);
-  return await openWithin(transport, {
-    ...{ name: place, failures: failuresOf(place) },
-    onBroken: () => undefined,
-  });
+  return await openWithin(transport, { name: place, failures: failuresOf(place), onBroken: () => undefined });
 }

@@ -44,7 +44,10 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
     };
   };
   return {
-    ...{ id, folder, name: folder, isHere: true },
+    id,
+    folder,
+    name: folder,
+    isHere: true,
     room: async () => {
       await readMarker(folder);
       const { blocks, bavail, bsize } = await statfs(folder);

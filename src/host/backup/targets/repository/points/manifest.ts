@@ -115,7 +115,7 @@ export function readManifest(
     new MinimeError({
       kind: 'storage',
       message: `The restore point ${place.name} of ${place.uuid} cannot be trusted: ${why}.`,
-      ...(remedy === undefined ? {} : { remedy }),
+      remedy,
     });
   if (keys !== undefined && !keys.some((key) => isSignature(signature.trim(), sign(bytes, key)))) {
     throw refuse(

@@ -23,7 +23,7 @@ export interface Point {
   /** The same, but only until this time (Unix milliseconds): someone is reading it. */
   neededUntil?: number;
   /** Absent if it was never verified. */
-  verified?: Verified;
+  verified?: Verified | undefined;
 }
 
 /** A file with this name in the folder of a point marks it as kept: until the time that it names, if any. */
@@ -75,7 +75,7 @@ export async function readPoint(
     folder: join(repository.folder, at.uuid, at.name),
     ...readKeepMark(mark),
     manifest: readManifest(manifest, signature.toString(), keys, at),
-    ...(verified === undefined ? {} : { verified }),
+    verified,
   };
 }
 

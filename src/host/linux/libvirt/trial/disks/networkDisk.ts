@@ -54,7 +54,10 @@ export async function judgeNetworkDisk(
 /** Shows whether QEMU has its driver for iSCSI, and leads to no server. */
 const nowhere = {
   driver: 'iscsi',
-  ...{ transport: 'tcp', portal: '127.0.0.1:1', target: 'iqn.2026-01.none:none', lun: 0 },
+  transport: 'tcp',
+  portal: '127.0.0.1:1',
+  target: 'iqn.2026-01.none:none',
+  lun: 0,
 };
 
 async function judgeServer(
@@ -95,7 +98,9 @@ export function imageOf(disk: XmlElement, hasSecret: boolean): object | undefine
       const snapshot = attribute(child(source, 'snapshot'), 'name');
       const user = attribute(child(source, 'auth') ?? child(disk, 'auth'), 'username');
       return {
-        ...{ driver: 'rbd', pool: first, image: rest.at(-1) },
+        driver: 'rbd',
+        pool: first,
+        image: rest.at(-1),
         ...(rest.length > 1 ? { namespace: rest[0] } : {}),
         ...(server.length === 0 ? {} : { server }),
         ...(config === '' ? {} : { conf: config }),

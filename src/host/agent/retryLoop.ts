@@ -2,13 +2,13 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { timeLimit } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
 
-export interface KeptJobOptions {
+export interface RetryLoopOptions {
   clock: Clock;
   /** Must end soon after `signal` is aborted. */
   run: (signal: AbortSignal) => Promise<unknown>;
-  /** Called after a failed run. The job is retried after a pause. */
+  /** Called after a failed run. The loop is retried after a pause. */
   onFailure: (error: unknown) => void;
-  /** Called if the job is still running long after it was told to end. */
+  /** Called if the loop is still running long after it was told to end. */
   onStuck: () => void;
 }
 
@@ -20,22 +20,22 @@ const pauseMs = { first: 1000, longest: 60_000 };
  */
 const stopTimeoutMs = 75_000;
 
-/** A job that is retried until it succeeds. */
-export class KeptJob {
-  readonly #options: KeptJobOptions;
+/** A loop that is retried until it succeeds. */
+export class RetryLoop {
+  readonly #options: RetryLoopOptions;
   #wanted = false;
   /**
-   * True if the job was started again while running: that run may have begun too early to see the new work.
+   * True if the loop was started again while running: that run may have begun too early to see the new work.
    */
   #again = false;
   #pauseMs = pauseMs.first;
   #current: { abort: AbortController; ended: Promise<void> } | undefined;
 
-  constructor(options: KeptJobOptions) {
+  constructor(options: RetryLoopOptions) {
     this.#options = options;
   }
 
-  /** If the job is running or stopping, it runs once more afterwards. */
+  /** If the loop is running or stopping, it runs once more afterwards. */
   start(): void {
     this.#wanted = true;
     this.#pauseMs = pauseMs.first;
@@ -43,7 +43,7 @@ export class KeptJob {
     else this.#again = true;
   }
 
-  /** Resolves when the job has ended. */
+  /** Resolves when the loop has ended. */
   async stop(): Promise<void> {
     this.#wanted = false;
     this.#again = false;

@@ -1,7 +1,7 @@
 import { timeLimit } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
 
-export interface RepeatedJobOptions {
+export interface PeriodicLoopOptions {
   clock: Clock;
   run: () => Promise<unknown>;
   onFailure: (error: unknown) => void;
@@ -19,9 +19,9 @@ export interface RepeatedJobOptions {
 
 const longestDelayMs = 15_000;
 
-/** A job that runs at regular intervals, and soon after each request. Only one run at a time. */
-export class RepeatedJob {
-  readonly #options: RepeatedJobOptions;
+/** A loop that runs at regular intervals, and soon after each request. Only one run at a time. */
+export class PeriodicLoop {
+  readonly #options: PeriodicLoopOptions;
   #running = false;
   /** True if a run became due while another was in progress. */
   #again = false;
@@ -29,7 +29,7 @@ export class RepeatedJob {
   #stopped = false;
   #timer: { cancel(): void };
 
-  constructor(options: RepeatedJobOptions) {
+  constructor(options: PeriodicLoopOptions) {
     this.#options = options;
     this.#timer = timeLimit(options.firstMs, () => void this.#run(), options.clock);
   }

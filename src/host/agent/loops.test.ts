@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../failover/testing/virtualClock.ts';
-import { KeptJob } from './keptJob.ts';
-import { RepeatedJob, type RepeatedJobOptions } from './repeatedJob.ts';
+import { PeriodicLoop, type PeriodicLoopOptions } from './periodicLoop.ts';
+import { RetryLoop } from './retryLoop.ts';
 
 let clock: VirtualClock;
 let failures: string[];
@@ -27,8 +27,8 @@ const untilAborted = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => signal.addEventListener('abort', () => resolve()));
 
 describe('a kept job', () => {
-  const job = (run: (signal: AbortSignal) => Promise<unknown>): KeptJob =>
-    new KeptJob({
+  const job = (run: (signal: AbortSignal) => Promise<unknown>): RetryLoop =>
+    new RetryLoop({
       ...common,
       clock,
       run: (signal) => {
@@ -75,8 +75,8 @@ describe('a kept job', () => {
 });
 
 describe('a repeated job', () => {
-  const job = (run: () => Promise<unknown>, options: Partial<RepeatedJobOptions> = {}): RepeatedJob =>
-    new RepeatedJob({
+  const job = (run: () => Promise<unknown>, options: Partial<PeriodicLoopOptions> = {}): PeriodicLoop =>
+    new PeriodicLoop({
       ...common,
       ...options,
       clock,
