@@ -73,7 +73,7 @@ export class Round {
       state,
       silent: this.#timedOutHosts,
       releaseLock: () => this.#clusterLock.giveBack(),
-      onSettled,
+      ...(onSettled === undefined ? {} : { onSettled }),
     });
   }
 
