@@ -77,8 +77,8 @@ describe('a failover that has ended, but left VMs down that may be running on an
     for (const disk of await world.awayDisks()) state.notes.disks.set(disk.home, disk);
     state.losses.set('n1', { state: 'fenced' });
     await refreshMembers(state);
-    const again = { since: 0, at: Number.POSITIVE_INFINITY };
-    state.vms = uuids.map((uuid) => ({ ...vmCalled(uuid), phase: 'down', mayComeUpOn: 'n3', again }));
+    const retry = { since: 0, at: Number.POSITIVE_INFINITY };
+    state.vms = uuids.map((uuid) => ({ ...vmCalled(uuid), phase: 'down', mayComeUpOn: 'n3', retry }));
   });
   const phases = async (): Promise<string[]> => {
     await cluster.clock.until(tryAgain(state));
@@ -125,7 +125,7 @@ describe('what a survey shows', () => {
   it('never makes a VM due that may come up on a host, unless that host is off', async () => {
     vm.mayComeUpOn = 'n3';
     await apply(state, vm, shown('n2'), new Set());
-    expect(vm).toMatchObject({ phase: 'down', mayComeUpOn: 'n3', again: {} });
+    expect(vm).toMatchObject({ phase: 'down', mayComeUpOn: 'n3', retry: {} });
     await apply(state, vm, shown('n2'), new Set(['n3']));
     expect(vm.phase).toBe('to-plan');
     expect(vm.mayComeUpOn).toBeUndefined();
@@ -137,7 +137,7 @@ describe('what a survey shows', () => {
       Object.assign(vm, { phase, host: 'n2' });
       vm.attempts.push({ host: 'n3', startedAt: 1, endedAt: 2, outcome: 'hung' });
       await apply(state, vm, shown('n3', [{ uuid: 'a', paused: true }]), new Set());
-      expect(vm).toMatchObject({ phase: 'down', mayComeUpOn: 'n3', again: {} });
+      expect(vm).toMatchObject({ phase: 'down', mayComeUpOn: 'n3', retry: {} });
     },
   );
 });

@@ -77,7 +77,8 @@ export class FakeHost extends FakeHypervisor {
       clock: {
         now: () => this.now,
         elapsed: () => performance.now(),
-        sleep: () => Promise.resolve(),
+        // Takes no time, but an answer that needs no input or output comes before its time limit.
+        sleep: () => new Promise((resolve) => setImmediate(resolve)),
       },
       machine: {
         identity: () =>

@@ -26,8 +26,8 @@ const keepNothing = { last: 0, days: 0, weeks: 0, months: 0, years: 0 };
 const tpm = [{ path: 'tpm2/tpm2-00.permall', bytes: Buffer.from('secrets') }];
 const options: RestoreOptions = { format: 'raw', onProgress: () => undefined };
 const xml = (vda: string): string =>
-  `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"></driver>` +
-  `<target dev="vda"></target><source file="${vda}"></source></disk></devices></domain>`;
+  `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"/>` +
+  `<target dev="vda"/><source file="${vda}"/></disk></devices></domain>`;
 
 describe('a restore', () => {
   let folder: string;
@@ -164,7 +164,7 @@ describe('a restore', () => {
   });
 
   it('starts a VM directly from its restore point, which stays until the disks are copied', async () => {
-    const atOnce = { ...options, format: 'qcow2', atOnce: true } as const;
+    const atOnce = { ...options, format: 'qcow2', instant: true } as const;
     const { vm } = await restoreAsNew(fake.host, source, { into: disks, name: 'quick' }, atOnce);
     const xml = defined(vm.uuid);
     expect(xml).toContain(`protocol="nbd" name="${source.point.folder}/vda.`);
@@ -284,7 +284,7 @@ describe('a restore', () => {
     vmWithDisk();
     Object.assign(fake.vms.get(uuid) ?? {}, { state: 'running' });
     fake.onStart = () => Promise.reject(new Error('no memory'));
-    const replacing = { ...options, format: 'qcow2', atOnce: true, turnOff: true } as const;
+    const replacing = { ...options, format: 'qcow2', instant: true, turnOff: true } as const;
     const { carryOut } = await planReplacement(fake.host, source, undefined, replacing);
     await expect(carryOut()).rejects.toMatchObject({ info: { cause: 'no memory' } });
     expect(defined()).toContain(`file="${disks}/web-vda.qcow2"`);
@@ -297,7 +297,7 @@ describe('a restore', () => {
     await writeFile(join(disks, 'web-vda.raw'), 'now');
     const define = fake.host.hypervisor.define.bind(fake.host.hypervisor);
     const lost = new Error('End of file while reading data');
-    const restored = { ...options, format: 'qcow2', atOnce: true } as const;
+    const restored = { ...options, format: 'qcow2', instant: true } as const;
     for (const answersAgain of [true, false]) {
       fake.host.hypervisor.define = async (id, content) => {
         await define(id, content);

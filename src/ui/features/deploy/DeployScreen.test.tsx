@@ -113,7 +113,7 @@ describe('the deployment page', () => {
     await click('Deploy now');
     const run = bridge.calls.find(({ name }) => name === 'deploy.run')?.input;
     expect(run).toMatchObject({ spec: { clusterName: 'cluster1', sharedFolders: ['/srv/vms'] } });
-    expect(run).not.toHaveProperty('planId');
+    expect(run).toEqual({ spec: expect.anything() });
     expect(screen.getByRole('heading', { level: 2 }).textContent).toBe('Deploy');
   });
 

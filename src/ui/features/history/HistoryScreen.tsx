@@ -10,10 +10,9 @@ import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectEvents } from '../../store/selectors/events.ts';
 import { selectFailovers } from '../../store/selectors/failovers.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
-import { eventStatus } from './eventWords.ts';
 import { FailoverTable } from './FailoverTable.tsx';
-import { countsText, statusOf, titleOf } from './failoverWords.ts';
 import { HistoryTable } from './HistoryTable.tsx';
+import { historyLines } from './historyLines.ts';
 import { type HistoryRow, historyRows, inView, matches } from './historyList.ts';
 import { type HistoryView, historyViews, texts } from './texts.ts';
 
@@ -151,17 +150,3 @@ function NoHistory({ cluster }: { cluster: Cluster }) {
     </Nothing>
   );
 }
-
-/** The history as rows of a table, headings first. */
-const historyLines = (rows: readonly HistoryRow[]): string[][] => [
-  texts.csv,
-  ...rows.map((row) => {
-    const at = new Date(row.at).toISOString();
-    if (row.kind === 'failover') {
-      const { failover } = row;
-      return [at, titleOf(failover), statusOf(failover).word, failover.owner, countsText(failover.counts)];
-    }
-    const { text, by, notedBy, details = [] } = row.event;
-    return [at, text, eventStatus(row.event).word, by ?? notedBy, details.join(' ')];
-  }),
-];

@@ -13,10 +13,10 @@ describe('the definition of a restored VM', () => {
     expect(xml).toContain('<name>web &amp; co</name>');
     expect(xml).toContain('<uuid>11111111-2222-4333-8444-555555555555</uuid>');
     expect(xml).toContain('<nvram template="/t">/var/lib/libvirt/qemu/nvram/new_VARS.fd</nvram>');
-    expect(xml).toContain('<driver name="qemu" type="qcow2" cache="none"></driver>');
-    expect(xml).toContain('<source file="/srv/web-vda.qcow2"></source>');
-    expect(xml).toContain('<source file="/srv/a &amp; b.qcow2">');
-    expect(xml).toContain('<source file="/srv/debian.iso">');
+    expect(xml).toContain('<driver name="qemu" type="qcow2" cache="none"/>');
+    expect(xml).toContain('<source file="/srv/web-vda.qcow2"/>');
+    expect(xml).toContain('<source file="/srv/a &amp; b.qcow2"/>');
+    expect(xml).toContain('<source file="/srv/debian.iso"/>');
     expect(xml).not.toContain('52:54:00');
     expect(xml).not.toContain('/dev/vg/web');
   });
@@ -26,7 +26,7 @@ describe('the definition of a restored VM', () => {
     const disks = new Map([['vda', { path: '/srv/web.qcow2', format: 'qcow2', below }]]);
     const xml = changeDefinition(domain, { disks, nvramPath: '', isPatient: true });
     expect(xml).toContain('error_policy="stop"');
-    expect(xml).toContain('<reconnect delay="300"></reconnect></source><backingStore></backingStore>');
+    expect(xml).toContain('<reconnect delay="300"/></source><backingStore/>');
     expect(parseDomain(xml).disks[0]?.below).toEqual([below.name]);
     // libvirt 9.0 refuses `reconnect` when it validates the definition of a test boot.
     expect(changeDefinition(domain, { disks, nvramPath: '' })).not.toMatch(/reconnect|error_policy/);

@@ -58,7 +58,7 @@ export function changeDefinition(xml: string, { copy, disks, nvramPath, isPatien
     os: (os) => change(os, { nvram }),
     devices: (devices) => change(devices, { disk }),
   });
-  return writeXml(changed, '\n');
+  return writeXml(changed);
 }
 
 /** Throws `storage` if the definition in a restore point is no domain. */

@@ -26,13 +26,13 @@ describe('a backup job', () => {
     const since = { checkpoint: 'c1', targets: new Set(['vdb']) };
     const xml = backupXml({ socket: '/s', scratch: (target) => `/x&y/${target}`, disks, since });
     expect(xml).toBe(
-      '<domainbackup mode="pull"><incremental>c1</incremental><server transport="unix" socket="/s"></server><disks>' +
-        '<disk name="vda" backup="yes" type="file" exportname="vda" backupmode="full"><scratch file="/x&amp;y/vda"></scratch></disk>' +
-        '<disk name="vdb" backup="yes" type="file" exportname="vdb" exportbitmap="changes-vdb"><scratch file="/x&amp;y/vdb"></scratch></disk>' +
+      '<domainbackup mode="pull"><incremental>c1</incremental><server transport="unix" socket="/s"/><disks>' +
+        '<disk name="vda" backup="yes" type="file" exportname="vda" backupmode="full"><scratch file="/x&amp;y/vda"/></disk>' +
+        '<disk name="vdb" backup="yes" type="file" exportname="vdb" exportbitmap="changes-vdb"><scratch file="/x&amp;y/vdb"/></disk>' +
         '</disks></domainbackup>',
     );
     expect(checkpointXml('c2', disks)).toContain(
-      '<disk name="vda" checkpoint="no"></disk><disk name="vdb" checkpoint="bitmap">',
+      '<disk name="vda" checkpoint="no"/><disk name="vdb" checkpoint="bitmap"/>',
     );
   });
 

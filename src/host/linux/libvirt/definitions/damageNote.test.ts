@@ -23,5 +23,5 @@ it('what is wrong with the data of a VM is part of its definition, beside what o
   const xml = (metadata: string) =>
     `<domain><name>web</name><uuid>${uuid}</uuid><metadata>${metadata}</metadata></domain>`;
   expect(parseDomain(xml(`${others}\n${own}`)).damage).toBe('vda: 64 KiB at <5> & "6"');
-  expect(parseDomain(xml(others))).not.toHaveProperty('damage');
+  expect(parseDomain(xml(others)).damage).toBeUndefined();
 });

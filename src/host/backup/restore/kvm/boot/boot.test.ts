@@ -36,8 +36,8 @@ describe('a VM in a test boot', () => {
   });
 
   it('has a channel for its guest agent, and a serial port for its login prompt', () => {
-    expect(xml).toContain('<target type="virtio" name="org.qemu.guest_agent.0"></target></channel>');
-    expect(xml).toContain(`<serial type="file"><source path="${serialPath}"></source>`);
+    expect(xml).toContain('<target type="virtio" name="org.qemu.guest_agent.0"/></channel>');
+    expect(xml).toContain(`<serial type="file"><source path="${serialPath}"/>`);
     for (const text of [
       '[  OK  ] Started getty.\r\n\r\ndebian login: ',
       'localhost login: [  12.3] random: done',
@@ -53,7 +53,7 @@ describe('a VM in a test boot', () => {
     const emulated = emulatedDomain(withKvm);
     expect([withKvm, emulated].map(needsKvm)).toEqual([true, false]);
     expect(emulated).not.toMatch(/hyperv|host-passthrough/);
-    expect(emulated).toMatch(/<acpi>.*offset="localtime".*<cpu mode="maximum">/s);
+    expect(emulated).toMatch(/<acpi\/>.*offset="localtime".*<cpu mode="maximum"\/>/s);
     expect(asEmulated({ outcome: 'failed', text: '' }).outcome).toBe('unclear');
     expect(asEmulated({ outcome: 'booted', text: '' }).outcome).toBe('booted');
   });

@@ -20,7 +20,7 @@ import { finishRestore } from '../finishRestore.ts';
 import { type RestoreOptions, restoreAsNew } from '../restore.ts';
 import { nameOfDisk, readDiskName } from './diskName.ts';
 
-const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"></driver><target dev="vda"></target><source file="/old/web.qcow2"></source></disk></devices></domain>`;
+const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"/><target dev="vda"/><source file="/old/web.qcow2"/></disk></devices></domain>`;
 const atOnce: RestoreOptions = { format: 'qcow2', instant: true, onProgress: () => undefined };
 
 describe('the name with which a VM asks for a disk', () => {
@@ -105,7 +105,7 @@ describe('a VM that runs from a restore point on another machine', () => {
   it('reads what was backed up, keeps the restore point until its disks are copied, and is then independent', async () => {
     await listen();
     const { vm, definition, path } = await restore();
-    expect(definition).toContain('<backingStore type="network"><format type="raw">');
+    expect(definition).toContain('<backingStore type="network"><format type="raw"/>');
     expect(definition).toContain('error_policy="stop"');
     const copy = join(folder, 'copy.raw');
     await runner.must(['qemu-img', 'convert', '-f', 'qcow2', '-O', 'raw', path, copy]);
