@@ -28,6 +28,8 @@ export async function buildHostProgram(
     outfile: `${output}.new`,
     bundle: true,
     platform: 'node',
+    // Its default build loads its parts in a way that cannot be bundled.
+    alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
     format: 'cjs',
     // Debian 12 has Node 18.20; use nothing newer.
     target: 'node18.20',

@@ -231,6 +231,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [...backingUp, 'test/lab/backup'],
   },
   {
+    name: 'backup-disks',
+    needs: ['lab'],
+    runs: [lab('backupDisks')],
+    minutes: 6,
+    guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
+  },
+  {
     name: 'guest-files',
     needs: ['lab', 'guestfish'],
     runs: [lab('pointFiles')],

@@ -6,8 +6,7 @@ import { startInOpenVirsh } from './linux/runner/openVirsh.ts';
 import { startAsChild } from './linux/runner/startTool.ts';
 
 export const isAgent = process.argv[2] === 'agent';
-/** A backup of few changes takes about as long as loading this program, so it loads only what it needs. */
-export const isBackupRun = process.argv[2] === 'backup' && process.argv[3] === 'run';
+const isBackupRun = /^backup (run |work back-up)/.test(process.argv.slice(2).join(' '));
 
 // On a host without perl, they start their tools themselves.
 const hasLauncher = (isAgent || isBackupRun) && existsSync('/usr/bin/perl') && existsSync(hostPaths.launcher);

@@ -3,6 +3,7 @@ import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { isDiskPlace, parseDiskPlace } from './backupDisk.ts';
+import { leftOutSchema } from './leftOut.ts';
 import { formatMachinePlace, isMachinePlace, parseMachinePlace } from './machinePlace.ts';
 import { pointNameSchema } from './pointPlace.ts';
 
@@ -24,32 +25,38 @@ export const folderSchema = z
   .refine((path) => !path.split('/').includes('..'), 'Enter the path without "..".')
   .transform((path) => path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, ''));
 
+export const placeForms =
+  'Enter an absolute path such as /srv/backup, another machine as ssh://USER@MACHINE/FOLDER, or a disk of the cluster as disk://NAME.';
+
 /**
  * A folder that every host has, a folder on another machine (`ssh://USER@MACHINE/FOLDER`), or a disk that
  * one host mounts for all (`disk://NAME`).
  */
-export const repositoryPlaceSchema = z.union([
-  folderSchema,
-  z
-    .string()
-    .trim()
-    .max(6000)
-    .refine(isMachinePlace)
-    .transform((text, context) => {
-      const place = parseMachinePlace(text);
-      if (place !== undefined) return formatMachinePlace(place);
-      context.addIssue({ code: 'custom', message: 'Enter it like ssh://backup@nas.example/srv/backup.' });
-      return z.NEVER;
-    }),
-  z
-    .string()
-    .trim()
-    .refine(isDiskPlace)
-    .refine(
-      (text) => parseDiskPlace(text) !== undefined,
-      'Enter it like disk://san-1: lower-case letters, digits and hyphens.',
-    ),
-]);
+export const repositoryPlaceSchema = z.union(
+  [
+    folderSchema,
+    z
+      .string()
+      .trim()
+      .max(6000)
+      .refine(isMachinePlace, placeForms)
+      .transform((text, context) => {
+        const place = parseMachinePlace(text);
+        if (place !== undefined) return formatMachinePlace(place);
+        context.addIssue({ code: 'custom', message: 'Enter it like ssh://backup@nas.example/srv/backup.' });
+        return z.NEVER;
+      }),
+    z
+      .string()
+      .trim()
+      .refine(isDiskPlace, placeForms)
+      .refine(
+        (text) => parseDiskPlace(text) !== undefined,
+        'Enter it like disk://san-1: lower-case letters, digits and hyphens.',
+      ),
+  ],
+  { error: placeForms },
+);
 
 const nameSchema = z
   .string()
@@ -98,7 +105,7 @@ export const chosenVmsSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('all'), except: z.array(vmUuidSchema) }),
   /** The VMs with these UUIDs. */
   z.object({ kind: z.literal('only'), vms: z.array(vmUuidSchema).min(1, 'Choose at least one VM.') }),
-  /** `*` matches any text: "web-*". */
+  /** `*` matches any text, `?` one character. Commas divide several patterns: "web-*, db-0?". */
   z.object({ kind: z.literal('named'), pattern: nameSchema }),
 ]);
 export type ChosenVms = z.infer<typeof chosenVmsSchema>;
@@ -107,6 +114,20 @@ export type ChosenVms = z.infer<typeof chosenVmsSchema>;
 export const backupOptionsSchema = z.object({
   /** Maximum read rate of a backup in MiB per second. 0 means no limit. */
   limit: count.max(100_000),
+  /** False: guest agents do not freeze the file systems, so restore points are as after a power cut. */
+  freeze: z.boolean().optional(),
+  /** Disks that are not backed up. */
+  exclude: z
+    .array(
+      z.object({
+        /** UUID of the VM. Absent: of all VMs of the job. */
+        vm: vmUuidSchema.optional(),
+        /** Name of the disk in the VM: vdb, … */
+        disk: z.string().regex(/^[a-z0-9]{1,32}$/, 'Name a disk as the VM does, e.g. vdb.'),
+      }),
+    )
+    .max(1000)
+    .optional(),
 });
 export type JobOptions = z.infer<typeof backupOptionsSchema>;
 
@@ -123,6 +144,11 @@ export const backupJobSchema = z.object({
   vms: chosenVmsSchema,
   schedule: scheduleSchema,
   retention: retentionSchema,
+  /**
+   * True if the retention also deletes restore points that no job of this cluster has made. Otherwise they stay, and the admin
+   * is asked. Absent in jobs from before 0.3.0, which also delete the points of that time.
+   */
+  prunesOthers: z.boolean().optional(),
   ...backupOptionsSchema.shape,
   /**
    * `blocks`: once a week, the latest restore point of each VM is read in full and compared with what was
@@ -182,8 +208,10 @@ export const pointSummarySchema = z.object({
    * power cut.
    */
   consistency: z.enum(['clean', 'crash']),
-  /** Bytes that differed from the previous point. */
+  /** Bytes that it added to the repository. */
   stored: bytes,
+  /** Disks and media of the VM that it does not hold. Absent if there are none. */
+  leftOut: z.array(leftOutSchema).optional(),
 });
 export type PointSummary = z.infer<typeof pointSummarySchema>;
 
@@ -266,6 +294,8 @@ export const vmBackupSchema = z.object({
   damage: z.string().optional(),
   /** Why the most recently tested restore point did not boot. */
   bootFailure: z.string().optional(),
+  /** Names of restore points that the job would delete, but did not make: see `prunesOthers`. */
+  held: z.array(pointNameSchema).optional(),
   /** Why the last backup failed. */
   error: errorInfoSchema.optional(),
 });
@@ -296,7 +326,7 @@ export const repositoryViewSchema = z.object({
   perDay: bytes.optional(),
   /** Bytes in use over time, at most once a day, oldest first. */
   use: z.array(repositoryUseSchema).optional(),
-  /** Why this host cannot use it. */
+  /** Why this host cannot use it, or with `id`, cannot write to it. */
   error: errorInfoSchema.optional(),
 });
 export type RepositoryView = z.infer<typeof repositoryViewSchema>;

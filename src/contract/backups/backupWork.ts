@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { errorInfoSchema } from '../errors.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import {
   backupOptionsSchema,
@@ -44,6 +45,10 @@ export const placeSchema = z.object({
   foreignVms: count.optional(),
   /** Bytes per second that the host can write to the repository, while others may write too. */
   rate: bytes.optional(),
+  /** Why nothing can be written there. */
+  unwritable: errorInfoSchema.optional(),
+  /** Names of VMs of this host that have a disk on the same file system: their backups would be lost with them. */
+  besideVms: z.array(z.string()).optional(),
 });
 export type Place = z.infer<typeof placeSchema>;
 
@@ -67,6 +72,10 @@ export const surveySchema = z.object({
   vms: z.array(storedVmSchema),
   /** UUIDs of VMs that were started directly from a restore point and may still need it. */
   users: z.array(z.string()),
+  /** Why nothing can be written there. It can be read. */
+  unwritable: errorInfoSchema.optional(),
+  /** What the jobs that made its latest restore points keep. */
+  retention: retentionSchema.optional(),
 });
 export type RepositorySurvey = z.infer<typeof surveySchema>;
 
@@ -95,11 +104,16 @@ export const pointViewSchema = pointSummarySchema.extend({
   /** Present if all its blocks were read and compared. */
   verified: z.object({ at: z.number(), problems: z.array(z.string()) }).optional(),
   boot: bootReportSchema.optional(),
+  /** See the manifest. */
+  whyCrash: z.string().optional(),
+  warnings: z.array(z.string()).optional(),
   disks: z.array(
     z.object({
       target: z.string(),
       size: bytes,
       stored: bytes,
+      /** True if the VM's disk is encrypted. The repository holds it in clear. */
+      encrypted: z.boolean().optional(),
       /** Why the whole disk was read. Absent if only changed blocks were read. */
       readAll: z.string().optional(),
       /**
@@ -123,6 +137,9 @@ export type DiskFormat = (typeof diskFormats)[number];
 /** Targets of the disks to restore. Absent to restore all. */
 const wantedDisks = z.array(z.string()).min(1).optional();
 
+/** True if encrypted disks are to come back without encryption. */
+const decrypt = z.boolean().optional();
+
 /** What a point is restored to. */
 export const restoreTargetSchema = z.discriminatedUnion('kind', [
   /**
@@ -135,6 +152,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     /** Folder for the restored disks. Default: where each disk is now, or was when it was backed up. */
     folder: folderSchema.optional(),
     start: startSchema,
+    decrypt,
   }),
   /**
    * Creates a separate VM beside the original. `folder`: for its disks. Default: where those of the original
@@ -148,6 +166,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
       .regex(/^[^/\0\n]{1,80}$/, 'Enter a name without slashes, of at most 80 characters.'),
     folder: folderSchema.optional(),
     start: startSchema,
+    decrypt,
   }),
   /** Writes only the disks, as files in a folder of the host. No VM is created or changed. */
   z.object({
@@ -168,7 +187,12 @@ const afterwards = {
   deleted: count,
   /** Why points that the retention no longer keeps are still there. */
   notDeleted: z.string().optional(),
+  /** Names of points that the retention does not keep either, but that no job of this cluster has made. */
+  held: z.array(pointNameSchema).optional(),
 };
+
+/** See `BackupJob`. */
+const prunesOthers = z.boolean().optional();
 
 /** Largest part of a disk, in bytes, for which changes can be shown block by block. */
 export const maxExactBytes = 8 * 2 ** 30;
@@ -194,8 +218,18 @@ export const backupWork = {
   },
   /** Makes a new restore point, then deletes those that the retention no longer keeps. */
   'back-up': {
-    params: ofVm.extend({ ...backupOptionsSchema.shape, ...atOnce, retention: retentionSchema.optional() }),
-    result: z.object({ point: pointSummarySchema, read: bytes, ...afterwards }),
+    params: ofVm.extend({
+      ...backupOptionsSchema.shape,
+      ...atOnce,
+      retention: retentionSchema.optional(),
+      prunesOthers,
+    }),
+    result: z.object({
+      point: pointSummarySchema,
+      read: bytes,
+      warnings: z.array(z.string()).optional(),
+      ...afterwards,
+    }),
   },
   /**
    * Copies the latest restore point to the repository in `toFolder`. `made`: false if it was there already.
@@ -206,6 +240,7 @@ export const backupWork = {
       limit: count,
       ...atOnce,
       retention: retentionSchema,
+      prunesOthers,
     }),
     result: z.object({ point: pointSummarySchema, read: bytes, made: z.boolean(), ...afterwards }),
   },
@@ -257,7 +292,16 @@ export const backupWork = {
       /** Disk images that the VM no longer uses. */
       replaced: z.array(z.string()),
       started: z.boolean(),
+      /** What the admin would not expect of this restore, in sentences. */
+      notes: z.array(z.string()).optional(),
+      /** Why the VM cannot start, if it was not to be started. */
+      obstacles: z.array(z.string()).optional(),
     }),
+  },
+  /** The notes of that restore. Changes nothing. */
+  'preview-restore': {
+    params: ofPoint.extend({ to: restoreTargetSchema }),
+    result: z.object({ notes: z.array(z.string()) }),
   },
   /**
    * Copies the disks of a VM that was started directly from restore points, then verifies the points that it

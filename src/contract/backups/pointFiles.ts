@@ -97,3 +97,6 @@ export const pointFileCalls = {
 export type PointFileCall = keyof typeof pointFileCalls;
 export type PointFileParams<K extends PointFileCall> = z.infer<(typeof pointFileCalls)[K]['params']>;
 export type PointFileResult<K extends PointFileCall> = z.infer<(typeof pointFileCalls)[K]['result']>;
+
+/** The message of an error to which the console offers the remedy. Earlier host programs use the same words. */
+export const noLibguestfs = 'libguestfs is not installed on this host.';

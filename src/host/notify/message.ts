@@ -149,6 +149,12 @@ export const olderPointsDamagedMessage = (vm: string, repository: string, proble
   ],
 });
 
+export const backupWarningsMessage = (vm: string, lines: string[]): Message => ({
+  kind: 'backups-failing',
+  title: `The backup of ${vm} needs your attention.`,
+  lines,
+});
+
 export const backupsGoodMessage = (host: string): Message => ({
   kind: 'backups-good-again',
   title: `All VMs on ${host} are backed up again.`,

@@ -22,6 +22,8 @@ export interface RunResult {
 }
 
 export interface Follow {
+  /** Undefined if it could not be started. */
+  pid?: number | undefined;
   /** Resolves when the tool has ended, for whatever reason. */
   ended: Promise<{ code: number | null; stderr: string }>;
   stop(): void;
@@ -41,7 +43,7 @@ export interface Runner {
   must(argv: readonly string[], options?: RunOptions): Promise<string>;
   /**
    * Starts a tool that runs until it is stopped. `onLine` gets each line of its standard output. Its standard
-   * input stays open.
+   * input stays open. It gets `descriptors` as 3, 4 and so on.
    */
-  follow(argv: readonly string[], onLine: (line: string) => void): Follow;
+  follow(argv: readonly string[], onLine: (line: string) => void, descriptors?: readonly number[]): Follow;
 }

@@ -121,6 +121,12 @@ export const backupCalls = {
     input: ofNode.extend(backupWork.screen.params.shape),
     output: backupWork.screen.result,
   },
+  'backups.previewRestore': {
+    input: ofNode.extend(backupWork['preview-restore'].params.shape),
+    output: backupWork['preview-restore'].result,
+  },
+  /** Installs libguestfs on `node`, which `files.open` needs. */
+  'backups.installFileTools': { input: ofNode, output: nothing },
   'backups.keep': { input: ofNode.extend(backupWork.keep.params.shape), output: nothing },
   'backups.delete': { input: ofNode.extend(backupWork.delete.params.shape), output: nothing },
   /**

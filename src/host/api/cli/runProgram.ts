@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
 import type { Host } from '../../host.ts';
+import { explained } from '../../linux/libvirt/explained.ts';
 import type { Terminal } from './context.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
 
@@ -47,7 +48,7 @@ export async function runProgram(
       finish(error.exitCode === 0 ? exitCodes.done : exitCodes.usage);
       return;
     }
-    const info = toErrorInfo(error);
+    const info = toErrorInfo(argv[0] === 'backup' ? explained(error) : error);
     if (info.kind === 'internal') host.log.error({ details: info.details }, info.message);
     terminal.error.write(`${reasonOf(info)}\n`);
     finish(exitCodeOf(info.kind));

@@ -149,6 +149,8 @@ export async function serve(
     'backup.points': (params, { signal }) => host.backupWork.do('points', params, { signal }),
     'backup.changes': (params, { signal }) => host.backupWork.do('changes', params, { signal }),
     'backup.screen': (params, { signal }) => host.backupWork.do('screen', params, { signal }),
+    'backup.previewRestore': (params, { signal }) =>
+      host.backupWork.do('preview-restore', params, { signal }),
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
     'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),
     'moves.cancel': () => done(host.agent.cancelMoves()),

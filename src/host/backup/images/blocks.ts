@@ -39,6 +39,43 @@ export interface Range {
   end: number;
 }
 
+/** A run of bytes. `wanted`: it has changed, or it is not known to be zeros. */
+export interface Extent {
+  length: number;
+  wanted: boolean;
+}
+
+/** The blocks that any wanted extent touches, counted from `offset`. `extents`: at least one from where it is asked. */
+export async function wantedBlocks(
+  disk: { extents(offset: number, length: number): Promise<Extent[]> },
+  offset: number,
+  length: number,
+): Promise<Range[]> {
+  const found: Range[] = [];
+  for (let at = 0; at < length; ) {
+    for (const extent of await disk.extents(offset + at, length - at)) {
+      if (extent.length === 0) throw new Error('an extent of a disk has no length');
+      const range = {
+        start: Math.floor(at / blockBytes),
+        end: blockCount(Math.min(at + extent.length, length)),
+      };
+      const last = found.at(-1);
+      if (extent.wanted && at < length) {
+        if (last !== undefined && last.end >= range.start) last.end = range.end;
+        else found.push(range);
+      }
+      at += extent.length;
+    }
+  }
+  return found;
+}
+
+/** Divides ranges into some of at most `most` blocks. */
+export function* split(all: readonly Range[], most: number): Generator<Range, void> {
+  for (const { start, end } of all)
+    for (let at = start; at < end; at += most) yield { start: at, end: Math.min(at + most, end) };
+}
+
 /** Joins the indices that are `different` into ranges. */
 function ranges(count: number, different: (index: number) => boolean): Range[] {
   const found: Range[] = [];
@@ -53,10 +90,14 @@ function ranges(count: number, different: (index: number) => boolean): Range[] {
 
 /** Ranges of blocks whose hashes differ. */
 export const differentBlocks = (before: Buffer, now: Buffer): Range[] =>
-  ranges(now.length / hashBytes, (index) => {
+  ranges(now.equals(before) ? 0 : now.length / hashBytes, (index) => {
     const at = index * hashBytes;
     return now.compare(before, at, at + hashBytes, at, at + hashBytes) !== 0;
   });
+
+/** Ranges of blocks that are not zeros. */
+export const blocksWithData = (hashes: Buffer): Range[] =>
+  isZero(hashes) ? [] : differentBlocks(Buffer.alloc(hashes.length), hashes);
 
 /** Byte ranges, in pieces of 4 KiB, in which `now` differs from `before`. Both have the same length. */
 export const differentBytes = (before: Buffer, now: Buffer): Range[] =>

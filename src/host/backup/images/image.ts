@@ -17,6 +17,8 @@ export type ImageFormat = 'raw' | 'qcow2';
 export interface DiskImage {
   path: string;
   format: DiskFormat;
+  /** The passphrase, in base64, of a qcow2 image that LUKS encrypts. */
+  secret?: string | undefined;
   backing?: ImageFile | undefined;
 }
 

@@ -1,14 +1,10 @@
+import type { XmlElement } from '../../../util/xml.ts';
 import type { Runner } from '../../ports/runner.ts';
+import { ownPath } from '../../util/ownPath.ts';
+import type { Extent } from './blocks.ts';
 import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './image.ts';
-import {
-  backingOptions,
-  canClone,
-  createQcow2,
-  makeImage,
-  resizeImage,
-  setCowExtentSize,
-} from './makeImage.ts';
-import { openImage } from './qemuImage.ts';
+import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
+import { openImage, serveImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
 
 export interface NewImage {
@@ -19,6 +15,11 @@ export interface NewImage {
   size: number;
   /** True if files in this folder can share blocks. */
   clones: boolean;
+}
+
+export interface Allocation {
+  extents(offset: number, length: number): Promise<Extent[]>;
+  close(): Promise<void>;
 }
 
 /** Creates and opens images: with QEMU on a Linux host, as plain files on an embedded one. */
@@ -36,7 +37,8 @@ export interface Images {
    * cannot build on others here.
    */
   layer?(file: Omit<DiskImage, 'backing'> & { backing: ServedImage }, size: number): Promise<void>;
-  resize(file: ImageFile, size: number): Promise<void>;
+  /** Tells where an image may hold anything but zeros. Undefined if that cannot be told here. */
+  allocation?(file: ImageFile): Promise<Allocation>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;
   /** Undefined if VMs can use whatever this program can, as on embedded hosts. */
   readonly forVms?: ForVms;
@@ -55,18 +57,19 @@ export const qemuImages = (runner: Runner): Images => ({
   clones: canClone,
   prepare: (folder) => setCowExtentSize(runner, folder),
   make: (image, before) => makeImage(runner, image, before),
-  create: async ({ path, format }, size) => {
-    if (format === 'raw') await (await RawImage.create(path, size)).close();
-    else if (format === 'qcow2') await createQcow2(runner, path, size);
-    else await runner.must(['qemu-img', 'create', '-q', '-f', format, path, String(size)]);
+  create: async (file, size) => {
+    if (file.format === 'raw') await (await RawImage.create(file.path, size)).close();
+    else await createImage(runner, file, size);
   },
-  layer: async ({ path, backing }, size) => {
-    await createQcow2(runner, path, size, backingOptions(urlOf(backing), 'raw'));
+  layer: ({ backing, ...file }, size) =>
+    createImage(runner, file, size, backingOptions(urlOf(backing), 'raw')),
+  allocation: async (file) => {
+    const { client, close } = await serveImage(runner, file, 'r', ['--read-only'], 'base:allocation');
+    return { extents: (offset, length) => client.extents(offset, length, 'all'), close };
   },
-  resize: (file, size) => resizeImage(runner, file, size),
   open: (file, mode) => openImage(runner, file, mode),
   vmFormat: 'qcow2',
-  at: (path) => path,
+  at: ownPath,
 });
 
 /**
@@ -80,6 +83,10 @@ export interface ForVms {
   handOver(xml: string, path: string): Promise<void>;
   /** Makes this host serve restore points on this socket. Rejects unless the VM may connect to it. */
   serve(xml: string, socket: string): Promise<void>;
+  /** The value, in base64, of the `<secret>` of a disk. Rejects with `not-found` if this host lacks it. */
+  secret(secret: XmlElement): Promise<string>;
+  /** Undefined unless the storage pool exists and is a folder. */
+  folderOfPool(pool: string): Promise<string | undefined>;
   /** What the VM needs to start and this host lacks, in words. `made`: files that will be there by then. */
   lacks(xml: string, made: readonly string[]): Promise<string[]>;
 }

@@ -2,13 +2,15 @@ import { constants } from 'node:fs';
 import { copyFile, open, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
+import { toolFailed } from '../../linux/runner/childRunner.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { temporaryFor } from '../../util/atomicFile.ts';
-import { withoutLinks } from '../../util/unfollowing.ts';
+import { openRegular, withoutLinks } from '../../util/unfollowing.ts';
 import { blockBytes, pieceBytes } from './blocks.ts';
-import type { ImageFile, ImageFormat } from './image.ts';
+import type { DiskImage, ImageFile, ImageFormat } from './image.ts';
 import { RawImage } from './rawImage.ts';
 
+const cloneIfPossible = constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL;
 const cloneNew = constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL;
 
 /** True if files in this folder can share blocks (XFS, btrfs, and NFS 4.2 on top of one). */
@@ -42,9 +44,20 @@ export async function setCowExtentSize(runner: Runner, folder: string): Promise<
   }
 }
 
-/** Copies a file, sharing its blocks if the file system can, and sets the size of the copy. */
-export async function copyResized(from: string, to: string, size: number): Promise<void> {
-  await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+/** Copies a file, sharing its blocks if the file system can, and sets the size of the copy. Follows no link. */
+export async function copyResized(
+  from: string,
+  to: string,
+  size: number,
+  flags = cloneIfPossible,
+): Promise<void> {
+  const source = await openRegular(from, 'r');
+  try {
+    // Embedded hosts run on any system.
+    await copyFile(process.platform === 'linux' ? `/proc/self/fd/${source.fd}` : from, to, flags);
+  } finally {
+    await source.close();
+  }
   await resize(to, size);
 }
 
@@ -61,10 +74,7 @@ export async function makeImage(
   if (clones && before?.format !== 'qcow2') {
     const path = join(folder, `${name}.raw`);
     if (before === undefined) await (await RawImage.create(path, size)).close();
-    else {
-      await copyFile(before.path, path, cloneNew);
-      await resize(path, size);
-    }
+    else await copyResized(before.path, path, size, cloneNew);
     return { path, format: 'raw' };
   }
   const path = join(folder, `${name}.qcow2`);
@@ -74,7 +84,7 @@ export async function makeImage(
       ? []
       : backingOptions(join('..', basename(dirname(before.path)), basename(before.path)), before.format);
   // With subclusters a write of 4 KiB takes 4 KiB of space, otherwise 64 KiB.
-  await createQcow2(runner, path, size, ['-o', 'extended_l2=on', ...backing]);
+  await createImage(runner, { path, format: 'qcow2' }, size, ['-o', 'extended_l2=on', ...backing]);
   return { path, format: 'qcow2', backing: before };
 }
 
@@ -85,19 +95,38 @@ export const backingOptions = (path: string, format: ImageFormat): string[] => [
   ...['-F', format],
 ];
 
-export async function createQcow2(
+/** How often QEMU may fail to time the derivation of a key, as it does on some kernels without a regular tick. */
+const keyTries = 5;
+
+/** Rejects if the file exists. QEMU gets its descriptor: someone else could replace the path by a link. */
+export async function createImage(
   runner: Runner,
-  path: string,
+  { path, format, secret }: DiskImage,
   size: number,
   options: readonly string[] = [],
 ): Promise<void> {
-  const argv = ['qemu-img', 'create', '-q', '-f', 'qcow2', ...options, path, String(size)];
-  await runner.must(argv, { timeoutMs: 60_000 });
-}
-
-/** Changes the size of the disk in an image. */
-export async function resizeImage(runner: Runner, { path, format }: ImageFile, size: number): Promise<void> {
-  await runner.must(['qemu-img', 'resize', '-q', '--shrink', '-f', format, path, String(size)]);
+  const file = await open(path, withoutLinks('wx'), 0o600);
+  try {
+    const encrypt = [
+      '--object',
+      'secret,id=key,format=base64,file=/dev/stdin',
+      '-o',
+      'encrypt.format=luks,encrypt.key-secret=key',
+    ];
+    const create = ['qemu-img', 'create', '-q', '-f', format, ...options];
+    // Standard input may be a socket, which QEMU cannot open by its name.
+    const command = secret === undefined ? create : ['sh', '-c', 'cat | "$@"', 'sh', ...create, ...encrypt];
+    const argv = [...command, '/proc/self/fd/3', String(size)];
+    for (let tries = 1; ; tries++) {
+      const result = await runner.run(argv, { timeoutMs: 120_000, descriptor: file.fd, input: secret ?? '' });
+      if (result.code === 0) return;
+      if (result.stderr.includes('No space left'))
+        throw Object.assign(new Error(result.stderr), { code: 'ENOSPC', path });
+      if (tries === keyTries || !result.stderr.includes('accurate CPU usage')) throw toolFailed(argv, result);
+    }
+  } finally {
+    await file.close();
+  }
 }
 
 async function resize(path: string, size: number): Promise<void> {

@@ -3,10 +3,11 @@ import { statfs } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { DiskFormat } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import type { XmlElement } from '../../../util/xml.ts';
 import { diskSteps } from '../../util/atomicFile.ts';
 import { open, rename, rm } from '../../util/files.ts';
 import { namesIn } from '../../util/filesIfThere.ts';
-import { blockBytes, blockCount, hashBytes, isZero } from '../images/blocks.ts';
+import { blockBytes, blockCount, blocksWithData } from '../images/blocks.ts';
 import type { ServedImage } from '../images/image.ts';
 import type { Progress } from '../progress.ts';
 import { pageBlocks } from '../targets/repository/images/hashList.ts';
@@ -24,7 +25,10 @@ export interface DiskFile {
   /**
    * What the new disk reads from until it is copied. Undefined if all data is restored.
    */
-  below?: ServedImage;
+  below?: ServedImage | undefined;
+  /** The `<secret>` that opens it, and its value if the disk is encrypted while it is written. */
+  encryptedWith?: XmlElement | undefined;
+  secret?: string | undefined;
 }
 
 interface NewFile {
@@ -66,16 +70,16 @@ export async function restoreFiles(
   const total = files.reduce((sum, { disk }) => sum + disk.size, 0);
   let read = 0;
   try {
-    for (const { disk, path, partial, format, below } of files) {
+    for (const { disk, path, partial, format, below, secret } of files) {
       await withExplainedErrors(dirname(path), async () => {
         await removeLeftovers(path);
         if (below !== undefined) {
-          await images.layer?.({ path: partial, format, backing: below }, disk.size);
+          await images.layer?.({ path: partial, format, secret, backing: below }, disk.size);
           return;
         }
-        await images.create({ path: partial, format }, disk.size);
+        const to = { path: partial, format, secret };
+        await images.create(to, disk.size);
         const from = { repository: point.repository, signal };
-        const to = { path: partial, format };
         await copyChecked(from, storedDisk(points, point, disk), { images, to }, (bytes) => {
           read += bytes;
           onProgress({ disk: disk.target, share: read / total, read });
@@ -155,9 +159,7 @@ async function dataBytes(repository: Repository, disk: StoredDisk): Promise<numb
   try {
     for (let first = 0; first < total; first += pageBlocks) {
       const hashes = await from.hashes(first, Math.min(pageBlocks, total - first));
-      for (let at = 0; at < hashes.length; at += hashBytes) {
-        if (!isZero(hashes.subarray(at, at + hashBytes))) blocks++;
-      }
+      for (const { start, end } of blocksWithData(hashes)) blocks += end - start;
     }
     return blocks * blockBytes;
   } finally {

@@ -15,11 +15,12 @@ import type { Source } from '../targets/repository/images/readChecked.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { placeOfPoint } from '../targets/repository/points/points.ts';
 import { deletePoint, prune } from '../targets/repository/prune.ts';
+import { restoreAsNew, restoreDisks } from '../testing/restores.ts';
 import { images, mib, runner, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import { listenForVms } from '../testing/servingSocket.ts';
 import type { Platform } from '../worker/platform.ts';
 import { finishRestore } from './kvm/finishRestore.ts';
-import { planReplacement, type RestoreOptions, restoreAsNew, restoreDisks } from './kvm/restore.ts';
+import { planReplacement, type RestoreOptions } from './kvm/restore.ts';
 import { imageBelow } from './kvm/served/imageBelow.ts';
 
 const keepNothing = { last: 0, days: 0, weeks: 0, months: 0, years: 0 };
@@ -97,8 +98,6 @@ describe('a restore', () => {
     const refused = new Error('no free GPU');
     fake.host.hypervisor.checkDevices = () => Promise.reject(refused);
     const onProgress = () => expect.unreachable();
-    const copy = restoreAsNew(fake.host, source, { into: disks, name: 'copy' }, { ...options, onProgress });
-    await expect(copy).rejects.toBe(refused);
     const { carryOut } = await planReplacement(fake.host, source, disks, { ...options, onProgress });
     await expect(carryOut()).rejects.toBe(refused);
     expect(await readdir(disks)).toEqual([]);
@@ -288,7 +287,7 @@ describe('a restore', () => {
     const { carryOut } = await planReplacement(fake.host, source, undefined, replacing);
     await expect(carryOut()).rejects.toMatchObject({ info: { cause: 'no memory' } });
     expect(defined()).toContain(`file="${disks}/web-vda.qcow2"`);
-    expect(await readdir(disks)).toEqual(['web-vda.qcow2']);
+    expect(await readdir(disks)).toEqual(['web-before.vm', 'web-vda.qcow2']);
     expect((await site.place.repository.uses()).map(({ user }) => user.uuid)).toEqual([uuid]);
   });
 

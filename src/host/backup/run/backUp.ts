@@ -1,4 +1,4 @@
-import type { JobOptions } from '../../../contract/backups/backup.ts';
+import type { JobOptions, Retention } from '../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { settle } from '../../../util/time.ts';
@@ -7,18 +7,16 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import { exclusivelyOr } from '../exclusively.ts';
 import type { Progress } from '../progress.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
-import type { BackupSource, Definition, DiskSnapshot, DiskView, SourceVm } from '../sources/source.ts';
+import type { BackupSource, Definition, DiskSnapshot, SourceVm } from '../sources/source.ts';
 import { openRepository, type Storage } from '../targets/openRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
 import type { Point } from '../targets/repository/points/points.ts';
 import { PointWriter } from '../targets/repository/points/pointWriter.ts';
-import type { DraftDisk } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import { copyDisk } from './copyDisk.ts';
-import { inTurn, writerOf } from './inTurn.ts';
+import { inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
-import { allBlocks, changedBlocks } from './pieces.ts';
+import { DiskReading } from './readDisks.ts';
 
 /** After an interruption, how long copying may take to close its files. */
 const settleMs = 10_000;
@@ -28,8 +26,8 @@ export interface BackupOptions extends JobOptions {
   repository: string;
   /** Reuse nothing from earlier points. */
   full?: boolean | undefined;
-  /** False: the guest agent does not freeze the file systems. */
-  freeze?: boolean | undefined;
+  /** What the job keeps, for the record. Undefined if no job makes this backup. */
+  retention?: Retention | undefined;
   /** See `inTurn`. */
   maxConcurrent?: number | undefined;
   signal: AbortSignal;
@@ -115,22 +113,6 @@ interface Context {
   repositoryId: string;
 }
 
-/**
- * A disk as it was, and how to read it. `why`: the reason to read all of it, which does not increase what is
- * stored.
- */
-interface OpenDisk {
-  target: string;
-  from: DiskView;
-  why?: string;
-}
-
-interface Copied {
-  to: DraftDisk;
-  read: ManifestDisk['read'];
-  trackedImage: string | undefined;
-}
-
 class Backup {
   readonly #context: Context;
   readonly #options: BackupOptions;
@@ -146,35 +128,65 @@ class Backup {
   }
 
   async run(): Promise<BackupReport> {
-    const { host, vm, writer } = this.#context;
     const snapshot = await this.#begin();
+    let point: Point | undefined;
+    try {
+      point = await this.#write(snapshot);
+    } finally {
+      await snapshot.release?.(point !== undefined);
+    }
+    const stored = point.manifest.disks.reduce((sum, disk) => sum + disk.stored, 0);
+    return {
+      point,
+      read: this.#read,
+      stored,
+      milliseconds: Math.round(this.#context.host.clock.elapsed() - this.#start),
+    };
+  }
+
+  async #write(snapshot: DiskSnapshot): Promise<Point> {
+    const { host, vm, writer } = this.#context;
     const at = host.clock.now();
-    const [{ files, ...definition }, disks] = await this.#copyAll(snapshot);
+    const {
+      definition: { files, disks: defined, ...definition },
+      disks,
+      reading,
+    } = await this.#copyAll(snapshot, at);
+    const leftOut = [...snapshot.leftOut, ...reading.leftOut];
+    const isKnown = (target: string): boolean =>
+      [...disks, ...leftOut].some((disk) => disk.target === target);
+    const why = 'the running VM does not have it yet';
+    const warnings = [...(snapshot.warnings?.() ?? []), ...reading.warnings];
     const facts = {
       at,
       vm: { uuid: vm.uuid, name: vm.name },
       host: await nodeNameOf(host),
       consistency: snapshot.consistent ? ('clean' as const) : ('crash' as const),
+      whyCrash: snapshot.whyCrash,
       checkpoint: snapshot.checkpoint,
       definition,
       disks,
+      leftOut: [
+        ...leftOut,
+        ...defined
+          .filter((target) => !isKnown(target))
+          .map((target) => ({ target, kind: 'unsupported', why })),
+      ],
+      warnings: warnings.length === 0 ? undefined : warnings,
+      madeBy: { cluster: await ownerOf(host), retention: this.#options.retention },
     };
-    return {
-      point: await writer.publish(facts, files),
-      read: this.#read,
-      stored: disks.reduce((sum, { stored }) => sum + stored, 0),
-      milliseconds: Math.round(host.clock.elapsed() - this.#start),
-    };
+    return await writer.publish(facts, [...files, ...(snapshot.files ?? [])]);
   }
 
   async #begin(): Promise<DiskSnapshot> {
     const { source, vm, writer, repositoryId } = this.#context;
-    const { freeze = true } = this.#options;
+    const { freeze = true, exclude = [] } = this.#options;
     return await source.snapshot(vm, {
       repositoryId,
       last: writer.last?.manifest.checkpoint ?? null,
       tracked: this.#trackedDisks(),
       freeze,
+      excluded: exclude.filter((each) => [undefined, vm.uuid].includes(each.vm)).map(({ disk }) => disk),
     });
   }
 
@@ -191,15 +203,24 @@ class Backup {
    * Ends the snapshot as soon as the last disk is read, or when something fails. The new images are flushed
    * meanwhile.
    */
-  async #copyAll(snapshot: DiskSnapshot): Promise<[Definition, ManifestDisk[]]> {
-    const { source, vm } = this.#context;
+  async #copyAll(
+    snapshot: DiskSnapshot,
+    now: number,
+  ): Promise<{ definition: Definition; disks: ManifestDisk[]; reading: DiskReading }> {
+    const { host, source, vm, writer } = this.#context;
     const { signal: wish } = this.#options;
     const stop = new AbortController();
     const onWish = (): void => stop.abort(cancelled());
     wish.addEventListener('abort', onWish, { once: true });
     if (wish.aborted) onWish();
+    const reading = new DiskReading(snapshot, writer, {
+      limiter: new Limiter(this.#options.limit * MiB, host.clock),
+      signal: stop.signal,
+      now,
+      onRead: (disk, bytes, share) => this.#progressed(disk, bytes, share),
+    });
     // Reads the definition at the same moment as the disks, or shortly after.
-    const copying = Promise.all([source.definition(vm), this.#copyEach(snapshot, stop.signal)]);
+    const copying = Promise.all([source.definition(vm), reading.run()]);
     const watching = snapshot
       .watch(() => this.#lastProgress, stop.signal)
       .catch((error: unknown) => {
@@ -211,7 +232,7 @@ class Backup {
       const [read, copied] = await Promise.race([copying, watching]);
       await snapshot.confirm();
       content = read;
-      finishing = Promise.all(copied.map(finished));
+      finishing = Promise.all(copied.map(async ({ to, facts }) => ({ ...(await to.finish()), ...facts })));
       finishing.catch(() => undefined);
     } catch (error) {
       const isLoss = error instanceof MinimeError && error.kind === 'unreachable';
@@ -228,57 +249,7 @@ class Backup {
         await settle(copying, settleMs);
       }
     }
-    return [content, await finishing];
-  }
-
-  async #copyEach(snapshot: DiskSnapshot, signal: AbortSignal): Promise<Copied[]> {
-    const { host, writer } = this.#context;
-    const limiter = new Limiter(this.#options.limit * MiB, host.clock);
-    const sources: OpenDisk[] = [];
-    // A hypervisor cannot end the snapshot while a client is reading from it.
-    const letGo = (): void => sources.forEach(({ from }) => from.destroy(signal.reason));
-    signal.addEventListener('abort', letGo, { once: true });
-    const prepare = async (target: string): Promise<OpenDisk & { to: DraftDisk }> => {
-      const source = await this.#open(snapshot, target);
-      sources.push(source);
-      if (signal.aborted) letGo();
-      return { ...source, to: await writer.disk(target, source.from.size) };
-    };
-    try {
-      const disks = await allSucceed(snapshot.disks.map(prepare));
-      const total = disks.reduce((sum, { from }) => sum + from.size, 0);
-      const copied: Copied[] = [];
-      let done = 0;
-      for (const { target, from, why, to } of disks) {
-        await copyDisk(from, to.sink, why === undefined ? changedBlocks : allBlocks, {
-          limiter,
-          signal,
-          onRead: (bytes, position) => this.#progressed(target, bytes, (done + position) / total),
-        });
-        done += from.size;
-        const read = why === undefined ? ({ what: 'changes' } as const) : ({ what: 'all', why } as const);
-        copied.push({ to, read, trackedImage: snapshot.tracked.get(target) });
-      }
-      return copied;
-    } finally {
-      signal.removeEventListener('abort', letGo);
-      for (const { from } of sources) await from.close();
-    }
-  }
-
-  async #open(snapshot: DiskSnapshot, target: string): Promise<OpenDisk> {
-    const base = this.#context.writer.base(target);
-    let why: string;
-    if ('why' in base) why = base.why;
-    else if (!snapshot.incremental.has(target))
-      why = snapshot.doubt ?? 'its changes were not tracked since the last point';
-    else {
-      const from = await snapshot.open(target, 'changes');
-      if (from.size === base.size) return { target, from };
-      await from.close();
-      why = 'its size has changed';
-    }
-    return { target, from: await snapshot.open(target, 'all'), why };
+    return { definition: content, disks: await finishing, reading };
   }
 
   #progressed(disk: string, bytes: number, share: number): void {
@@ -286,17 +257,6 @@ class Backup {
     this.#read += bytes;
     this.#options.onProgress({ disk, share, read: this.#read });
   }
-}
-
-/** Like `Promise.all`, but rejects only once all have ended: what they have opened can then be closed. */
-async function allSucceed<T>(works: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(works);
-  return await Promise.all(works);
-}
-
-/** Resolves when the disk is complete in the new point, and on stable storage. */
-async function finished({ to, read, trackedImage }: Copied): Promise<ManifestDisk> {
-  return { ...(await to.finish()), read, trackedImage };
 }
 
 const cancelled = (): MinimeError =>

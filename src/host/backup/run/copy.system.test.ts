@@ -118,6 +118,7 @@ describe('a copy of a restore point', () => {
     const at = { folder: from.folder, vm: uuid, toFolder: to.folder, limit: 0 };
     const onProgress = (): void => void (fake.now += 120_000);
     const copyNext = async () => {
+      from.disk.write(0, randomBytes(4096));
       await from.backUp();
       return await workers(platform).copy({ ...at, retention }, { signal, onProgress });
     };

@@ -1,3 +1,4 @@
+import type { Retention } from '../../../contract/backups/backup.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { MiB } from '../../../util/units.ts';
@@ -9,7 +10,7 @@ import { mustNotDelayFailover } from '../sources/guards.ts';
 import { openRepository, type Storage } from '../targets/openRepository.ts';
 import { DamagedDisk, readChecked, type Source } from '../targets/repository/images/readChecked.ts';
 import { type SigningKeys, signingKeys } from '../targets/repository/key.ts';
-import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
+import type { Manifest, ManifestDisk } from '../targets/repository/points/manifest.ts';
 import {
   type Point,
   placeOfPoint,
@@ -22,7 +23,7 @@ import { noteVerified, readVerified } from '../targets/repository/points/verifie
 import { whileKept } from '../targets/repository/prune.ts';
 import type { Repository } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import { inTurn, writerOf } from './inTurn.ts';
+import { inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
 
 export interface CopyOptions {
@@ -31,6 +32,8 @@ export interface CopyOptions {
   to: string;
   /** Maximum read rate in MiB per second; 0: no limit. */
   limit: number;
+  /** What the job keeps, for the record. Undefined if no job makes this copy. */
+  retention?: Retention | undefined;
   /** See `inTurn`. */
   maxConcurrent?: number | undefined;
   signal: AbortSignal;
@@ -75,7 +78,11 @@ export async function copyLatest(storage: Storage, uuid: string, options: CopyOp
             return { point: writer.last, read: 0, made: false };
           const limiter = new Limiter(options.limit * MiB, host.clock);
           const source = { images, points, point, signal: options.signal };
-          const copying = copyInto(writer, source, limiter, options.onProgress);
+          const copying = copyInto(writer, source, {
+            limiter,
+            onProgress: options.onProgress,
+            madeBy: { cluster: await ownerOf(host), retention: options.retention },
+          });
           return await notingDamage(point, host.clock, copying);
         } finally {
           await writer.abandon();
@@ -128,11 +135,14 @@ async function notingDamage<T>(point: Point, clock: Clock, copying: Promise<T>):
 async function copyInto(
   writer: PointWriter,
   source: Source,
-  limiter: Limiter,
-  onProgress: CopyOptions['onProgress'],
+  {
+    limiter,
+    onProgress,
+    madeBy,
+  }: { limiter: Limiter } & Pick<CopyOptions, 'onProgress'> & Pick<Manifest, 'madeBy'>,
 ): Promise<CopyReport> {
   const { points, point, signal } = source;
-  const { name, vm, host, consistency, definition, disks } = point.manifest;
+  const { name, vm, host, consistency, whyCrash, definition, leftOut, disks } = point.manifest;
   const total = disks.reduce((sum, { size }) => sum + blockCount(size), 0);
   const copied: ManifestDisk[] = [];
   let read = 0;
@@ -144,23 +154,35 @@ async function copyInto(
       { repository: point.repository, signal },
       storedDisk(points, point, disk),
       async (offset, data, hashes) => {
+        await limiter.take(data.length, signal);
         await to.sink.write(offset / blockBytes, hashes, data);
         read += data.length;
+        onProgress({ disk: disk.target, share: (done + blockCount(offset + data.length)) / total, read });
       },
-      async (first, hashes) => {
-        const count = hashes.length / hashBytes;
-        const missing = differentBlocks(await to.sink.hashes(first, count), hashes);
-        const blocks = missing.reduce((sum, { start, end }) => sum + end - start, 0);
-        await limiter.take(blocks * blockBytes, signal);
-        done += count;
-        onProgress({ disk: disk.target, share: done / total, read });
-        return missing;
-      },
+      async (first, hashes) =>
+        differentBlocks(await to.sink.hashes(first, hashes.length / hashBytes), hashes),
     );
     const how = 'why' in base ? { what: 'all' as const, why: base.why } : { what: 'changes' as const };
-    copied.push({ ...(await to.finish()), read: how });
+    copied.push({
+      ...(await to.finish()),
+      read: how,
+      encrypted: disk.encrypted,
+      sectorBytes: disk.sectorBytes,
+    });
+    done += blockCount(disk.size);
   }
-  const facts = { vm, host, consistency, definition, checkpoint: null, disks: copied, at: timeOf(name) };
+  const facts = {
+    vm,
+    host,
+    consistency,
+    whyCrash,
+    definition,
+    leftOut,
+    madeBy,
+    checkpoint: null,
+    disks: copied,
+    at: timeOf(name),
+  };
   return { point: await writer.publish(facts, await pointFiles(point)), read, made: true };
 }
 

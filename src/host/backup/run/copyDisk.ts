@@ -1,9 +1,17 @@
 import { setMaxListeners } from 'node:events';
-import { blockBytes, differentBlocks, hashBytes, hashesOf, isZero } from '../images/blocks.ts';
+import {
+  blockBytes,
+  blocksWithData,
+  differentBlocks,
+  hashBytes,
+  hashesOf,
+  type Range,
+  split,
+} from '../images/blocks.ts';
 import type { BlockSource } from '../sources/source.ts';
 import type { BlockSink } from '../targets/repository/repository.ts';
 import type { Limiter } from './limiter.ts';
-import { type Piece, piecesOf, type Selection } from './pieces.ts';
+import { blocksOfData, type Piece, piecesOf, type Selection } from './pieces.ts';
 
 export interface CopyOptions {
   limiter: Limiter;
@@ -26,6 +34,7 @@ export async function copyDisk(
   const { parallel, together } = selection;
   // Each piece that waits for the limiter listens.
   setMaxListeners(0, options.signal);
+  let hasFailed = false;
   const work = async (): Promise<void> => {
     const buffers = Array.from({ length: together }, () => new ReusedBuffer());
     const copyNext = async (buffer: ReusedBuffer): Promise<boolean> => {
@@ -34,10 +43,21 @@ export async function copyDisk(
       if (next.done !== true) await copyPiece({ from, to, buffer }, next.value, options);
       return next.done !== true;
     };
-    let isMore = true;
-    while (isMore) isMore = (await Promise.all(buffers.map(copyNext))).every(Boolean);
+    try {
+      let isMore = true;
+      while (isMore && !hasFailed) isMore = (await allSucceed(buffers.map(copyNext))).every(Boolean);
+    } catch (error) {
+      hasFailed = true;
+      throw error;
+    }
   };
-  await Promise.all(Array.from({ length: parallel / together }, work));
+  await allSucceed(Array.from({ length: parallel / together }, work));
+}
+
+/** Like `Promise.all`, but rejects only once all have ended: what they use can then be closed. */
+export async function allSucceed<T>(works: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(works);
+  return await Promise.all(works);
 }
 
 /** A buffer that is used for one piece after the other. Most pieces are small, and allocating takes time. */
@@ -57,10 +77,19 @@ async function copyPiece(
 ): Promise<void> {
   const before = await to.hashes(first, count);
   const offset = first * blockBytes;
-  const length = Math.min(count * blockBytes, from.size - offset);
-  if (!zeros) await limiter.take(length, signal);
-  if (!zeros || !isZero(before)) {
-    const data = zeros ? Buffer.alloc(length) : await from.read(offset, length, buffer.for(length));
+  const lengthOf = ({ start, end }: Range): number =>
+    Math.min(end * blockBytes, from.size - offset) - start * blockBytes;
+  const length = lengthOf({ start: 0, end: count });
+  if (zeros) {
+    for (const range of split(blocksWithData(before), blocksOfData))
+      await to.write(
+        first + range.start,
+        Buffer.alloc((range.end - range.start) * hashBytes),
+        Buffer.alloc(lengthOf(range)),
+      );
+  } else {
+    await limiter.take(length, signal);
+    const data = await from.read(offset, length, buffer.for(length));
     const hashes = hashesOf(data);
     for (const { start, end } of differentBlocks(before, hashes)) {
       const bytes = data.subarray(start * blockBytes, end * blockBytes);

@@ -26,9 +26,12 @@ interface Options {
  * what a writer of the same name has left is from one that is dead.
  */
 export async function writerOf(host: Host, work: 'backup' | 'copy'): Promise<string> {
-  const owner = (await host.config())?.clusterId ?? (await host.machine.identity()).machineId;
-  return sha256(Buffer.from([owner, await nodeNameOf(host), work].join('\n'))).slice(0, 32);
+  return sha256(Buffer.from([await ownerOf(host), await nodeNameOf(host), work].join('\n'))).slice(0, 32);
 }
+
+/** The cluster of this host, or the host itself if it has none. */
+export const ownerOf = async (host: Host): Promise<string> =>
+  (await host.config())?.clusterId ?? (await host.machine.identity()).machineId;
 
 /**
  * Runs `work`, which writes a restore point of this VM. Rejects with `busy` if enough others are being written, or

@@ -1,5 +1,5 @@
-import { blockBytes, blockCount } from '../images/blocks.ts';
-import type { BlockSource, Extent } from '../sources/source.ts';
+import { blockBytes, blockCount, split, wantedBlocks } from '../images/blocks.ts';
+import type { BlockSource } from '../sources/source.ts';
 
 /** Consecutive blocks that must be read, or are known to be zeros. */
 export interface Piece {
@@ -8,7 +8,7 @@ export interface Piece {
   zeros: boolean;
 }
 
-/** Which blocks of a disk must be read, according to its extents. */
+/** How the wanted extents of a disk are read. */
 export interface Selection {
   /** What the other blocks are: the same as in the last point, or zeros. */
   others: 'unchanged' | 'zeros';
@@ -24,53 +24,29 @@ export interface Selection {
 export const changedBlocks: Selection = { others: 'unchanged', parallel: 32, together: 8 };
 export const allBlocks: Selection = { others: 'zeros', parallel: 4, together: 1 };
 
-const windowBytes = 2 ** 30;
-const blocksOfData = 16; // 1 MiB: what one request reads
-const blocksOfZeros = 256;
+/** One request of NBD covers less than 4 GiB. */
+const windowBytes = 3 * 2 ** 30;
+/** 1 MiB: what one request reads. */
+export const blocksOfData = 16;
 
 /**
- * Yields the pieces of a disk in order. Works through the disk one window at a time, so that a large disk
- * needs no more memory than a small one.
+ * Yields the pieces of a disk in order. Works through the disk one window at a time, so that a large disk needs no more
+ * memory than a small one.
  */
 export async function* piecesOf(
   disk: Pick<BlockSource, 'size' | 'extents'>,
-  selection: Selection,
+  { others }: Selection,
 ): AsyncGenerator<Piece, void> {
-  for (let start = 0; start < disk.size; start += windowBytes) {
-    const end = Math.min(start + windowBytes, disk.size);
-    const extents: Extent[] = [];
-    for (let at = start; at < end; ) {
-      for (const extent of await disk.extents(at, end - at)) {
-        if (extent.length === 0) throw new Error('an extent of a disk has no length');
-        extents.push(extent);
-        at += extent.length;
-      }
+  for (let offset = 0; offset < disk.size; offset += windowBytes) {
+    const [base, length] = [offset / blockBytes, Math.min(windowBytes, disk.size - offset)];
+    const blocks = blockCount(length);
+    let done = 0;
+    for (const range of [...(await wantedBlocks(disk, offset, length)), { start: blocks, end: blocks }]) {
+      if (others === 'zeros' && range.start > done)
+        yield { first: base + done, count: range.start - done, zeros: true };
+      for (const { start, end } of split([range], blocksOfData))
+        yield { first: base + start, count: end - start, zeros: false };
+      done = range.end;
     }
-    for (const piece of divide(extents, end - start, selection))
-      yield { ...piece, first: piece.first + start / blockBytes };
   }
-}
-
-/** A block is selected if any part of it is. `extents` begin at 0 and cover at least `length` bytes. */
-export function divide(extents: readonly Extent[], length: number, selection: Selection): Piece[] {
-  const wanted = new Uint8Array(blockCount(length));
-  let at = 0;
-  for (const extent of extents) {
-    const end = Math.min(at + extent.length, length);
-    if (extent.wanted) wanted.fill(1, Math.floor(at / blockBytes), blockCount(end));
-    at = end;
-  }
-  const pieces: Piece[] = [];
-  wanted.forEach((each, block) => {
-    if (each === 0 && selection.others === 'unchanged') return;
-    const zeros = each === 0;
-    const last = pieces.at(-1);
-    const fits =
-      last?.zeros === zeros &&
-      last.first + last.count === block &&
-      last.count < (zeros ? blocksOfZeros : blocksOfData);
-    if (fits) last.count++;
-    else pieces.push({ first: block, count: 1, zeros });
-  });
-  return pieces;
 }

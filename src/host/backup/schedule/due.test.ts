@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { BackupJob, BackupSettings } from '../../../contract/backups/backup.ts';
-import { backupStatuses, dueNow, isChosen, type Known, verificationDue } from './due.ts';
+import { isChosen } from '../../../contract/backups/chosenVms.ts';
+import { backupStatuses, dueNow, type Known, verificationDue } from './due.ts';
 import { lastDue, nextDue } from './schedule.ts';
 
 const at = (day: number, time: string): number => new Date(`2026-12-${day}T${time}:00`).getTime();

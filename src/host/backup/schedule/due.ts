@@ -1,11 +1,11 @@
 import type {
   BackupJob,
   BackupSettings,
-  ChosenVms,
   PointSummary,
   Schedule,
   VmBackup,
 } from '../../../contract/backups/backup.ts';
+import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
@@ -36,6 +36,8 @@ export interface Known {
   damage?: string | undefined;
   /** Why the last tested restore point did not boot. */
   bootFailure?: string | undefined;
+  /** See `VmBackup`. */
+  held?: string[] | undefined;
 }
 
 export interface Due {
@@ -48,33 +50,6 @@ const graceMs = 6 * 60 * minuteMs;
 const verifyEveryMs = 7 * 24 * 60 * minuteMs;
 /** Delay before a failed backup is retried. Grows with each failure. */
 const retryMs = (failures: number): number => Math.min(10 * 3 ** (failures - 1), 180) * minuteMs;
-
-export function isChosen(vms: ChosenVms, { uuid, name }: BackedUpVm): boolean {
-  switch (vms.kind) {
-    case 'all':
-      return !vms.except.includes(uuid);
-    case 'only':
-      return vms.vms.includes(uuid);
-    case 'named':
-      return matchesPattern(vms.pattern, name);
-  }
-}
-
-/** `*` matches any text. Not a regular expression: an admin could write one that never finishes. */
-function matchesPattern(pattern: string, name: string): boolean {
-  const [first = '', ...rest] = pattern.toLowerCase().split('*');
-  let left = name.toLowerCase();
-  if (!left.startsWith(first)) return false;
-  left = left.slice(first.length);
-  const last = rest.pop();
-  if (last === undefined) return left === '';
-  for (const part of rest) {
-    const at = left.indexOf(part);
-    if (at < 0) return false;
-    left = left.slice(at + part.length);
-  }
-  return left.endsWith(last);
-}
 
 interface Situation {
   settings: BackupSettings;
@@ -113,6 +88,7 @@ export function backupStatuses({ settings, vms, known, now }: Situation): VmBack
           repository,
           ...(from === undefined ? {} : { from }),
           ...told,
+          held: job.prunesOthers === true ? undefined : told.held,
           ...(isNewer && isOld ? { dueSince: due } : { next: nextDue(job.schedule, now) }),
           interval: nextDue(job.schedule, now) - due,
           late: isNewer && (last?.at ?? failingSince) < lateBefore(job.schedule, now),

@@ -7,6 +7,7 @@ import {
   repositoryUseSchema,
 } from '../../../contract/backups/backup.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
+import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo, errorInfoSchema } from '../../../contract/errors.ts';
 import type { NewerError } from '../../../contract/stored/stored.ts';
 import { coalesce } from '../../../util/queue.ts';
@@ -29,6 +30,7 @@ const knownSchema = z.object({
   copiedAt: z.number().optional(),
   damage: z.string().optional(),
   bootFailure: z.string().optional(),
+  held: z.array(pointNameSchema).optional(),
 });
 const memorySchema = z.object({
   known: z.record(z.string(), knownSchema),
@@ -115,7 +117,7 @@ export class BackupMemory {
   async succeeded(
     repository: string,
     uuid: string,
-    { last, points, copiedAt }: Pick<Known, 'points' | 'copiedAt'> & { last: PointSummary },
+    { last, points, copiedAt, held }: Pick<Known, 'points' | 'copiedAt' | 'held'> & { last: PointSummary },
   ): Promise<void> {
     this.#madeAt.set(keyOf(repository, uuid), this.#host.clock.elapsed());
     const { verifiedAt = this.#host.clock.now(), damage, bootFailure } = this.known(repository, uuid);
@@ -124,6 +126,7 @@ export class BackupMemory {
       points,
       failures: 0,
       copiedAt,
+      held,
       // We do not know whether the new point boots until it is tested.
       bootFailure,
       // If a point was damaged, verify the next one soon.

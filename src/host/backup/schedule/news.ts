@@ -1,4 +1,6 @@
 import type { VmBackup } from '../../../contract/backups/backup.ts';
+import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
+import { count } from '../../../util/words.ts';
 import { noteOutage } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { backupsFailingMessage, backupsGoodMessage } from '../../notify/message.ts';
@@ -65,12 +67,18 @@ export class BackupAlerts {
   }
 }
 
-const lineOf = ({ name, last, error, damage, bootFailure }: VmBackup): string =>
+const lineOf = ({ name, last, error, damage, bootFailure, held }: VmBackup): string =>
   [
     ...(damage === undefined ? [] : [damage]),
     ...(bootFailure === undefined ? [] : [`${name} does not boot from its restore point. ${bootFailure}`]),
     last === undefined
       ? `No backup of ${name} is known.`
       : `${name} was last backed up at ${new Date(last.at).toISOString()}.`,
+    ...(last?.leftOut ?? []).filter(isGap).map(leftOutText),
+    ...(held === undefined
+      ? []
+      : [
+          `Its job would delete ${count(held.length, 'restore point')} that it did not make, and waits for your decision.`,
+        ]),
     ...(error === undefined ? [] : [error.message]),
   ].join(' ');

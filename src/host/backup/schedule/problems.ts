@@ -1,4 +1,5 @@
 import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.ts';
+import { isGap, type LeftOut, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
@@ -10,11 +11,18 @@ const shortDays = 7;
 
 const isMissing = ({ failures, late }: VmBackup): boolean => failures >= toleratedFailures || late;
 
+const gapsOf = ({ last, from }: VmBackup): LeftOut[] =>
+  from === undefined ? (last?.leftOut ?? []).filter(isGap) : [];
+
 /** Why the backups of a VM need an admin's attention. Empty if they do not. */
-export const concernsOf = (vm: VmBackup): ('missing' | 'damaged' | 'does-not-boot')[] => [
+export const concernsOf = (
+  vm: VmBackup,
+): ('missing' | 'damaged' | 'does-not-boot' | 'incomplete' | 'holds-points')[] => [
   ...(isMissing(vm) ? (['missing'] as const) : []),
   ...(vm.damage === undefined ? [] : (['damaged'] as const)),
   ...(vm.bootFailure === undefined ? [] : (['does-not-boot'] as const)),
+  ...(gapsOf(vm).length === 0 ? [] : (['incomplete'] as const)),
+  ...(vm.held === undefined ? [] : (['holds-points'] as const)),
 ];
 
 /** What is wrong with the backups of one host. Pure. */
@@ -36,6 +44,11 @@ export function backupProblems(
     ...vms.flatMap(({ name, damage }) => (damage === undefined ? [] : [damaged(host, name, damage)])),
     ...vms.flatMap(({ name, bootFailure }) =>
       bootFailure === undefined ? [] : [doesNotBoot(host, name, bootFailure)],
+    ),
+    ...vms.flatMap((vm) => incomplete(host, vm)),
+    ...pruneWaits(
+      host,
+      vms.filter(({ held }) => held !== undefined),
     ),
     ...repositories.flatMap((repository) => [
       ...unusable(host, repository),
@@ -113,7 +126,38 @@ const doesNotBoot = (host: string, name: string, cause: string): Finding => ({
     'Look at its screen, beside the restore point. The VM itself may not boot any more: test an earlier one too.',
 });
 
-function unusable(host: string, { name, error }: RepositoryView): Finding[] {
+function incomplete(host: string, vm: VmBackup): Finding[] {
+  const gaps = gapsOf(vm);
+  if (gaps.length === 0) return [];
+  return [
+    {
+      id: 'backup-disks-left-out',
+      severity: gaps.some(({ kind }) => kind === 'unreadable') ? 'error' : 'warning',
+      host,
+      subject: vm.name,
+      title: `The latest restore point of ${vm.name} lacks ${gaps.map(({ target }) => target).join(', ')}`,
+      cause: gaps.map(leftOutText).join(' '),
+      remedy: 'Fix that, or back up that data in another way and exclude the disk in the job.',
+    },
+  ];
+}
+
+function pruneWaits(host: string, vms: readonly VmBackup[]): Finding[] {
+  if (vms.length === 0) return [];
+  return [
+    {
+      id: 'backup-prune-waits',
+      severity: 'warning',
+      host,
+      title: `${namesOf(vms)}: old restore points wait for your decision`,
+      cause: 'Their job would delete them, but did not make them.',
+      remedy:
+        'Review them under Backups, Jobs. To keep them, choose to keep more there, or keep single points.',
+    },
+  ];
+}
+
+function unusable(host: string, { name, id, error }: RepositoryView): Finding[] {
   if (error === undefined) return [];
   return [
     {
@@ -121,7 +165,7 @@ function unusable(host: string, { name, error }: RepositoryView): Finding[] {
       severity: 'warning',
       host,
       subject: name,
-      title: `${host} cannot use the backup repository ${name}`,
+      title: `${host} cannot ${id === undefined ? 'use' : 'write to'} the backup repository ${name}`,
       cause: error.message,
       remedy: error.remedy ?? 'Check that it is mounted on this host.',
     },

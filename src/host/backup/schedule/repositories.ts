@@ -103,9 +103,19 @@ export class Repositories {
     return repositories.map(({ name, folder }) => {
       const { survey, error } = this.#looks.get(name) ?? {};
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
-      const { id, size, free, clones, perDay } = survey;
+      const { id, size, free, clones, perDay, unwritable } = survey;
       const use = usesOf(id);
-      return { name, folder, id, size, free, clones, perDay: growthPerDay(use) ?? perDay, use: [...use] };
+      return {
+        name,
+        folder,
+        id,
+        size,
+        free,
+        clones,
+        perDay: growthPerDay(use) ?? perDay,
+        use: [...use],
+        error: unwritable,
+      };
     });
   }
 }

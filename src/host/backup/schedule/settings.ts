@@ -61,7 +61,13 @@ export async function setBackupSettings(
   settings: BackupSettings,
   { revision, by }: { revision: number; by: string },
 ): Promise<number> {
-  const kept = { settings, editedAt: host.clock.now(), editedBy: by };
+  const { jobs: before } = (await readBackupSettings(host)).settings;
+  // A new job asks before it deletes what it finds, also if an earlier console or a script has made it.
+  const jobs = settings.jobs.map((job) => {
+    const same = before.find(({ name, repository }) => name === job.name && repository === job.repository);
+    return { ...job, prunesOthers: job.prunesOthers ?? (same === undefined ? false : same.prunesOthers) };
+  });
+  const kept = { settings: { ...settings, jobs }, editedAt: host.clock.now(), editedBy: by };
   const text = nextText(
     (await revisions.read(host.engine)).text,
     keptSchema,

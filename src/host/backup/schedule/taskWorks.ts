@@ -7,19 +7,21 @@ import {
 } from '../../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { widest } from '../../../contract/backups/retention.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { olderPointsDamagedMessage } from '../../notify/message.ts';
+import { backupWarningsMessage, olderPointsDamagedMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
-import { type BackedUpVm, isChosen } from './due.ts';
+import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
 import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
 import {
   backedUpText,
+  cannotStart,
   copiedText,
   doesNotBoot,
   finishedText,
@@ -74,7 +76,9 @@ export class TaskFactory {
           const params = { folder: this.#folderOf(repository), vm: vm.uuid, point, to };
           const restored = await this.#host.backupWork.do('restore', params, { signal, onProgress });
           const text = to.kind === 'images' ? imagesText : restoredText;
-          return text(restored, await nodeNameOf(this.#host));
+          const done = [text(restored, await nodeNameOf(this.#host)), ...(restored.notes ?? [])].join(' ');
+          if (restored.obstacles === undefined) return done;
+          throw cannotStart(restored.vm.name, restored.obstacles, done);
         };
     }
   }
@@ -147,11 +151,17 @@ export class TaskFactory {
           vm: vm.uuid,
           ...options,
           ...limitsOf(to, options?.limit),
-          ...(jobs.length === 0 ? {} : { retention: retentionOf(jobs) }),
+          ...(jobs.length === 0 ? {} : pruningOf(jobs)),
         };
         return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
       });
-      await this.#memory.succeeded(repository, vm.uuid, { last: result.point, points: result.points });
+      await this.#memory.succeeded(repository, vm.uuid, {
+        last: result.point,
+        points: result.points,
+        held: result.held,
+      });
+      if (result.warnings !== undefined)
+        notifyInBackground(this.#host, backupWarningsMessage(vm.name, result.warnings));
       return backedUpText(result);
     });
   }
@@ -181,12 +191,17 @@ export class TaskFactory {
           vm: vm.uuid,
           toFolder: to.folder,
           ...limitsOf(to, limit),
-          retention: retentionOf(jobs),
+          ...pruningOf(jobs),
         };
         return await this.#host.backupWork.do('copy', params, { signal, onProgress });
       });
-      const { point: last, points } = result;
-      await this.#memory.succeeded(repository, vm.uuid, { last, points, copiedAt: this.#host.clock.now() });
+      const { point: last, points, held } = result;
+      await this.#memory.succeeded(repository, vm.uuid, {
+        last,
+        points,
+        held,
+        copiedAt: this.#host.clock.now(),
+      });
       return copiedText(result);
     });
   }
@@ -285,7 +300,15 @@ export class TaskFactory {
   }
 }
 
-const retentionOf = (jobs: readonly BackupJob[]): Retention => widest(jobs.map(({ retention }) => retention));
+/** Of several jobs, the most careful one counts. */
+const pruningOf = (
+  jobs: readonly BackupJob[],
+): { retention: Retention; prunesOthers: boolean | undefined } => ({
+  retention: widest(jobs.map(({ retention }) => retention)),
+  prunesOthers: [false, undefined, true].find((choice) =>
+    jobs.some(({ prunesOthers }) => prunesOthers === choice),
+  ),
+});
 
 /** `limit`: that of the job. Each backup gets an equal share of the rate that the repository allows. */
 function limitsOf(

@@ -1,4 +1,5 @@
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import { leftOutText } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { size } from '../../../util/words.ts';
 
@@ -10,9 +11,12 @@ export const backedUpText = ({
   read,
   deleted,
   notDeleted,
+  warnings = [],
 }: Omit<BackupWorkResult<'back-up'>, 'points'>): string =>
   [
     `${size(read)} read, ${size(point.stored)} stored.`,
+    ...(point.leftOut ?? []).map(leftOutText),
+    ...warnings,
     ...(deleted === 0 ? [] : [`${points(deleted)} deleted, as the job says.`]),
     ...(notDeleted === undefined ? [] : [`Old restore points could not be deleted: ${notDeleted}`]),
   ].join(' ');
@@ -57,6 +61,14 @@ export const restoredText = ({ vm, started, replaced }: BackupWorkResult<'restor
 
 export const imagesText = ({ vm, disks }: BackupWorkResult<'restore'>, host: string): string =>
   `The disks of ${vm.name} are restored on ${host} as ${disks.join(', ')}.`;
+
+export const cannotStart = (name: string, obstacles: readonly string[], done: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${name} is restored, but cannot start.`,
+    cause: obstacles.join(' '),
+    remedy: `Fix that, then start it. ${done}`,
+  });
 
 export const doesNotBoot = (name: string, text: string): MinimeError =>
   new MinimeError({

@@ -1,4 +1,6 @@
+import type { LeftOut } from '../../../contract/backups/leftOut.ts';
 import type { VmState } from '../../../contract/vm/vm.ts';
+import type { Extent } from '../images/blocks.ts';
 
 /** Where backups come from: the libvirt of this host, or an embedded host. */
 export interface BackupSource {
@@ -32,6 +34,8 @@ export interface Definition {
   /** Bytes. */
   memory: number;
   vcpus: number;
+  /** Targets of the disks that the VM gets at its next start. */
+  disks: string[];
   files: PointFile[];
 }
 
@@ -42,11 +46,16 @@ export interface SnapshotOptions {
   tracked: ReadonlyMap<string, string>;
   /** Let the guest agent freeze the file systems, if it answers. */
   freeze: boolean;
+  /** Targets of disks that an admin does not want backed up. */
+  excluded: readonly string[];
 }
 
 /** The disks of a VM as they were at one moment. */
 export interface DiskSnapshot {
-  disks: readonly string[];
+  disks: readonly SourceDisk[];
+  leftOut: readonly LeftOut[];
+  /** Beside those of the definition. */
+  files?: PointFile[];
   /** Disks whose changes since the last point are known. */
   incremental: ReadonlySet<string>;
   /** Why the changes are not known, although the last point had a checkpoint. */
@@ -56,6 +65,9 @@ export interface DiskSnapshot {
   tracked: ReadonlyMap<string, string>;
   /** True if the guest's file systems were consistent at that moment: frozen, or shut down. */
   consistent: boolean;
+  /** Why they were not, although the guest has an agent. */
+  whyCrash?: string | undefined;
+  /** Rejects with `storage`, `unsupported`, `not-found` or `not-permitted` if only this disk cannot be read. */
   open(target: string, what: 'changes' | 'all'): Promise<DiskView>;
   /**
    * Rejects as soon as the backup has to end to protect the guest, or because VMs of a failed host must start
@@ -69,12 +81,20 @@ export interface DiskSnapshot {
   confirm(): Promise<void>;
   /** Removes the snapshot, whatever its state. Rejects with `busy` if the hypervisor keeps it. */
   end(): Promise<void>;
+  /**
+   * Called last. Drops the change tracking that the next backup does not need: the old one if there is a new point, else
+   * the new one. Never rejects.
+   */
+  release?(hasPoint: boolean): Promise<void>;
+  /** What an admin must know, in sentences. Asked after `end`. */
+  warnings?(): string[];
 }
 
-/** A run of bytes. `wanted`: it has changed, or with `all`, it is not known to be zeros. */
-export interface Extent {
-  length: number;
-  wanted: boolean;
+export interface SourceDisk {
+  target: string;
+  /** See the manifest. */
+  encrypted?: boolean | undefined;
+  sectorBytes?: number | undefined;
 }
 
 /** A disk as it was at one moment. */

@@ -1,3 +1,4 @@
+import { placeForms } from '../../../contract/backups/backup.ts';
 import { folderOfPlace, isDiskPlace, parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
 import {
   isMachinePlace,
@@ -34,7 +35,7 @@ export async function openRepository(
     if (openDisk === undefined) throw notEmbedded('Embedded hosts have no disks for backups.');
     return { ...(await openDisk(diskOf(place))), address: place };
   }
-  if (!isMachinePlace(place)) return await openFolder(images, place);
+  if (!isMachinePlace(place)) return await openFolder(images, mustBeFolder(place));
   if (reach === undefined) throw notEmbedded('Embedded hosts cannot reach other machines.');
   return { ...(await reach(machineOf(place))), address: place };
 }
@@ -46,7 +47,17 @@ export async function openRepository(
 export async function folderHere(host: Host, place: string): Promise<string | undefined> {
   if (isMachinePlace(place)) return undefined;
   if (isDiskPlace(place) && !(await holdsBackupDisk(host, diskOf(place)))) return undefined;
-  return folderOfPlace(place);
+  return isDiskPlace(place) ? folderOfPlace(place) : mustBeFolder(place);
+}
+
+/** `nas:/backup` and `nfs://nas/backup` would be relative paths, but nobody means them as such. */
+function mustBeFolder(place: string): string {
+  if (!/^[^/\\]{2,}:/.test(place)) return place;
+  throw new MinimeError({
+    kind: 'invalid-input',
+    message: `${place} is no place of a repository.`,
+    remedy: placeForms,
+  });
 }
 
 function diskOf(place: string): string {

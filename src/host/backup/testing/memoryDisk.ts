@@ -1,5 +1,5 @@
-import { blockBytes, blockCount, isZero } from '../images/blocks.ts';
-import type { BlockSource, Extent } from '../sources/source.ts';
+import { blockBytes, blockCount, type Extent, isZero } from '../images/blocks.ts';
+import type { BlockSource } from '../sources/source.ts';
 
 /** A disk in memory that tracks changed blocks, like QEMU for a running VM. */
 export class MemoryDisk {

@@ -26,6 +26,7 @@ export class ServingProgram {
       bundle: true,
       platform: 'node',
       format: 'cjs',
+      alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
       define: { VMCL_VERSION: '"0"' },
     });
   }

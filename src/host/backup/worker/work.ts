@@ -6,6 +6,7 @@ import type {
   BackupWorkParams,
   BackupWorkResult,
   PointView,
+  RestoreTarget,
   WorkProgress,
 } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
@@ -20,9 +21,11 @@ import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { needsOf } from '../restore/kvm/pointContent.ts';
 import { restore } from '../restore/kvm/restore.ts';
+import { trialStart } from '../restore/kvm/trialStart.ts';
+import { notStarted } from '../restore/kvm/whileOff.ts';
 import { backUp } from '../run/backUp.ts';
 import { copyLatest } from '../run/copy.ts';
-import { leaveQueue } from '../run/inTurn.ts';
+import { leaveQueue, ownerOf } from '../run/inTurn.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
 import { sshKeyOf } from '../targets/remote/sshKey.ts';
@@ -30,14 +33,15 @@ import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
-import type { Point } from '../targets/repository/points/points.ts';
+import { type Point, restorable } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
-import { deletePoint, endUsesOf, keep, prune } from '../targets/repository/prune.ts';
+import { deletePoint, disposable, endUsesOf, keep, notOfJobs, prune } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
 import { summaryOf, survey } from '../targets/repository/survey.ts';
-import { withExplainedErrors } from '../targets/repository/trouble.ts';
+import { explainError, isUnwritable, withExplainedErrors } from '../targets/repository/trouble.ts';
 import { leastVerified, verify } from '../targets/repository/verify.ts';
 import { writeRate } from '../targets/repository/writeRate.ts';
+import { vmsBeside } from '../targets/vmsBeside.ts';
 import type { Platform } from './platform.ts';
 
 export interface WorkOptions {
@@ -53,6 +57,7 @@ interface Pruning {
   folder: string;
   vm: string;
   retention: Retention | undefined;
+  prunesOthers: boolean | undefined;
 }
 
 /** Short, since a console waits for the answer. */
@@ -65,16 +70,20 @@ export function workers(platform: Platform): Workers {
   const allOf = (folder: string, vm: string) => allPoints(platform, folder, vm);
   const sourceOf = (at: InPoint) => findSource(platform, at);
   /** Deletes what the retention no longer keeps. If that fails, the new restore point is good all the same. */
-  const applyRetention = async ({ folder, vm, retention }: Pruning, since: number) => {
+  const applyRetention = async ({ folder, vm, retention, prunesOthers }: Pruning, since: number) => {
     const { repository, ...points } = await allOf(folder, vm);
     const count = points.good.length;
     if (retention === undefined) return { points: count, deleted: 0 };
     try {
       // The next backup deletes them.
       if (await mayHaveChanged(host, since)) return { points: count, deleted: 0 };
-      const pruning = (): Promise<Point[]> => prune(points, retention, host.clock.now());
+      const [now, isSpared] = [host.clock.now(), notOfJobs(await ownerOf(host), prunesOthers)];
+      const held = (await disposable(points, retention, now))
+        .filter(isSpared)
+        .map(({ manifest }) => manifest.name);
+      const pruning = (): Promise<Point[]> => prune(points, retention, now, isSpared);
       const { length: deleted } = await withExplainedErrors(repository, pruning);
-      return { points: count - deleted, deleted };
+      return { points: count - deleted, deleted, held: held.length === 0 ? undefined : held };
     } catch (error) {
       return { points: count, deleted: 0, notDeleted: toErrorInfo(error).message };
     }
@@ -88,6 +97,17 @@ export function workers(platform: Platform): Workers {
     });
     return [written, await applyRetention(pruning, since)] as const;
   };
+  const optionsOf = (to: RestoreTarget) => ({
+    ...(to.kind === 'images'
+      ? { format: to.format }
+      : {
+          format: images.vmFormat,
+          decrypt: to.decrypt,
+          instant: to.start === 'at-once' && images.layer !== undefined,
+        }),
+    disks: to.kind === 'new-vm' ? undefined : to.disks,
+    turnOff: true,
+  });
   return {
     look: async ({ folder, make, onSystemDisk }) => {
       // A repository on another machine is created when that machine is set up, and one on a disk of the cluster
@@ -99,15 +119,20 @@ export function workers(platform: Platform): Workers {
           : await (make ? makeRepository(images, here, onSystemDisk) : placeOf(images, here));
       if (place !== undefined && place.holds !== 'repository') return place;
       const repository = await openAt(folder);
+      const found = place ?? {
+        holds: 'repository' as const,
+        id: repository.id,
+        onSystemDisk: false,
+        ...(await repository.room()),
+      };
       return {
-        ...(place ?? {
-          holds: 'repository',
-          id: repository.id,
-          onSystemDisk: false,
-          ...(await repository.room()),
-        }),
+        ...found,
         foreignVms: await foreignVms(repository, await signingKeys(host)),
-        rate: await withExplainedErrors(repository, () => writeRate(repository)),
+        // Less room than a test needs is no reason to refuse it.
+        rate: await writeRate(repository).catch((error: unknown) =>
+          isUnwritable(error) ? undefined : Promise.reject(explainError(error, repository)),
+        ),
+        besideVms: here === undefined ? undefined : await vmsBeside(platform, here),
       };
     },
     trust: async ({ folder, after }) => {
@@ -129,18 +154,33 @@ export function workers(platform: Platform): Workers {
       await leaveQueue(host, await openAt(folder), vm);
       return {};
     },
-    'back-up': async ({ folder, vm, atOnce: maxConcurrent, retention, ...job }, options) => {
-      const making = backUp(platform, vm, { ...job, repository: folder, maxConcurrent, ...options });
-      const [{ point, read }, pruned] = await thenPrune(making, { folder, vm, retention });
-      return { point: summaryOf(point), read, ...pruned };
+    'back-up': async ({ folder, vm, atOnce: maxConcurrent, retention, prunesOthers, ...job }, options) => {
+      const making = backUp(platform, vm, {
+        ...job,
+        repository: folder,
+        retention,
+        maxConcurrent,
+        ...options,
+      });
+      const [{ point, read }, pruned] = await thenPrune(making, { folder, vm, retention, prunesOthers });
+      return { point: summaryOf(point), read, warnings: point.manifest.warnings, ...pruned };
     },
-    copy: async ({ folder: from, vm, toFolder: to, limit, atOnce: maxConcurrent, retention }, options) => {
-      const copying = copyLatest(platform, vm, { from, to, limit, maxConcurrent, ...options });
-      const [{ point, read, made }, pruned] = await thenPrune(copying, { folder: to, vm, retention });
+    copy: async (
+      { folder: from, vm, toFolder: to, limit, atOnce: maxConcurrent, retention, prunesOthers },
+      options,
+    ) => {
+      const copying = copyLatest(platform, vm, { from, to, limit, retention, maxConcurrent, ...options });
+      const [{ point, read, made }, pruned] = await thenPrune(copying, {
+        folder: to,
+        vm,
+        retention,
+        prunesOthers,
+      });
       return { point: summaryOf(point), read, made, ...pruned };
     },
     points: async ({ folder, vm }) => {
-      const { repository, good, bad } = await allOf(folder, vm);
+      const { repository, ...all } = await allOf(folder, vm);
+      const { good, bad } = restorable(all);
       const uses = await repository.uses();
       const last = good.at(-1);
       return {
@@ -176,23 +216,36 @@ export function workers(platform: Platform): Workers {
     },
     restore: async ({ to, ...at }, { signal, onProgress }) => {
       const source = { ...(await sourceOf(at)), signal };
-      const isImages = to.kind === 'images';
       const {
         vm = source.point.manifest.vm,
-        disks,
         replaced = [],
-      } = await restore(host, source, to, {
-        disks: 'disks' in to ? to.disks : undefined,
-        format: isImages ? to.format : images.vmFormat,
-        instant: !isImages && to.start === 'at-once' && images.layer !== undefined,
-        turnOff: true,
-        onProgress,
-      });
-      const isOn = async (): Promise<boolean> =>
-        !isImages &&
-        (await host.hypervisor.vms()).some(({ uuid, state }) => uuid === vm.uuid && isActive(state));
-      if (!isImages && to.start !== 'no' && !(await isOn())) await host.hypervisor.start(vm.uuid);
-      return { vm, disks: disks.map(({ path }) => path), replaced, started: await isOn() };
+        ...done
+      } = await restore(host, source, to, { ...optionsOf(to), onProgress });
+      const result = { vm, disks: done.disks.map(({ path }) => path), replaced, notes: done.notes };
+      if (to.kind === 'images') return { ...result, started: false };
+      const isOn = (await host.hypervisor.vms()).some(
+        ({ uuid, state }) => uuid === vm.uuid && isActive(state),
+      );
+      if (!isOn && to.start === 'no') {
+        const { obstacles, notes } = await trialStart(host, vm.uuid, signal);
+        return {
+          ...result,
+          started: false,
+          notes: [...done.notes, ...notes],
+          obstacles: obstacles.length === 0 ? undefined : obstacles,
+        };
+      }
+      if (!isOn)
+        await host.hypervisor
+          .start(vm.uuid)
+          .catch((error: unknown) => Promise.reject(notStarted(vm.name, replaced, error)));
+      return { ...result, started: true };
+    },
+    'preview-restore': async ({ to, ...at }, options) => {
+      const source = { ...(await sourceOf(at)), signal: options.signal };
+      return {
+        notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true })).notes,
+      };
     },
     'finish-restore': ({ folder: repository, vm }, options) =>
       finishRestore(platform, { repository, vm }, options),
@@ -221,12 +274,15 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
   return {
     ...summaryOf(point),
     host: manifest.host,
+    whyCrash: manifest.whyCrash,
+    warnings: manifest.warnings,
     kept,
     needs,
     usedBy: uses.filter((use) => use.point === folder).map(({ user }) => user.name),
     verified,
     boot,
-    disks: manifest.disks.map(({ target, size, stored, read, changed }) => ({
+    disks: manifest.disks.map(({ target, size, stored, read, changed, encrypted }) => ({
+      encrypted,
       target,
       size,
       stored,

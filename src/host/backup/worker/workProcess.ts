@@ -23,6 +23,7 @@ const quickMs: { [K in BackupWorkName]?: number } = {
   trust: quickWorkMs,
   changes: quickWorkMs,
   screen: quickWorkMs,
+  'preview-restore': quickWorkMs,
   'ssh-key': quickWorkMs,
   keep: quickWorkMs,
   delete: quickWorkMs,
@@ -65,7 +66,7 @@ function inProcess(
 ): Promise<unknown> {
   const limitMs = quickMs[request.name];
   return new Promise((resolve, reject) => {
-    const child: Child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child: Child = spawn(program, [...args, request.name], { stdio: ['pipe', 'pipe', 'inherit'] });
     const lines = createInterface({ input: child.stdout });
     let timer: NodeJS.Timeout | undefined;
     // A process stuck on dead storage cannot even be killed: its last line counts, and we do not wait for its

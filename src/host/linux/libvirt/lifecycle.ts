@@ -1,10 +1,12 @@
 import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
 import type { VmContent } from '../../ports/hypervisor.ts';
 import type { Runner, RunResult } from '../../ports/runner.ts';
 import { toolFailed } from '../runner/childRunner.ts';
+import { ColdBackupMark } from './coldBackup.ts';
 import { readContent } from './definitions/content.ts';
 import { parseDomain } from './definitions/domainXml.ts';
 import { findVolumes } from './definitions/volumes.ts';
@@ -18,6 +20,8 @@ import type { Virsh } from './virsh.ts';
 
 /** Longer than any caller waits for a start: callers give up through their signal. */
 const startTimeoutMs = 2 * 3600_000;
+/** A backup that is told to end unlocks the disks within a second, or ten on storage that hangs. */
+const unlockTries = 12;
 const agentTimeoutS = 3;
 
 /** Defines VMs in libvirt and controls them. */
@@ -99,7 +103,16 @@ export class Lifecycle {
   async start(uuid: string, signal?: AbortSignal): Promise<void> {
     const argv = this.#virsh.argv(['start', vmUuidSchema.parse(uuid)]);
     const options = { timeoutMs: startTimeoutMs, ...(signal === undefined ? {} : { signal }) };
+    const wasRead = await new ColdBackupMark(this.#runFolder, uuid).remove();
     let result = await this.#runner.run(argv, options);
+    for (
+      let tries = 0;
+      wasRead && tries < unlockTries && /Failed to get .*lock/.test(result.stderr);
+      tries++
+    ) {
+      await sleep(4 * ColdBackupMark.lookMs, undefined, { signal });
+      result = await this.#runner.run(argv, options);
+    }
     if (/Storage volume not found|storage pool '.*' .*is not active/i.test(result.stderr)) {
       const [xml = ''] = (await this.#virsh.inactiveXml([uuid])).values();
       await findVolumes(this.#virsh, parseDomain(xml));

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { MinimeError } from '../../../contract/errors.ts';
 import { timeLimit } from '../../../util/time.ts';
@@ -73,8 +73,17 @@ export class ChildRunner implements Runner {
     return result.stdout;
   }
 
-  follow([program = '', ...args]: readonly string[], onLine: (line: string) => void): Follow {
-    const child = spawn(program, args, { env: toolEnvironment(), cwd: '/' });
+  follow(
+    [program = '', ...args]: readonly string[],
+    onLine: (line: string) => void,
+    descriptors: readonly number[] = [],
+  ): Follow {
+    const stdio: StdioOptions = ['pipe', 'pipe', 'pipe', ...descriptors];
+    const child = spawn(program, args, {
+      env: toolEnvironment(),
+      cwd: '/',
+      stdio,
+    }) as ChildProcessWithoutNullStreams;
     child.stdin.once('error', () => undefined);
     const stderr = new Collector(keptStderr);
     child.stderr.on('data', (chunk: Buffer) => stderr.add(chunk));
@@ -83,7 +92,7 @@ export class ChildRunner implements Runner {
       child.once('error', (error) => resolve({ code: null, stderr: error.message }));
       child.once('close', (code) => resolve({ code, stderr: stderr.text() }));
     });
-    return { ended, stop: () => child.kill('SIGTERM') };
+    return { pid: child.pid, ended, stop: () => child.kill('SIGTERM') };
   }
 }
 

@@ -1,7 +1,13 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { openRepository, type Storage } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
-import { type Point, type Points, pointsOf } from '../../../backup/targets/repository/points/points.ts';
+import {
+  type BadPoint,
+  type Point,
+  type Points,
+  pointsOf,
+  restorable,
+} from '../../../backup/targets/repository/points/points.ts';
 
 export interface FindOptions {
   repository: string;
@@ -28,7 +34,7 @@ export async function findPoints(
 
 const isOf = (vm: string, { good, bad }: Points): boolean =>
   good.some(({ manifest }) => manifest.vm.uuid === vm || manifest.vm.name === vm) ||
-  bad.some(({ uuid }) => uuid === vm);
+  bad.some(({ uuid, vmName }) => uuid === vm || vmName === vm);
 
 /** All points of one VM. Rejects with `invalid-input` if several VMs have that name. */
 export async function findVm(storage: Storage, options: FindOptions, vm: string): Promise<Points> {
@@ -37,22 +43,35 @@ export async function findVm(storage: Storage, options: FindOptions, vm: string)
   return found;
 }
 
-/** One point of a VM, with all points of that VM, since it may build on them. Without `name`: the latest. */
+/** One point of a VM, with all points of that VM, since it may build on them. Without `name`: the latest, and never an older one instead. */
 export async function findPoint(
   storage: Storage,
   options: FindOptions,
   vm: string,
   name: string | undefined,
 ): Promise<{ point: Point; points: readonly Point[] }> {
-  const { good, bad } = await findVm(storage, options, vm);
-  const point = name === undefined ? good.at(-1) : good.find(({ manifest }) => manifest.name === name);
-  if (point !== undefined) return { point, points: good };
-  const damaged = name === undefined ? bad.at(-1) : bad.find((each) => each.name === name);
-  throw new MinimeError(
-    damaged === undefined
-      ? { kind: 'not-found', message: `There is no restore point ${name ?? ''} of ${vm}.` }
-      : { kind: 'storage', message: damaged.problem },
-  );
+  const all = await findVm(storage, options, vm);
+  const { good, bad } = restorable(all);
+  const last = good.at(-1)?.manifest;
+  const isLater = (each: BadPoint): boolean =>
+    last === undefined || (each.number === 0 ? each.name > last.name : each.number > last.number);
+  const unusable = name === undefined ? bad.findLast(isLater) : bad.find((each) => each.name === name);
+  if (unusable !== undefined) {
+    const earlier =
+      name === undefined && last !== undefined
+        ? `The latest usable one is older: --point ${last.name}`
+        : undefined;
+    const remedy = [unusable.remedy, earlier].filter(Boolean).join(' ') || undefined;
+    throw new MinimeError({
+      kind: 'storage',
+      message: unusable.problem,
+      cause: earlier && `It is the latest one of ${vm}, from ${unusable.name}.`,
+      remedy,
+    });
+  }
+  const point = good.find(({ manifest }) => manifest.name === (name ?? last?.name));
+  if (point !== undefined) return { point, points: all.good };
+  throw new MinimeError({ kind: 'not-found', message: `There is no restore point ${name ?? ''} of ${vm}.` });
 }
 
 const ambiguous = (vm: string): MinimeError =>

@@ -6,6 +6,7 @@ import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { type OpenPoint, serveFiles } from '../../../backup/restore/files/serveFiles.ts';
 import { serveVm } from '../../../backup/restore/kvm/served/serveVm.ts';
 import { type WorkOptions, workers } from '../../../backup/worker/work.ts';
+import { explained } from '../../../linux/libvirt/explained.ts';
 import { parseJson } from '../../../util/json.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { BackupContext } from './context.ts';
@@ -19,11 +20,11 @@ const requestSchema = z.object({
 /**
  * `vmcl backup work`: runs one task for the agent. The first line of standard input is the request; closing
  * standard input cancels the task. Standard output gets lines with progress, and last the result or the error
- * (`src/host/backup/worker/workProcess.ts`).
+ * (`src/host/backup/worker/workProcess.ts`). `name` only lets the program prepare while it loads.
  */
 export function addWorkCommand(backup: Command, { platform, terminal, finish }: BackupContext): void {
   const command = backup
-    .command('work', { hidden: true })
+    .command('work [name]', { hidden: true })
     .description('carry out one backup task; run by the agent');
   command.action(async () => {
     const say = (line: object): void => void terminal.output.write(`${JSON.stringify(line)}\n`);
@@ -44,7 +45,11 @@ export function addWorkCommand(backup: Command, { platform, terminal, finish }: 
       say({ result: await work(backupWork[name].params.parse(params), { signal: stop.signal, onProgress }) });
     } catch (error) {
       const isCancelled = stop.signal.aborted && !(error instanceof MinimeError);
-      say({ error: isCancelled ? { kind: 'cancelled', message: 'It was cancelled.' } : toErrorInfo(error) });
+      say({
+        error: isCancelled
+          ? { kind: 'cancelled', message: 'It was cancelled.' }
+          : toErrorInfo(explained(error)),
+      });
     }
     finish(exitCodes.done);
   });

@@ -5,7 +5,7 @@ import { size } from '../../../../util/words.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { readBoot } from '../../../backup/targets/repository/points/bootNotes.ts';
-import type { Point } from '../../../backup/targets/repository/points/points.ts';
+import { type Point, restorable } from '../../../backup/targets/repository/points/points.ts';
 import { trustAll } from '../../../backup/targets/repository/points/trust.ts';
 import { disposable, keep, prune } from '../../../backup/targets/repository/prune.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
@@ -35,7 +35,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
     .option(...anyKeyOption)
     .option(...jsonOption)
     .action(async (vm: string | undefined, flags: PointFlags) => {
-      const found = await findPoints(platform, flags, vm);
+      const found = (await findPoints(platform, flags, vm)).map(restorable);
       const points = found.flatMap(({ good }) => good);
       const damaged = found.flatMap(({ bad }) => bad);
       const shown = await Promise.all(
@@ -46,7 +46,11 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
           boot: flags.json && (await readBoot(point)),
         })),
       );
-      const lines = [...points.map(describe), ...damaged.map(({ problem }) => `error: ${problem}`)];
+      const lines = [
+        ...points.map(describe),
+        ...damaged.map(({ problem }) => `error: ${problem}`),
+        ...new Set(damaged.flatMap(({ remedy }) => remedy ?? [])),
+      ];
       answer(
         context,
         flags,
@@ -153,10 +157,19 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
     });
 }
 
-const describe = ({ manifest: { vm, name, disks, consistency }, kept, verified }: Point): string =>
+const describe = ({
+  manifest: { vm, name, disks, consistency, leftOut = [] },
+  kept,
+  verified,
+}: Point): string =>
   [
-    ...[vm.name, name, disks.map(({ target, stored }) => `${target} +${size(stored)}`).join(', ')],
+    ...[
+      vm.name,
+      name,
+      disks.map(({ target, stored, takes = stored }) => `${target} +${size(takes)}`).join(', '),
+    ],
     consistency === 'clean' ? 'clean file systems' : 'as after a power cut',
+    ...(leftOut.length === 0 ? [] : [`without ${leftOut.map(({ target }) => target).join(', ')}`]),
     ...(kept ? ['kept'] : []),
     ...((verified?.problems.length ?? 0) > 0 ? ['damaged'] : []),
   ].join('  ');

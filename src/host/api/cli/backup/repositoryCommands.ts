@@ -7,6 +7,7 @@ import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { deletePoint } from '../../../backup/targets/repository/prune.ts';
 import { survey } from '../../../backup/targets/repository/survey.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
+import { reasonOf } from '../exitCodes.ts';
 import { answer, anyKeyOption, type BackupContext, jsonOption, repositoryCommand } from './context.ts';
 import { type FindOptions, findVm } from './findPoints.ts';
 
@@ -26,9 +27,17 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
     .action(async (flags: RepositoryFlags) => {
       const repository = await openRepository(platform, flags.repository);
       const found = await survey(repository, await signingKeys(platform.host));
-      const { size: all, free, perDay, vms } = found;
+      const { size: all, free, perDay, vms, unwritable, retention } = found;
       const lines = [
         `${size(free)} of ${size(all)} free; backups add about ${size(perDay)} a day`,
+        ...(unwritable === undefined ? [] : [`warning: ${reasonOf(unwritable)}`]),
+        ...(retention === undefined
+          ? []
+          : [
+              `Its jobs keep ${Object.entries(retention)
+                .map(([rule, count]) => `--${rule} ${count}`)
+                .join(' ')}`,
+            ]),
         ...vms.map(
           ({ name, points, last }) =>
             `${name}  ${points} restore points, the last one ${last === undefined ? 'unusable' : new Date(last.at).toISOString()}`,

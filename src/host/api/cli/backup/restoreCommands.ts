@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { type DiskFormat, diskFormats } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
@@ -9,6 +10,7 @@ import {
   type RestoreTo,
   restore,
 } from '../../../backup/restore/kvm/restore.ts';
+import { trialStart } from '../../../backup/restore/kvm/trialStart.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import {
@@ -31,6 +33,7 @@ interface RestoreFlags extends FindOptions {
   yes?: boolean;
   disk?: string[];
   atOnce?: boolean;
+  decrypt?: boolean;
   format: DiskFormat;
   json?: boolean;
 }
@@ -56,6 +59,7 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       '--at-once',
       'with --as or --replace: the VM can be started now, and reads from the restore point until its disks are copied',
     )
+    .option('--decrypt', 'with --as or --replace: disks that were encrypted come back without encryption')
     .addOption(new Option('--format <format>', 'of the disks').choices(diskFormats).default('qcow2'))
     .option(...anyKeyOption)
     .option(...jsonOption)
@@ -65,12 +69,38 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       const { disk: disks, atOnce: instant } = flags;
       const preview = to.kind === 'in-place' && flags.yes !== true;
       const format = instant === true ? 'qcow2' : flags.format;
-      const options = { disks, instant, format, preview, onProgress: progressLines(context, flags) };
-      const restored = await untilStopped((signal) =>
-        restore(host, { images, ...found, signal }, to, options),
+      const options = {
+        disks,
+        instant,
+        format,
+        preview,
+        decrypt: flags.decrypt,
+        onProgress: progressLines(context, flags),
+      };
+      const outcome = await untilStopped(async (signal): Promise<Outcome> => {
+        const restored = await restore(host, { images, ...found, signal }, to, options);
+        const tried =
+          preview || restored.vm === undefined ? undefined : await trialStart(host, restored.vm.uuid, signal);
+        const ignored =
+          flags.format === format
+            ? []
+            : [`The disks are qcow2, not ${flags.format}: only those can read from a restore point.`];
+        const notes = [...restored.notes, ...ignored, ...(tried?.notes ?? [])];
+        return {
+          point: found.point.manifest.name,
+          done: !preview,
+          ...restored,
+          notes,
+          obstacles: tried?.obstacles ?? [],
+        };
+      });
+      answer(
+        context,
+        flags,
+        outcome,
+        describe(outcome),
+        outcome.obstacles.length === 0 ? exitCodes.done : exitCodes.partly,
       );
-      const outcome = { point: found.point.manifest.name, done: !preview, ...restored };
-      answer(context, flags, outcome, describe(outcome));
     });
 
   repositoryCommand(
@@ -112,25 +142,30 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       answer(
         context,
         flags,
-        report,
-        report.text,
+        { ...report, point: found.point.manifest.name },
+        `${found.point.manifest.name}: ${report.text}`,
         report.outcome === 'failed' ? exitCodes.storage : exitCodes.done,
       );
     });
 }
 
-function targetOf({ into: folder, as: name, replace, atOnce }: RestoreFlags): RestoreTo {
+function targetOf({ into, as: name, replace, atOnce }: RestoreFlags): RestoreTo {
+  const folder = into && resolve(into);
   if (replace === true && name === undefined) return { kind: 'in-place', folder };
   if (folder === undefined || replace === true || (name === undefined && atOnce === true)) throw unclear();
   return name === undefined ? { kind: 'images', folder } : { kind: 'new-vm', folder, name };
 }
 
-type Outcome = { done: boolean } & Restored & Partial<Replacement>;
+type Outcome = { point: string; done: boolean; obstacles: string[] } & Restored & Partial<Replacement>;
 
-function describe({ done, disks, vm, replaced }: Outcome): string {
-  const lines = disks.map(({ target, path }) => `${target}: ${path}`);
-  if (!done) lines.unshift('Would restore (do it with --yes):');
-  else if (vm !== undefined) lines.push(`Start the VM: virsh start ${vm.uuid}`);
+function describe({ point, done, disks, vm, replaced, notes, obstacles }: Outcome): string {
+  const lines = [
+    done ? `Restored from ${point}:` : `Would restore from ${point} (do it with --yes):`,
+    ...disks.map(({ target, path }) => `${target}: ${path}`),
+    ...notes,
+  ];
+  if (obstacles.length > 0) lines.push('The VM cannot start:', ...obstacles);
+  else if (done && vm !== undefined) lines.push(`Start the VM: virsh start ${vm.uuid}`);
   if (replaced !== undefined && replaced.length > 0) {
     lines.push(`${done ? 'No longer used' : 'No longer used then'}, and left as they are:`, ...replaced);
   }

@@ -1,15 +1,19 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
+import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
-import { size } from '../../../../util/words.ts';
+import { firstOf, size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
 import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
+import { vmsBeside } from '../../../backup/targets/vmsBeside.ts';
+import { ownPath } from '../../../util/ownPath.ts';
+import { exitCodes, reasonOf } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import {
   answer,
@@ -25,6 +29,7 @@ interface RunFlags {
   repository: string;
   full?: boolean;
   freeze: boolean;
+  exclude?: string[];
   limit: number;
   scratch?: string;
   reserve: number;
@@ -50,7 +55,20 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       const kind = made.clones
         ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
         : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
-      answer(context, flags, made, [`${folder}: ${size(made.free)} free.`, kind]);
+      const beside = await vmsBeside(platform, folder);
+      const warnings = [
+        ...(made.unwritable === undefined ? [] : [reasonOf(made.unwritable)]),
+        ...(beside.length === 0
+          ? []
+          : [
+              `The disks of ${firstOf(beside, 5)} are on the same file system: their backups would be lost with them.`,
+            ]),
+      ];
+      answer(context, flags, { ...made, besideVms: beside }, [
+        `${folder}: ${size(made.free)} free.`,
+        kind,
+        ...warnings.map((text) => `warning: ${text}`),
+      ]);
     });
 
   repositoryCommand(
@@ -60,6 +78,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
   )
     .option('--full', 'reuse nothing from earlier restore points')
     .option('--no-freeze', 'do not have the guest agent freeze the file systems')
+    .option('--exclude <target...>', 'do not back up these disks: vdb, …')
     .option(
       '--limit <MiB>',
       "read at most so much of the VM's disks per second; 0: no limit",
@@ -75,17 +94,37 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
     )
     .option(...jsonOption)
     .action(async (vm: string, flags: RunFlags) => {
-      const source = libvirtSource(host, runner, { folder: flags.scratch, reserve: flags.reserve * MiB });
+      const source = libvirtSource(host, runner, {
+        folder: flags.scratch && ownPath(flags.scratch),
+        reserve: flags.reserve * MiB,
+      });
       const { point, read, stored, milliseconds } = await untilStopped((signal) =>
-        backUp({ ...platform, source }, vm, { ...flags, signal, onProgress: progressLines(context, flags) }),
+        backUp({ ...platform, source }, vm, {
+          ...flags,
+          exclude: flags.exclude?.map((disk) => ({ disk })),
+          signal,
+          onProgress: progressLines(context, flags),
+        }),
       );
       const { manifest, folder } = point;
-      const summary = `${manifest.vm.name}: restore point ${manifest.name}, ${size(read)} read, ${size(stored)} stored`;
+      const summary = `${manifest.vm.name}: restore point ${manifest.name}, ${size(read)} read, ${size(manifest.takes ?? stored)} stored`;
+      const { leftOut = [], disks, whyCrash, warnings = [] } = manifest;
+      const encrypted = disks.flatMap((disk) => (disk.encrypted === true ? disk.target : []));
+      const strangers = (flags.exclude ?? []).filter(
+        (name) => !leftOut.some(({ target }) => target === name),
+      );
       const lines = [
         `${summary}, ${(milliseconds / 1000).toFixed(1)} s`,
-        ...manifest.disks.map(describeReading),
+        ...disks.map(describeReading),
+        ...leftOut.map((each) => `  ${leftOutText(each)}`),
+        ...(encrypted.length === 0 ? [] : [inClearText(encrypted)]),
+        ...(whyCrash === undefined ? [] : [`The point is as after a power cut, because ${whyCrash}`]),
+        ...[...warnings, ...strangers.map((name) => `The VM has no disk ${name} to exclude.`)].map(
+          (text) => `warning: ${text}`,
+        ),
       ];
-      answer(context, flags, { ...manifest, folder, read, stored, milliseconds }, lines);
+      const exitCode = leftOut.some(({ kind }) => kind === 'unreadable') ? exitCodes.partly : exitCodes.done;
+      answer(context, flags, { ...manifest, folder, read, stored, milliseconds }, lines, exitCode);
     });
 
   backup

@@ -1,14 +1,16 @@
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { type BackupSettings, backupSettingsSchema } from '../../../../contract/backups/backup.ts';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { limits, shownLimit } from '../../../../contract/limits.ts';
 import { readBackupSettings, setBackupSettings, tooNew } from '../../../backup/schedule/settings.ts';
 import { allTold } from '../../../history/note.ts';
-import { parseJson } from '../../../util/json.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
 import { adminHere } from '../admin.ts';
 import type { Terminal } from '../context.ts';
+import { readTypedJson } from '../typedJson.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
 
 const editSchema = z.object({
@@ -30,6 +32,10 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
         const { settings, revision } = readEdit(await readInput(terminal.input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
         await allTold(host);
+        for (const name of await idleJobs(host, settings))
+          terminal.error.write(
+            `warning: The job ${name} chooses no VM that runs in this cluster or is on this host.\n`,
+          );
       }
       const { revision, settings, unreadable } = await readBackupSettings(host);
       if (unreadable) throw tooNew();
@@ -37,7 +43,7 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
     });
 }
 
-async function readInput(input: Terminal['input']): Promise<string> {
+async function readInput(input: Terminal['input']): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of input as AsyncIterable<Buffer | string>) {
@@ -50,19 +56,33 @@ async function readInput(input: Terminal['input']): Promise<string> {
       remedy: 'Edit the output of "vmcl backup settings --json".',
     });
   }
-  return Buffer.concat(chunks).toString();
+  return Buffer.concat(chunks);
 }
 
-function readEdit(edited: string): z.infer<typeof editSchema> {
-  const read = editSchema.safeParse(parseJson(edited));
-  if (read.success) return read.data;
-  const [issue] = read.error.issues;
+function readEdit(edited: Buffer): z.infer<typeof editSchema> {
+  const read = readTypedJson(edited, editSchema);
+  if ('value' in read) return read.value;
   throw new MinimeError({
     kind: 'invalid-input',
     message: 'These are no backup settings. Nothing was changed.',
-    ...(issue === undefined ? {} : { cause: `${issue.path.join('.') || 'Input'}: ${issue.message}` }),
+    cause: read.problem,
     remedy: 'Edit the output of "vmcl backup settings --json".',
   });
+}
+
+/** Names of the jobs that choose none of the VMs that this host can find. */
+async function idleJobs(host: Host, { jobs }: BackupSettings): Promise<string[]> {
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  const self = await nodeNameOf(host);
+  const surveys = hosts
+    .filter((name) => name !== self)
+    .map((name) => host.peers.call(name, 'survey', {}, { timeoutMs: 5000 }).then(({ running }) => running));
+  const vms = (await Promise.allSettled([host.hypervisor.vms(), ...surveys])).flatMap((each) =>
+    each.status === 'fulfilled' ? [...each.value] : [],
+  );
+  return jobs
+    .filter((job) => job.vms.kind !== 'all' && !vms.some((vm) => isChosen(job.vms, vm)))
+    .map(({ name }) => name);
 }
 
 function describe({ repositories, jobs }: BackupSettings): string {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
+import type { Extent } from '../blocks.ts';
 import type { Image } from '../image.ts';
 import { type Connection, connectTo, type NbdExport, silenceMs } from './connection.ts';
 import { bounded, type Errors } from './errors.ts';
@@ -9,7 +10,7 @@ import * as nbd from './protocol.ts';
 const nothing = Buffer.alloc(0);
 
 /** What a server reports about consecutive bytes, in one metadata context. */
-export interface Extent {
+interface Status {
   length: number;
   flags: number;
 }
@@ -20,7 +21,7 @@ interface Pending {
   offset: number;
   /** How much of the data is there, from its beginning. QEMU sends the parts in order. */
   received: number;
-  extents: Extent[];
+  extents: Status[];
   error?: Error;
   resolve: () => void;
   reject: (error: Error) => void;
@@ -71,11 +72,20 @@ export class NbdClient implements Image {
   }
 
   /** The extents from `offset` on. They may cover less or more than `length` bytes. Needs a context. */
-  async status(offset: number, length: number): Promise<Extent[]> {
+  async status(offset: number, length: number): Promise<Status[]> {
     if (!this.#hasContext) throw new Error('this export was opened without a metadata context');
     const { extents } = await this.#request(nbd.commands.blockStatus, offset, length);
     if (extents.length === 0) throw this.#errors.lost('it did not say which blocks it has');
     return extents;
+  }
+
+  /** `qemu:dirty-bitmap:…` sets bit 0 where something was written, `base:allocation` bit 1 where zeros are read. */
+  async extents(offset: number, bytes: number, what: 'changes' | 'all'): Promise<Extent[]> {
+    const all = await this.status(offset, bytes);
+    return all.map(({ length, flags }) => ({
+      length,
+      wanted: what === 'changes' ? (flags & 1) !== 0 : (flags & 2) === 0,
+    }));
   }
 
   async close(): Promise<void> {

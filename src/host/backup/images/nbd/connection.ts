@@ -13,7 +13,7 @@ export interface NbdExport {
   /** What the export is, for messages: "the disk vda". */
   what: string;
   /** Metadata context that `status` queries: "base:allocation", "qemu:dirty-bitmap:NAME". */
-  context?: string;
+  context?: string | undefined;
 }
 
 /** An open connection to an export, ready for requests. */

@@ -81,7 +81,7 @@ export class GuestFiles implements PointFiles {
     if (excludes.length > listBytes) throw tooManyOthers();
     const name = (choice.names.length === 1 ? choice.names : choice.folders).at(-1) ?? 'files';
     const tar = this.#guestfish.stream((file) => [
-      ...['tar-out', pathOf(choice), file, 'numericowner:true'],
+      ...['tar-out', pathOf(choice), file, 'numericowner:true', 'xattrs:true', 'acls:true'],
       ...(excludes === '' ? [] : [`excludes:${excludes}`]),
     ]);
     const gzip = createGzip(compression);

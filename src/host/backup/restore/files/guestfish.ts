@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
+import { noLibguestfs } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
 import type { Runner, RunOptions } from '../../../ports/runner.ts';
@@ -192,7 +193,7 @@ const noAnswer = (command: string, timeoutMs: number): MinimeError =>
 const notInstalled = (): MinimeError =>
   new MinimeError({
     kind: 'unsupported',
-    message: 'libguestfs is not installed on this host.',
+    message: noLibguestfs,
     cause: 'Minime uses it to read the file systems of VMs.',
     remedy: 'Install it: apt-get install libguestfs-tools, or dnf install /usr/bin/guestfish.',
   });

@@ -4,8 +4,7 @@ import { lacksKvm } from '../../../linux/machine/kvm.ts';
 import type { Machine } from '../../../ports/machine.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { serveDisk } from '../../images/nbd/server.ts';
-import { checkHeaders, nodeGraph } from '../../images/nodeGraph.ts';
-import { type Served, serve } from '../../images/qemuImage.ts';
+import { type Served, serveImage } from '../../images/qemuImage.ts';
 import { storedDisk } from '../../targets/repository/points/points.ts';
 import type { Repository, StoredDisk } from '../../targets/repository/repository.ts';
 import { explainError } from '../../targets/repository/trouble.ts';
@@ -38,8 +37,10 @@ export const openGuestFiles =
     const onError = (error: unknown): void => guestfish?.noteDiskError(explainError(error, point.repository));
     const prepare = async (): Promise<Guestfish> => {
       guestfish = await Guestfish.start(runner);
-      for (const { socket } of served) {
-        const server = ['protocol:nbd', `server:unix:${socket}`];
+      for (const [index, { socket }] of served.entries()) {
+        // A GPT counts in sectors. libguestfs knows only these two sizes.
+        const sectors = point.manifest.disks[index]?.sectorBytes === 4096 ? ['blocksize:4096'] : [];
+        const server = ['protocol:nbd', `server:unix:${socket}`, ...sectors];
         await guestfish.run(['add-drive', '', 'readonly:true', 'format:raw', ...server]);
       }
       return guestfish;
@@ -72,9 +73,7 @@ async function showDisk(
   onError: (error: unknown) => void,
 ): Promise<Pick<Served, 'socket' | 'close'>> {
   if (!repository.isHere) return await serveDisk(await repository.openDisk(disk), onError);
-  await checkHeaders(disk.image);
-  const options = ['--read-only', `--shared=${connections}`];
-  return await serve(runner, nodeGraph(disk.image), options, { what: disk.image.path });
+  return await serveImage(runner, disk.image, 'r', ['--read-only', `--shared=${connections}`]);
 }
 
 async function describe(guestfish: Guestfish, { device, type, name }: Mountable): Promise<Volume> {

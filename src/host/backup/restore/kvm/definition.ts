@@ -34,7 +34,9 @@ export interface Change {
 interface NewDisk {
   path: string;
   format: string;
-  below?: ServedImage;
+  below?: ServedImage | undefined;
+  /** The `<secret>` with which LUKS encrypts it. */
+  encryptedWith?: XmlElement | undefined;
 }
 
 /** How long QEMU tries to connect again, in seconds. libvirt before 9.1 ignores it. */
@@ -82,14 +84,30 @@ export function asCopy(domain: XmlElement, { uuid, name }: { uuid: string; name:
 }
 
 /** What the definition says about the old image (its chain, a key, a pool) does not apply to the new one. */
-function replaceDisk(disk: XmlElement, { path, format, below }: NewDisk, isPatient: boolean): XmlElement {
+function replaceDisk(
+  disk: XmlElement,
+  { path, format, below, encryptedWith }: NewDisk,
+  isPatient: boolean,
+): XmlElement {
   const waits = isPatient && below !== undefined;
   const driver = child(disk, 'driver') ?? element('driver', { name: 'qemu' });
   const policy = driver.attributes.error_policy ?? (waits ? 'stop' : undefined);
   return withChildren(
-    withAttributes(without(disk, 'source', 'backingStore', 'mirror', 'auth', 'encryption'), { type: 'file' }),
-    withAttributes(driver, { type: format, error_policy: policy }),
-    element('source', { file: path }),
+    withAttributes(without(disk, 'source', 'backingStore', 'mirror', 'auth', 'encryption', 'shareable'), {
+      type: 'file',
+      device: 'disk',
+      rawio: undefined,
+      sgio: undefined,
+    }),
+    withAttributes(
+      format === 'qcow2'
+        ? driver
+        : withAttributes(without(driver, 'metadata_cache'), { discard_no_unref: undefined }),
+      { type: format, error_policy: policy },
+    ),
+    element('source', { file: path }, [
+      encryptedWith && element('encryption', { format: 'luks' }, [encryptedWith]),
+    ]),
     ...(below === undefined ? [] : [servedBelow(below, waits)]),
   );
 }

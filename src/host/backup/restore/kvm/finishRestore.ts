@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { BackupWorkResult, WorkProgress } from '../../../../contract/backups/backupWork.ts';
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { disksFromPoints, pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
@@ -12,8 +13,8 @@ import type { Repository } from '../../targets/repository/repository.ts';
 import { verify } from '../../targets/repository/verify.ts';
 import { isForeignDisk } from './served/diskName.ts';
 
-/** In MiB/s. Limited because the guest reads from the same storage. */
-const limit = 100;
+/** The guest reads from the same storage. */
+const { limit } = backupDefaults;
 /** QEMU connects to its host again in the background, so the first attempt may come too early. */
 const resumeTries = 5;
 const resumeMs = 2000;

@@ -2,9 +2,12 @@ import { chmod, lchown } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
+import { folderOfPool } from '../../../linux/libvirt/definitions/volumes.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { giveTo, isDenied, userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { qemuOwner } from '../../../linux/libvirt/state-files/stateFiles.ts';
+import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
+import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { VmSpec } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { ForVms } from '../../images/images.ts';
@@ -22,6 +25,8 @@ export const linuxForVms = (runner: Runner): ForVms => ({
     await chmod(dirname(socket), 0o755);
     if (await isDenied(runner, await userOf(runner, xml), socket)) throw otherUser(socket);
   },
+  secret: (secret) => secretValue(new Virsh(runner), secret),
+  folderOfPool: (pool) => folderOfPool(new Virsh(runner), pool),
   lacks: async (xml, made) => {
     const lacking: string[] = [];
     for (const { what, path } of needsOf(parseDomain(xml)))

@@ -1,10 +1,11 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { type PassedDevice, passedDeviceSchema } from '../../../../contract/vm/passedDevice.ts';
+import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 import { libvirtFiles } from '../../sources/libvirt/definition.ts';
-import { damaged, type Point, pointFiles } from '../../targets/repository/points/points.ts';
+import { damaged, type Point, pointFiles, readPointFile } from '../../targets/repository/points/points.ts';
 import { isLost } from '../../targets/repository/trouble.ts';
 
 /**
@@ -34,6 +35,12 @@ export async function contentOf(point: Point): Promise<VmContent> {
     ...(nvram && { nvram }),
     ...(devices && { devices: readDevices(point, devices) }),
   };
+}
+
+/** The disks as the running VM had them. Empty if it was off, and in points of 0.2.0 and before. */
+export async function attachedOf(point: Point): Promise<Disk[]> {
+  const file = point.manifest.files.find(({ path }) => path === libvirtFiles.attached);
+  return file === undefined ? [] : disksIn((await readPointFile(point, file.path, file.sha256)).toString());
 }
 
 function readDevices(point: Point, bytes: Buffer): PassedDevice[] {

@@ -1,22 +1,25 @@
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { DiskFormat } from '../../../../contract/backups/backupWork.ts';
+import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
+import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
-import { readdir, stat } from '../../../util/files.ts';
+import { readdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
 import type { Progress } from '../../progress.ts';
-import { disksOf } from '../../sources/libvirt/jobXml.ts';
 import { mustBeOff } from '../../sources/mustBeOff.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { explainError } from '../../targets/repository/trouble.ts';
 import { type DiskFile, fileExists, restoreConflict, restoreFiles } from '../diskFiles.ts';
-import { changeDefinition } from './definition.ts';
-import { contentOf } from './pointContent.ts';
+import { storedDomain } from './definition.ts';
+import { keepFormer } from './keepFormer.ts';
+import { missingOf, restoredDefinition, withEncryption } from './planVm.ts';
+import { attachedOf, contentOf } from './pointContent.ts';
 import { onPoint, useRestored } from './useRestored.ts';
 import { mustStartAgain, notStarted, whileOff } from './whileOff.ts';
 
@@ -29,15 +32,21 @@ export interface RestoreOptions {
    * data while it runs. Not possible when restoring disks alone.
    */
   instant?: boolean | undefined;
+  /** Restore encrypted disks without encryption. */
+  decrypt?: boolean | undefined;
   onProgress: (progress: Progress) => void;
 }
-
-/** An admin may have put a link in its place, which is followed here. */
-const nvramFolder = `${libvirtPaths.nvram}/.`;
 
 export interface Restored {
   disks: { target: string; path: string; format: DiskFormat }[];
   vm?: { uuid: string; name: string };
+  /** What the admin would not expect of this restore, in sentences. */
+  notes: string[];
+}
+
+interface Plan<T extends Restored = Restored> {
+  result: T;
+  carryOut: () => Promise<void>;
 }
 
 /** What a point is restored to. `folder`: where its disks go. */
@@ -46,60 +55,95 @@ export type RestoreTo =
   | { kind: 'new-vm'; folder?: string | undefined; name: string }
   | { kind: 'in-place'; folder?: string | undefined };
 
-/** Every restore, from the console or the command line. `preview`: a roll-back only says what it would do. */
+/** Every restore, from the console or the command line. `preview`: only says what it would do. */
 export async function restore(
   host: Host,
   source: Source,
   to: RestoreTo,
-  { preview = false, ...options }: ReplacementOptions & { preview?: boolean },
+  { preview = false, ...options }: ReplacementOptions & { preview?: boolean | undefined },
 ): Promise<Restored & Partial<Replacement>> {
   if (!preview) await keepForRestore(source.point, host.clock.now());
-  if (to.kind === 'images') return await restoreDisks(source, to.folder, options);
-  if (to.kind === 'new-vm')
-    return await restoreAsNew(host, source, { into: to.folder, name: to.name }, options);
-  const { result, carryOut } = await planReplacement(host, source, to.folder, options);
+  const { result, carryOut } = await (to.kind === 'images'
+    ? planImages(source, to.folder, options)
+    : to.kind === 'new-vm'
+      ? planNewVm(host, source, { into: to.folder, name: to.name }, options)
+      : planReplacement(host, source, to.folder, options));
   if (!preview) await carryOut();
   return result;
 }
 
 /** Restores disks of a point to a folder, and overwrites nothing there. */
-export async function restoreDisks(source: Source, into: string, options: RestoreOptions): Promise<Restored> {
-  const files = await newFiles(source, into, options, source.point.manifest.vm.name);
-  await restoreFiles(source, files, options.onProgress);
-  return { disks: files.map(describe) };
+export async function planImages(source: Source, into: string, options: RestoreOptions): Promise<Plan> {
+  const { vm, leftOut = [] } = source.point.manifest;
+  const files = await newFiles(source, into, options, vm.name);
+  const encrypted = files.flatMap(({ disk }) => (disk.encrypted === true ? disk.target : []));
+  const notes = [
+    ...leftOut.map(leftOutText),
+    ...(encrypted.length === 0 ? [] : [`${inClearText(encrypted)} So do these images.`]),
+  ];
+  return {
+    result: { disks: files.map(describe), notes },
+    carryOut: () => restoreFiles(source, files, options.onProgress),
+  };
+}
+
+/** The files as a VM gets them. `xmls`: its definition then, and now if it has one. */
+async function forVm(
+  host: Host,
+  source: Source,
+  wanted: readonly DiskFile[],
+  xmls: readonly (string | undefined)[],
+  { instant, decrypt }: RestoreOptions,
+): Promise<{ files: readonly DiskFile[]; notes: string[] }> {
+  const { files, notes } = await withEncryption(source, wanted, { xmls, decrypt });
+  const readOnly = xmls
+    .flatMap((xml) => (xml === undefined ? [] : disksIn(storedDomain(xml))))
+    .flatMap((disk) => (disk.isReadOnly ? disk.target : []));
+  return { files: await onPoint(host, source, files, { instant, readOnly }), notes };
 }
 
 /**
  * Creates a new VM from a point, beside the original, with its own name, UUID and MAC addresses. `into`:
  * default is the folder of the original's disks.
  */
-export async function restoreAsNew(
+export async function planNewVm(
   host: Host,
   source: Source,
   { into: wanted, name }: { into?: string | undefined; name: string },
   options: RestoreOptions,
-): Promise<Restored & Required<Pick<Restored, 'vm'>>> {
+): Promise<Plan<Restored & Required<Pick<Restored, 'vm'>>>> {
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
     throw restoreConflict(`There is a VM ${name} already.`);
   const into = wanted ?? (await folderOfFirst(host, source));
-  const files = await onPoint(host, source, await newFiles(source, into, options, name), options.instant);
   const content = await contentOf(source.point);
-  const uuid = randomUUID();
-  const nvramPath = await freePath(source, nvramFolder, `${name}_VARS`, 'fd');
-  const xml = changeDefinition(content.xml, {
-    copy: { uuid, name },
-    disks: byTarget(files),
-    nvramPath,
-    isPatient: true,
-  });
-  const vm = { uuid, name };
-  const user = { ...vm, cluster: await clusterHosts(host) };
-  const disks = { files, vm: user, xml, onProgress: options.onProgress };
-  const restored = { ...content, xml };
-  // Before hours of copying.
-  await host.hypervisor.checkDevices(uuid, restored, { isRestore: true });
-  await useRestored(host, source, disks, () => host.hypervisor.define(uuid, restored, { isRestore: true }));
-  return { disks: files.map(describe), vm };
+  const { files, notes } = await forVm(
+    host,
+    source,
+    await newFiles(source, into, options, name),
+    [content.xml],
+    options,
+  );
+  const vm = { uuid: randomUUID(), name };
+  const nvramPath = await freePath(source, libvirtPaths.nvram, `${name}_VARS`, 'fd');
+  const { xml, notes: more } = await restoredDefinition(
+    source,
+    { xml: content.xml, presentXml: undefined },
+    { copy: vm, files, nvramPath },
+  );
+  // It has no device or disk of the original that these would identify.
+  const restored = { ...content, xml, devices: undefined };
+  const carryOut = async (): Promise<void> => {
+    const disks = {
+      files,
+      vm: { ...vm, cluster: await clusterHosts(host) },
+      xml,
+      onProgress: options.onProgress,
+    };
+    await useRestored(host, source, disks, () =>
+      host.hypervisor.define(vm.uuid, restored, { isRestore: true }),
+    );
+  };
+  return { result: { disks: files.map(describe), vm, notes: [...more, ...notes] }, carryOut };
 }
 
 export interface Replacement extends Restored {
@@ -126,46 +170,61 @@ export async function planReplacement(
   source: Source,
   into: string | undefined,
   options: ReplacementOptions,
-): Promise<{ result: Replacement; carryOut: () => Promise<void> }> {
+): Promise<Plan<Replacement>> {
   const { vm } = source.point.manifest;
   const { turnOff = false } = options;
   await mustBeOff(host, vm, { mayRunHere: turnOff });
   const present = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
+  const partly = options.disks !== undefined;
+  if (partly && present === undefined) throw gone(vm.name);
   const wanted: DiskFile[] = [];
   for (const disk of wantedDisks(source, options)) {
     const folder = into ?? (await folderOf(source, present, disk.target));
     const { format } = options;
-    const path = await freePath(source, folder, `${vm.name}-${disk.target}`, format);
-    wanted.push({ disk, format, path });
+    wanted.push({ disk, format, path: await freePath(source, folder, `${vm.name}-${disk.target}`, format) });
   }
-  const files = await onPoint(host, source, wanted, options.instant);
-  const partly = options.disks !== undefined;
-  if (partly && present === undefined) throw gone(vm.name);
+  const presentContent = async (): Promise<VmContent | undefined> =>
+    present && (await host.hypervisor.content(vm.uuid));
+  const stored = await contentOf(source.point);
+  const { files, notes } = await forVm(
+    host,
+    source,
+    wanted,
+    [stored.xml, (await presentContent())?.xml],
+    options,
+  );
   const oldNvram = present?.spec.nvramPath;
+  const nvramFolder = oldNvram === undefined ? libvirtPaths.nvram : dirname(oldNvram);
   const nvramPath =
-    partly && oldNvram !== undefined
-      ? oldNvram
-      : await freePath(
-          source,
-          oldNvram === undefined ? nvramFolder : `${dirname(oldNvram)}/.`,
-          `${vm.name}_VARS`,
-          'fd',
-        );
+    (partly ? oldNvram : undefined) ?? (await freePath(source, nvramFolder, `${vm.name}_VARS`, 'fd'));
+  // What is not rolled back may change during hours of copying: its other disks may get new files.
+  const restored = async (): Promise<VmContent & { notes: string[] }> => {
+    const now = await presentContent();
+    const content = (partly ? now : undefined) ?? stored;
+    return {
+      ...content,
+      ...(await restoredDefinition(source, { xml: content.xml, presentXml: now?.xml }, { files, nvramPath })),
+    };
+  };
+  const planned = await restored();
+  const former =
+    partly || present === undefined
+      ? undefined
+      : await freePath(source, dirname(files[0]?.path ?? ''), `${vm.name}-before`, 'vm');
+  const kept =
+    former === undefined
+      ? []
+      : [
+          `Its present definition, with any UEFI variables, TPM state and list of snapshots, is kept in ${former}.`,
+        ];
   const result: Replacement = {
     disks: files.map(describe),
     vm,
-    replaced: await existingPaths(source, replacedFiles(present, partly ? files : undefined)),
+    replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
+    notes: [...planned.notes, ...notes, ...kept],
   };
   const carryOut = async (): Promise<void> => {
-    const whole = partly ? undefined : await contentOf(source.point);
-    // What is not rolled back may change during hours of copying: its other disks may get new files.
-    const restored = async (): Promise<VmContent> => {
-      const content = whole ?? (await host.hypervisor.content(vm.uuid));
-      const xml = changeDefinition(content.xml, { disks: byTarget(files), nvramPath, isPatient: true });
-      return { ...content, xml };
-    };
     // Before hours of copying.
-    const planned = await restored();
     await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
     const made = files.map(({ path }) => path);
     const mustStart = async ({ xml }: VmContent): Promise<void> =>
@@ -178,8 +237,12 @@ export async function planReplacement(
       // Checked again, since restoring the disks took a while.
       await mustBeOff(host, vm, { mayRunHere: turnOff });
       await mustStart(await restored());
-      const define = async (): Promise<void> =>
-        await host.hypervisor.define(vm.uuid, await restored(), { isRestore: true });
+      const define = async (): Promise<void> => {
+        if (former !== undefined)
+          await keepFormer(source.images, former, await host.hypervisor.content(vm.uuid));
+        const { notes: _, ...content } = await restored();
+        await host.hypervisor.define(vm.uuid, content, { isRestore: true });
+      };
       if (turnOff) start = await whileOff(host, vm, define);
       else await define();
     });
@@ -195,29 +258,20 @@ export async function planReplacement(
   return { result, carryOut };
 }
 
-/** Only the existing files, since a lost disk is not left behind. */
-async function existingPaths({ images }: Source, paths: readonly string[]): Promise<string[]> {
-  const there: string[] = [];
-  for (const path of paths) {
-    const isThere = await stat(images.at(path)).then(
-      () => true,
-      () => false,
-    );
-    if (isThere) there.push(path);
-  }
-  return there;
-}
-
-/**
- * Files of the disks that the VM has now and will no longer have. With `files`, only these disks are
- * replaced.
- */
-function replacedFiles(present: VmRecord | undefined, files: readonly DiskFile[] | undefined): string[] {
-  const disks = (present?.spec.disks ?? []).filter(({ device }) => device === 'disk');
-  const replaced = disks.filter(({ target }) => files?.some(({ disk }) => disk.target === target) ?? true);
-  return replaced.flatMap(({ source }) =>
-    source?.kind === 'file' || source?.kind === 'block' ? [source.path] : [],
+/** Files of the disks that the VM has now and will no longer have. A lost one is not left behind. */
+async function replacedFiles(
+  { images }: Source,
+  present: VmRecord | undefined,
+  { xml, files }: { xml: string; files: readonly DiskFile[] },
+): Promise<string[]> {
+  const isRestored = (target: string): boolean => files.some(({ disk }) => disk.target === target);
+  const staying = disksIn(xml).flatMap(({ target }) => (isRestored(target) ? [] : target));
+  const replaced = (present?.spec.disks ?? []).filter(
+    ({ device, target }) => ['disk', 'lun'].includes(device) && !staying.includes(target),
   );
+  const paths = replaced.flatMap(({ source }) => pathOf(source) ?? []);
+  const missing = await missingOf(images, paths);
+  return paths.filter((path) => !missing.has(path));
 }
 
 async function folderOfFirst(host: Host, source: Source): Promise<string> {
@@ -230,10 +284,18 @@ async function folderOfFirst(host: Host, source: Source): Promise<string> {
 async function folderOf(source: Source, vm: VmRecord | undefined, target: string): Promise<string> {
   const present = vm?.spec.disks.find((disk) => disk.target === target)?.source;
   if (present?.kind === 'file') return dirname(present.path);
-  const before = disksOf((await contentOf(source.point)).xml).find((disk) => disk.target === target);
+  const before = [
+    ...disksIn(storedDomain((await contentOf(source.point)).xml)),
+    ...(await attachedOf(source.point)),
+  ].find((disk) => disk.target === target)?.source;
+  const folder =
+    before?.kind === 'volume'
+      ? await source.images.forVms?.folderOfPool(before.pool)
+      : before?.kind === 'file'
+        ? dirname(before.path)
+        : undefined;
   // The folder may have been deleted together with the VM.
-  if (before !== undefined && before.path !== '' && (await isThere(source.images.at(dirname(before.path)))))
-    return dirname(before.path);
+  if (folder !== undefined && (await isThere(source.images.at(folder)))) return folder;
   throw new MinimeError({
     kind: 'invalid-input',
     message: `The VM has no file for the disk ${target} now, so a folder for it has to be named.`,
@@ -282,9 +344,6 @@ async function freePath({ images }: Source, folder: string, name: string, ending
   }
 }
 
-const byTarget = (files: readonly DiskFile[]): Map<string, DiskFile> =>
-  new Map(files.map((file) => [file.disk.target, file]));
-
 const describe = ({ disk, path, format }: DiskFile): Restored['disks'][number] => ({
   target: disk.target,
   path,
@@ -295,7 +354,6 @@ const noFolder = (folder: string) => (error: NodeJS.ErrnoException) => {
   const message = {
     ENOENT: `There is no folder ${folder}.`,
     ENOTDIR: `${folder} is not a folder.`,
-    ELOOP: `${folder} is a link, which is not followed.`,
   }[error.code ?? ''];
   if (message === undefined) throw explainError(error, folder);
   throw new MinimeError({ kind: 'not-found', message, remedy: 'Create it, or choose another one.' });

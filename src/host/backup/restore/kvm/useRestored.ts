@@ -8,16 +8,22 @@ import type { PointUse } from '../../targets/repository/repository.ts';
 import { type DiskFile, restoreFiles } from '../diskFiles.ts';
 import { imageBelow, mustBeServed } from './served/imageBelow.ts';
 
-/** With `instant`, the disks get no data of their own, and read from the restore point. */
+/**
+ * With `instant`, the disks get no data of their own, and read from the restore point. Not so those that QEMU cannot copy
+ * into: raw ones, and those that are `readOnly`.
+ */
 export async function onPoint(
   host: Host,
   source: Source,
   files: readonly DiskFile[],
-  instant = false,
+  { instant = false, readOnly }: { instant?: boolean | undefined; readOnly: readonly string[] },
 ): Promise<readonly DiskFile[]> {
-  if (!instant) return files;
+  const canWait = ({ format, disk }: DiskFile): boolean =>
+    instant && format === 'qcow2' && !readOnly.includes(disk.target);
   return await Promise.all(
-    files.map(async (file) => ({ ...file, below: await imageBelow(host, source, file.disk) })),
+    files.map(async (file) =>
+      canWait(file) ? { ...file, below: await imageBelow(host, source, file.disk) } : file,
+    ),
   );
 }
 
@@ -44,7 +50,7 @@ export async function useRestored(
   const { images } = source;
   // Before hours of copying, and before a VM is shut down.
   for (const folder of new Set(files.map(({ path }) => dirname(path))))
-    await images.forVms?.mustReach(xml, folder);
+    await images.forVms?.mustReach(xml, images.at(folder));
   await mustBeServed(
     images,
     xml,

@@ -1,6 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
 import type { Host } from '../../../host.ts';
+import { explained } from '../../../linux/libvirt/explained.ts';
 import type { Images } from '../../images/images.ts';
 
 /**
@@ -87,5 +88,5 @@ export const notStarted = (name: string, replaced: readonly string[], error: unk
     kind: 'tool-failed',
     message: `${name} has its restored disks, but does not start. It is off.`,
     cause: error instanceof Error ? error.message : String(error),
-    remedy: `Fix the cause, then start it.${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
+    remedy: `${toErrorInfo(explained(error)).remedy ?? 'Fix the cause.'} Then start it.${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
   });

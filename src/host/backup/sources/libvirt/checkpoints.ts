@@ -1,37 +1,92 @@
 import { randomBytes } from 'node:crypto';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { bitmapsIn } from '../../../linux/libvirt/snapshots/changeSnapshots.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
+import type { Runner } from '../../../ports/runner.ts';
 import { checkpointXml, type VmDisk } from './jobXml.ts';
 
-/** Each repository has its own sequence of points, so its own checkpoints. No name is ever reused. */
-const prefixOf = (repositoryId: string): string => `minime-${repositoryId}-`;
-export const newCheckpoint = (repositoryId: string): string =>
-  `${prefixOf(repositoryId)}${randomBytes(4).toString('hex')}`;
+const changeMs = 30_000;
 
 /**
- * Removes all checkpoints of a repository except that of the last point, since each costs a bitmap that keeps
- * recording. The last one stays even if this backup does not use it: if this backup fails, the next one needs
- * it. If libvirt does not know it, it is defined again: after a migration the disks still have the bitmap,
- * but libvirt on this host has never heard of it.
+ * The checkpoints of one running VM for one repository. A checkpoint is a bitmap in each disk, and a record in libvirt. Only
+ * the bitmap of the last point stays between backups: with a record, libvirt refuses to undefine the VM.
  */
-export async function tidyCheckpoints(
-  virsh: Virsh,
-  uuid: string,
-  repositoryId: string,
-  last: { name: string; disks: readonly VmDisk[] } | undefined,
-): Promise<void> {
-  const names = (await virsh.run(['checkpoint-list', uuid, '--name'])).split('\n').map((name) => name.trim());
-  for (const name of names) {
-    if (!name.startsWith(prefixOf(repositoryId)) || name === last?.name) continue;
-    // If the bitmap is gone, for example after a crash of QEMU, libvirt can only remove its record of the
-    // checkpoint.
-    if (await accepts(virsh.run(['checkpoint-delete', uuid, name], 30_000))) continue;
-    await accepts(virsh.run(['checkpoint-delete', uuid, name, '--metadata'], 30_000));
+export class Checkpoints {
+  readonly #virsh: Virsh;
+  readonly #uuid: string;
+  readonly #prefix: string;
+  readonly #disks: readonly VmDisk[];
+
+  constructor(
+    virsh: Virsh,
+    { uuid, repositoryId, disks }: { uuid: string; repositoryId: string; disks: readonly VmDisk[] },
+  ) {
+    this.#virsh = virsh;
+    this.#uuid = uuid;
+    this.#prefix = `minime-${repositoryId}-`;
+    this.#disks = disks.filter(({ canTrack }) => canTrack);
   }
-  if (last === undefined || last.disks.length === 0 || names.includes(last.name)) return;
-  const redefine = ['checkpoint-create', uuid, '--redefine', '--redefine-validate'];
-  await accepts(withDocuments(virsh, redefine, [checkpointXml(last.name, last.disks, Date.now())]));
+
+  /** No name is ever reused. Null if no disk can track its changes. */
+  newName(): string | null {
+    return this.#disks.length === 0 ? null : `${this.#prefix}${randomBytes(4).toString('hex')}`;
+  }
+
+  /** Removes those that a killed backup has left, and gives libvirt a record of `last`. It checks the bitmaps when a job begins. */
+  async prepare(last: string | null): Promise<void> {
+    const listed = await this.#virsh.run(['checkpoint-list', this.#uuid, '--name']);
+    const names = listed.split('\n').map((name) => name.trim());
+    for (const name of names) if (name.startsWith(this.#prefix) && name !== last) await this.remove(name);
+    if (last !== null && !names.includes(last)) await this.#record(last, this.#disks);
+  }
+
+  /** Leaves its bitmaps. */
+  async forget(name: string): Promise<void> {
+    await this.#delete(name, '--metadata');
+  }
+
+  /** Removes a recorded one with its bitmaps, broken ones too: these keep a disk from being resized. */
+  async remove(name: string): Promise<void> {
+    if (await this.#delete(name)) return;
+    // libvirt removes none of them if one disk lacks it.
+    await this.forget(name);
+    for (const disk of this.#disks) await this.#removeFrom(disk, name);
+  }
+
+  /** Removes bitmaps that no restore point names any more. An image lists those that it had when the VM started. */
+  async removeOrphans(runner: Runner, kept: string | null): Promise<void> {
+    for (const disk of this.#disks) {
+      if (disk.path === undefined) continue;
+      const { code, stdout } = await runner.run([
+        'qemu-img',
+        'info',
+        '--force-share',
+        '--output=json',
+        '-f',
+        'qcow2',
+        disk.path,
+      ]);
+      for (const name of code === 0 ? bitmapsIn(stdout) : [])
+        if (name.startsWith(this.#prefix) && name !== kept) await this.#removeFrom(disk, name);
+    }
+  }
+
+  async #removeFrom(disk: VmDisk, name: string): Promise<void> {
+    if ((await this.#record(name, [disk])) && !(await this.#delete(name))) await this.forget(name);
+  }
+
+  async #record(name: string, disks: readonly VmDisk[]): Promise<boolean> {
+    const redefine = ['checkpoint-create', this.#uuid, '--redefine'];
+    return (
+      disks.length > 0 &&
+      (await accepts(withDocuments(this.#virsh, redefine, [checkpointXml(name, disks, Date.now())])))
+    );
+  }
+
+  #delete(name: string, ...options: string[]): Promise<boolean> {
+    return accepts(this.#virsh.run(['checkpoint-delete', this.#uuid, name, ...options], changeMs));
+  }
 }
 
 /** False if libvirt refuses. Whether that matters shows when the job begins. */

@@ -4,8 +4,14 @@ import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import type { Hypervisor, VmContent } from '../../../ports/hypervisor.ts';
 import type { BackupSource, PointFile } from '../source.ts';
 
-/** The files of a definition of the kind `libvirt`. `devices`: what those are that it names by their place on the host. */
-export const libvirtFiles = { xml: 'domain.xml', nvram: 'nvram.fd', devices: 'devices.json', tpm: 'tpm' };
+/** The files of a definition of the kind `libvirt`. `devices`: what those are that it names by their place on the host. `attached`: the disks as the running VM had them. */
+export const libvirtFiles = {
+  xml: 'domain.xml',
+  nvram: 'nvram.fd',
+  devices: 'devices.json',
+  tpm: 'tpm',
+  attached: 'attached.xml',
+};
 
 export const filesOf = ({ xml, nvram, tpm, devices }: VmContent): PointFile[] => [
   { path: libvirtFiles.xml, bytes: Buffer.from(xml) },
@@ -27,7 +33,10 @@ export const hypervisorVms = (hypervisor: Hypervisor): Omit<BackupSource, 'snaps
     })),
   definition: async ({ uuid }) => {
     const content = await hypervisor.content(uuid);
-    const { memory, vcpus } = parseDomain(content.xml);
-    return { kind: 'libvirt', memory, vcpus, files: filesOf(content) };
+    const { memory, vcpus, disks: all } = parseDomain(content.xml);
+    const disks = all.flatMap(({ target, device, source }) =>
+      device === 'disk' && source !== undefined ? target : [],
+    );
+    return { kind: 'libvirt', memory, vcpus, disks, files: filesOf(content) };
   },
 });

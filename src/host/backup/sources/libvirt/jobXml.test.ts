@@ -1,27 +1,19 @@
 import { describe, expect, it } from 'vitest';
+import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { domain } from '../../testing/domain.ts';
-import { backupXml, checkpointXml, disksOf, withSameImage } from './jobXml.ts';
+import { backupXml, checkpointXml, jobDiskOf, withSameImage } from './jobXml.ts';
+
+const disksOf = (xml: string) =>
+  disksIn(xml)
+    .filter(({ device }) => device === 'disk')
+    .map(jobDiskOf);
 
 describe('a backup job', () => {
   it('covers the disks of a VM, and requests changes where they are tracked', () => {
     const disks = disksOf(domain);
     expect(disks).toEqual([
-      {
-        target: 'vda',
-        format: 'raw',
-        path: '',
-        device: '/dev/vg/web',
-        image: '/dev/vg/web',
-        canTrack: false,
-      },
-      {
-        target: 'vdb',
-        format: 'qcow2',
-        path: '/srv/a & b.qcow2',
-        device: '',
-        image: '/srv/a & b.qcow2',
-        canTrack: true,
-      },
+      { target: 'vda', path: '/dev/vg/web', image: '/dev/vg/web', canTrack: false },
+      { target: 'vdb', path: '/srv/a & b.qcow2', image: '/srv/a & b.qcow2', canTrack: true },
     ]);
     const since = { checkpoint: 'c1', targets: new Set(['vdb']) };
     const xml = backupXml({ socket: '/s', scratch: (target) => `/x&y/${target}`, disks, since });

@@ -1,50 +1,29 @@
-import {
-  attribute,
-  child,
-  children,
-  element,
-  parseXml,
-  writeXml,
-  type XmlElement,
-} from '../../../../util/xml.ts';
+import { attribute, child, element, writeXml, type XmlElement } from '../../../../util/xml.ts';
+import { type Disk, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 
-/** A disk that is backed up. */
+/** A disk in a backup job. */
 export interface VmDisk {
   target: string;
-  format: string;
-  /** Empty unless the disk is a file. */
-  path: string;
-  /** Path of the block device. Empty unless the disk is a device of this host. */
-  device: string;
+  /** Its file or device, if it is one. */
+  path: string | undefined;
   /** Tells it from the VM's other images. */
   image: string;
-  /** True for qcow2: libvirt tracks changes in the image itself, which other formats cannot store. */
+  /** libvirt tracks changes in the image itself. Only qcow2 can store them, and only if QEMU may write to it. */
   canTrack: boolean;
 }
 
 /** The attributes of `<source>` that say which image it is: a file, a device, or one on the network or in a pool. */
 const identities = ['file', 'dev', 'protocol', 'name', 'pool', 'volume'];
 
-/** Disks of a domain, without CD-ROM and floppy drives, and without empty or read-only ones. */
-export function disksOf(domainXml: string): VmDisk[] {
-  return children(child(parseXml(domainXml, 'domain'), 'devices'), 'disk')
-    .filter((disk) => (attribute(disk, 'device') || 'disk') === 'disk')
-    .filter((disk) => child(disk, 'source') !== undefined && child(disk, 'readonly') === undefined)
-    .map((disk) => {
-      const format = attribute(child(disk, 'driver'), 'type') || 'raw';
-      return {
-        target: attribute(child(disk, 'target'), 'dev'),
-        format,
-        path: attribute(child(disk, 'source'), 'file'),
-        device: attribute(child(disk, 'source'), 'dev'),
-        image: identities
-          .map((name) => attribute(child(disk, 'source'), name))
-          .join(' ')
-          .trim(),
-        canTrack: format === 'qcow2',
-      };
-    });
-}
+export const jobDiskOf = ({ target, source, element: disk, format, isReadOnly }: Disk): VmDisk => ({
+  target,
+  path: pathOf(source),
+  image: identities
+    .map((name) => attribute(child(disk, 'source'), name))
+    .join(' ')
+    .trim(),
+  canTrack: format === 'qcow2' && !isReadOnly && child(disk, 'transient') === undefined,
+});
 
 /**
  * The disks that still have the image that they had. All images of a VM have bitmaps of the same names, and

@@ -15,7 +15,7 @@ it('a backup does not touch a VM that is being migrated', async () => {
   const never = () => Promise.reject(new Error('libvirt was asked'));
   const runner = { run: never, must: never } as unknown as Runner;
   const vm = { uuid, name: 'web', state: 'running', isBeingRestored: false } as const;
-  const options = { repositoryId: 'x', last: null, tracked: new Map(), freeze: true };
+  const options = { repositoryId: 'x', last: null, tracked: new Map(), freeze: true, excluded: [] };
   await expect(
     libvirtSource(host, runner, { folder: '/', reserve: 0 }).snapshot(vm, options),
   ).rejects.toMatchObject({

@@ -28,7 +28,7 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
   return {
     ...hypervisorVms(host.hypervisor),
     snapshot: async ({ uuid, name, state }, options) => {
-      if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name });
+      if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name }, options.excluded);
       const folder = scratch.folder ?? (await scratchDisk(host));
       await mustHaveRoom(folder ?? libvirtPaths.state, reserve);
       const begin = async (): Promise<DiskSnapshot> => {
@@ -38,7 +38,7 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
             await userOf(runner, await virsh.run(['dumpxml', uuid, '--inactive'])),
             folder,
           );
-        return await beginJob({ host, virsh, scratch: { folder, reserve } }, uuid, options);
+        return await beginJob({ host, runner, virsh, scratch: { folder, reserve } }, uuid, options);
       };
       return await exclusivelyOr(
         host,

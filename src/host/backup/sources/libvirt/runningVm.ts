@@ -1,23 +1,31 @@
 import { randomBytes } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MinimeError } from '../../../../contract/errors.ts';
+import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { element, writeXml } from '../../../../util/xml.ts';
 import type { Host } from '../../../host.ts';
 import { backupMark, endBackupJob, endJobWith, notEnded } from '../../../linux/libvirt/backupJob.ts';
+import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { explained } from '../../../linux/libvirt/explained.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
+import type { Runner } from '../../../ports/runner.ts';
 import { NbdClient } from '../../images/nbd/client.ts';
+import { unreadableDisk } from '../leftOut.ts';
 import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
-import { newCheckpoint, tidyCheckpoints } from './checkpoints.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
+import { libvirtFiles } from './definition.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
 import {
   backupXml,
   bitmapOf,
   checkpointXml,
-  disksOf,
   type JobPlan,
+  jobDiskOf,
   type VmDisk,
   withSameImage,
 } from './jobXml.ts';
@@ -36,6 +44,7 @@ export interface Scratch {
 interface JobDeps {
   scratch: Scratch;
   host: Host;
+  runner: Runner;
   virsh: Virsh;
 }
 
@@ -52,17 +61,23 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   // A job is left over if a run was killed together with the process that would have ended it.
   await endBackupJob(virsh, clock, uuid);
   const definition = await virsh.run(['dumpxml', uuid]);
-  const disks = disksOf(definition);
-  if (disks.length === 0) {
-    throw new MinimeError({ kind: 'unsupported', message: 'This VM has no disk that could be backed up.' });
-  }
-  const trackedBefore = withSameImage(disks, options.tracked);
-  const before = last === null ? undefined : { name: last, disks: trackedBefore };
-  const [{ mark, socket, scratchFolder, scratch }] = await Promise.all([
+  const all = disksIn(definition);
+  const chosen = chooseDisks(all, options.excluded);
+  const disks = chosen.disks.map(jobDiskOf);
+  // Also of disks that are left out now: they may have the bitmap of the last point.
+  const checkpoints = new Checkpoints(virsh, {
+    uuid,
+    repositoryId,
+    disks: all.filter(({ device }) => device === 'disk').map(jobDiskOf),
+  });
+  const [{ mark, socket, scratchFolder, scratch }, snapshots] = await Promise.all([
     filesFor(virsh, { uuid, definition }, deps.scratch.folder),
-    tidyCheckpoints(virsh, uuid, repositoryId, before),
+    checkpoints.prepare(last).then(() => virsh.run(['snapshot-list', uuid, '--internal', '--name'])),
   ]);
-  const wanted = trackedBefore.length === 0 ? undefined : before;
+  const hasSnapshots = snapshots.trim() !== '';
+  const trackedBefore = withSameImage(disks, options.tracked).filter(({ canTrack }) => canTrack);
+  const wanted =
+    last === null || trackedBefore.length === 0 ? undefined : { name: last, disks: trackedBefore };
   const ender = jobCleanup(uuid, mark, [socket, ...disks.map(({ target }) => scratch(target))]);
   /** True from the moment when libvirt is asked to begin the job until it has answered. */
   let isAsked = false;
@@ -80,12 +95,11 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     ender.write(isGone ? gone : settled);
     if ((await ender.run()).code !== 0) throw notEnded(uuid);
   };
-  const checkpoint = disks.some(({ canTrack }) => canTrack) ? newCheckpoint(repositoryId) : null;
-  const plan = { socket, scratch, disks };
+  const checkpoint = hasSnapshots || !disks.some(({ canTrack }) => canTrack) ? null : checkpoints.newName();
   const begin = async (): Promise<Begun> => {
     isAsked = true;
     try {
-      const begun = await beginBest(virsh, uuid, plan, { checkpoint, last: wanted });
+      const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, { checkpoint, last: wanted });
       isAsked = false;
       return begun;
     } catch (error) {
@@ -93,45 +107,80 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       throw error;
     }
   };
+  /** What fails here, the next backup removes. */
+  const release = async (kept: string | null, dropped: string | null, isDoubtful = false): Promise<void> => {
+    const tidy = async (): Promise<void> => {
+      if (dropped !== null) await checkpoints.remove(dropped);
+      if (kept !== null) await checkpoints.forget(kept);
+      if (isDoubtful) await checkpoints.removeOrphans(deps.runner, kept);
+    };
+    await tidy().catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot remove the old checkpoints of a VM'),
+    );
+  };
   try {
-    const { result, frozen } = options.freeze
+    const { result, ...freezing } = options.freeze
       ? await whileFrozen({ virsh, hypervisor: host.hypervisor }, uuid, begin)
-      : { result: await begin(), frozen: false };
+      : { result: await begin(), ...notFrozen };
+    const { refused, incremental } = result;
+    const begun = chosen.disks.filter(({ target }) => !refused.some((other) => other.target === target));
+    const attached = writeXml(
+      element('domain', {}, [
+        element(
+          'devices',
+          {},
+          begun.map((disk) => disk.element),
+        ),
+      ]),
+    );
     return {
-      disks: disks.map(({ target }) => target),
+      disks: begun.map(sourceDiskOf),
+      leftOut: [...chosen.leftOut, ...refused],
+      files: [{ path: libvirtFiles.attached, bytes: Buffer.from(attached) }],
+      incremental,
+      doubt: result.doubt ?? (hasSnapshots ? untrackedForSnapshots : undefined),
+      checkpoint: result.checkpoint,
       tracked: new Map(
         disks
           .filter(({ canTrack }) => canTrack && result.checkpoint !== null)
           .map(({ target, image }) => [target, image]),
       ),
-      consistent: frozen,
-      open: async (target, what) =>
-        nbdView(
-          await NbdClient.open({
-            socket,
-            name: target,
-            what: `the disk ${target}`,
-            context: what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`,
-          }),
+      consistent: freezing.frozen,
+      whyCrash: freezing.whyNot,
+      open: async (target, what) => {
+        const context = what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`;
+        return nbdView(
+          await NbdClient.open({ socket, name: target, what: `the disk ${target}`, context }),
           what,
-        ),
+        );
+      },
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),
       explain: (error) => explainLoss({ virsh, clock }, uuid, error),
       confirm: async () => undefined,
       end,
-      ...result,
+      release: (hasPoint) =>
+        hasPoint
+          ? release(result.checkpoint, last, incremental.size === 0)
+          : release(last, result.checkpoint),
+      warnings: () => [...freezing.warnings(), ...sharedWarnings(begun)],
     };
   } catch (error) {
     await end();
+    if (!isAsked) await release(last, null);
     throw error;
   }
 }
 
+/** Reverting to an internal snapshot ends the VM and fails while a disk has a bitmap (QEMU's block/snapshot.c). */
+const untrackedForSnapshots =
+  'the VM has snapshots, and could not be reverted to them if its changes were tracked';
+const notFrozen = { frozen: false, whyNot: undefined, warnings: () => [] };
+
 const isRefusal = (error: unknown): error is MinimeError =>
   error instanceof MinimeError && error.kind === 'tool-failed';
 
-type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'>;
+type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & { refused: LeftOut[] };
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose
@@ -161,7 +210,7 @@ export async function beginBest(
     try {
       await withDocuments(virsh, ['backup-begin', uuid], [job, ...marks]);
       const incremental = since?.targets ?? new Set<string>();
-      return { incremental, checkpoint: attempt.checkpoint, doubt };
+      return { refused: [], incremental, checkpoint: attempt.checkpoint, doubt };
     } catch (error) {
       // Only a refusal by libvirt is a reason to try another way.
       if (!isRefusal(error)) throw error;
@@ -170,7 +219,24 @@ export async function beginBest(
       refusal = error;
     }
   }
-  throw refusal;
+  // libvirt names the disk that it cannot back up. The others are not to lose their point.
+  const named = plan.disks.filter(({ target }) => toErrorInfo(refusal).message.includes(`'${target}'`));
+  const others = (disks: readonly VmDisk[]): VmDisk[] =>
+    disks.filter(({ target }) => target !== named[0]?.target);
+  if (named.length !== 1 || plan.disks.length === 1) throw refusal;
+  const rest = await beginBest(
+    virsh,
+    uuid,
+    { ...plan, disks: others(plan.disks) },
+    {
+      checkpoint: others(plan.disks).some(({ canTrack }) => canTrack) ? checkpoint : null,
+      last: last && others(last.disks).length > 0 ? { ...last, disks: others(last.disks) } : undefined,
+    },
+  );
+  return {
+    ...rest,
+    refused: [...rest.refused, ...named.map(({ target }) => unreadableDisk(target, explained(refusal)))],
+  };
 }
 
 interface JobFiles {

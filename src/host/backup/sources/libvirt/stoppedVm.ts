@@ -2,16 +2,23 @@ import { open as openFile } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
 import type { Host } from '../../../host.ts';
+import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
+import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
+import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
+import { HandedFiles } from '../../images/checkedFiles.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';
-import { mustProgress } from '../guards.ts';
+import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import { mustBeOff } from '../mustBeOff.ts';
 import type { DiskSnapshot } from '../source.ts';
-import { disksOf } from './jobXml.ts';
+import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
+import { diskGraph, type Lookups } from './diskGraph.ts';
 import { nbdView } from './nbdView.ts';
 
-const lookMs = 5000;
+/** Other hosts are asked only every so many looks. No VM boots, writes and stops in less time. */
+const looksPerQuestion = 8;
 const endMs = 10_000;
 
 interface Deps {
@@ -21,28 +28,37 @@ interface Deps {
 }
 
 /**
- * Reads the disks of a VM that is off. The images are not locked, so the VM can be started at any time, here
- * or on another host; if it was, `confirm` rejects. The point gets no checkpoint, so the next backup reads
+ * Reads the disks of a VM that is off, and locks them against its start until the last one is read. Locks do not reach every
+ * host, so `watch` and `confirm` also reject if it was started. The point gets no checkpoint, so the next backup reads
  * everything: an earlier checkpoint would miss that the disk was reverted to a state before this point.
  */
 export async function readStopped(
   { host, runner, virsh }: Deps,
-  { uuid, name }: { uuid: string; name: string },
+  vm: { uuid: string; name: string },
+  excluded: readonly string[] = [],
 ): Promise<DiskSnapshot> {
-  const disks = disksOf(await virsh.run(['dumpxml', uuid, '--inactive']));
-  for (const { target, path, device } of disks) if (path === '' && device === '') throw noFile(target);
-  const files = disks.flatMap(({ path }) => (path === '' ? [] : [path]));
-  const stamps = (): Promise<string[]> => Promise.all(files.map(stampOf));
-  // A block device does not show whether another host has written to it, so we have to ask the other hosts.
-  const isOffElsewhere = async (): Promise<void> => {
-    if (files.length < disks.length) await mustBeOff(host, { uuid, name }, { mayRunHere: false });
+  const { uuid } = vm;
+  const { disks, leftOut } = chooseDisks(disksIn(await virsh.run(['dumpxml', uuid, '--inactive'])), excluded);
+  const own = disks.filter(({ isShareable }) => !isShareable);
+  const sources = await Promise.all(
+    own.map(({ source }) => (source?.kind === 'volume' ? findVolume(virsh, source) : source)),
+  );
+  const files = sources.flatMap((source) => (source?.kind === 'file' ? source.path : []));
+  const stamps = async (): Promise<string> => (await Promise.all(files.map(stampOf))).join();
+  // Only a file shows whether another host has written to it.
+  const mustBeOffElsewhere = async (): Promise<void> => {
+    if (files.length < own.length)
+      await mustBeOff(host, vm, { mayRunHere: false, consequence: 'there is no new restore point' });
   };
-  await isOffElsewhere();
+  await mustBeOffElsewhere();
   const before = await stamps();
   const state = await virsh.run(['domstate', uuid, '--reason']);
+  const mark = new ColdBackupMark(host.paths.run, uuid);
+  await mark.set();
   const open: Served[] = [];
   return {
-    disks: disks.map(({ target }) => target),
+    disks: disks.map(sourceDiskOf),
+    leftOut,
     incremental: new Set(),
     doubt: 'the VM is off',
     checkpoint: null,
@@ -50,33 +66,27 @@ export async function readStopped(
     consistent: state.includes('(shutdown)'),
     open: async (target) => {
       const disk = disks.find((each) => each.target === target);
-      const graph = {
-        driver: disk?.format,
-        file:
-          disk?.path === ''
-            ? { driver: 'host_device', filename: disk.device }
-            : { driver: 'file', filename: disk?.path },
-        'force-share': true,
-      };
-      const what = `the disk ${target}`;
-      const served = await serve(runner, graph, ['--read-only'], { what, context: 'base:allocation' });
+      if (disk === undefined) throw new Error(`the VM has no disk ${target}`);
+      const served = await serveStopped({ runner, virsh }, disk);
       open.push(served);
       return nbdView(served.client, 'all');
     },
-    // A backup cannot harm a VM that is off, but one that hangs would delay those of all others.
     watch: async (lastProgress, signal) => {
-      for (;;) {
-        await host.clock.sleep(lookMs, signal);
+      for (let look = 1; ; look++) {
+        await host.clock.sleep(ColdBackupMark.lookMs, signal);
+        // A backup that hangs would delay those of all others.
         mustProgress(host.clock, lastProgress());
+        if (!(await mark.isSet())) throw gaveWay(vm.name);
+        if (look % looksPerQuestion === 0)
+          await Promise.all([mustBeOffElsewhere(), mustNotDelayFailover(host)]);
       }
     },
     explain: (error) => Promise.reject(error as Error),
     confirm: async () => {
       const stateNow = (await virsh.run(['domstate', uuid])).trim();
       const now = await stamps();
-      await isOffElsewhere();
-      if (['shut off', 'crashed'].includes(stateNow) && before.every((stamp, index) => stamp === now[index]))
-        return;
+      await mustBeOffElsewhere();
+      if (['shut off', 'crashed'].includes(stateNow) && now === before) return;
       throw new MinimeError({
         kind: 'conflict',
         message: 'The VM was started during its backup, so there is no new restore point.',
@@ -86,24 +96,42 @@ export async function readStopped(
     end: async () => {
       // If the VM's storage hangs, so does the end of the program that reads it.
       await settle(Promise.all(open.map((served) => served.close())), endMs);
+      await mark.remove();
     },
+    warnings: () => sharedWarnings(disks),
   };
 }
 
-/** Opens the file first: only then does NFS ask its server for changes by other hosts. */
-async function stampOf(path: string): Promise<string> {
-  const file = await openFile(path, 'r');
+async function serveStopped({ runner, virsh }: Omit<Deps, 'host'>, disk: Disk): Promise<Served> {
+  const handed = new HandedFiles();
+  const lookups: Lookups = {
+    volume: (source) => findVolume(virsh, source),
+    secret: async (secret) => await handed.addSecret(await secretValue(virsh, secret)),
+  };
   try {
-    const { ino, size, mtimeNs, ctimeNs } = await file.stat({ bigint: true });
-    return [ino, size, mtimeNs, ctimeNs].join(' ');
+    const opening = { graph: await diskGraph(disk, lookups), handed, options: ['--read-only'] };
+    return await serve(runner, opening, { what: `the disk ${disk.target}`, context: 'base:allocation' });
+  } finally {
+    await handed.close();
+  }
+}
+
+/** Opens the file first: only then does NFS ask its server for changes by other hosts. Its reader reports why it cannot. */
+async function stampOf(path: string): Promise<string> {
+  const file = await openFile(path, 'r').catch(() => undefined);
+  if (file === undefined) return '';
+  try {
+    // Not its ctime: libvirt changes the owner for a start that the lock then prevents.
+    const { ino, size, mtimeNs } = await file.stat({ bigint: true });
+    return [ino, size, mtimeNs].join(' ');
   } finally {
     await file.close();
   }
 }
 
-const noFile = (target: string): MinimeError =>
+const gaveWay = (name: string): MinimeError =>
   new MinimeError({
-    kind: 'unsupported',
-    message: `The VM is off, and its disk ${target} is neither a file nor a device: so far that is backed up only while the VM runs.`,
-    remedy: 'Start it, paused if need be: virsh start --paused VM.',
+    kind: 'busy',
+    message: `The backup of ${name} was ended, so that the VM can start. There is no new restore point.`,
+    remedy: 'Run the backup again.',
   });

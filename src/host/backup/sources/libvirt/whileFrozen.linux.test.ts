@@ -33,6 +33,13 @@ describe('after a backup has begun, the guest', () => {
     expect(await thaw(once)).toBe('Thawed 2 filesystem(s)\n');
   });
 
+  it('is thawed when it runs again, if it was paused while frozen', async () => {
+    const paused = `[ $3 = domstate ] && { : > ${folder}/resumed; echo paused; exit 0; }
+      [ -e ${folder}/resumed ] && { echo 'Thawed 1 filesystem(s)'; exit 0; }
+      echo 'error: Requested operation is not valid: domain is not running' >&2; exit 1`;
+    expect(await thaw(paused)).toBe('Thawed 1 filesystem(s)\n');
+  });
+
   it.each([
     'Command guest-fsfreeze-thaw has been disabled: the command is not allowed',
     'The command guest-fsfreeze-thaw has been disabled for this instance',

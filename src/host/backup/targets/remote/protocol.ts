@@ -7,10 +7,11 @@ import type { ImageFile } from '../../images/image.ts';
 import { writerSchema } from '../repository/folder/turns.ts';
 import {
   changedParts,
-  diskSchema,
   insideSchema,
   sha256Schema,
   targetSchema,
+  usedPagesSchema,
+  writtenDiskSchema,
 } from '../repository/points/manifest.ts';
 import { notes } from '../repository/repository.ts';
 
@@ -50,7 +51,7 @@ const storedDiskSchema = z.object({
   target: targetSchema,
   size,
   image: imageSchema,
-  hashes: z.object({ path, sha256: sha256Schema }),
+  hashes: z.object({ path, sha256: sha256Schema, used: usedPagesSchema.optional() }),
 });
 
 const target = z.object({ target: targetSchema });
@@ -63,7 +64,15 @@ export const repositoryCalls = {
     params: z.object({ protocol: count }),
     result: z.object({ protocol: count, id: z.string().regex(/^[0-9a-f]{8}$/), folder: path }),
   },
-  room: { params: nothing, result: z.object({ size: count, free: count, clones: z.boolean() }) },
+  room: {
+    params: nothing,
+    result: z.object({
+      size: count,
+      free: count,
+      clones: z.boolean(),
+      unwritable: errorInfoSchema.optional(),
+    }),
+  },
   tryWriting: { params: withBytes, result: nothing },
   vms: { params: nothing, result: z.object({ vms: z.array(vmUuidSchema) }) },
   pointNames: { params: vm, result: z.object({ names: z.array(pointNameSchema) }) },
@@ -125,7 +134,7 @@ export const repositoryCalls = {
   },
   'draft.finish': {
     params: diskInDraft,
-    result: diskSchema.omit({ read: true, trackedImage: true }),
+    result: writtenDiskSchema,
   },
   'draft.freeName': {
     params: inDraft.extend({ at: z.number() }),

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import type { MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
-import { restoreDisks } from '../../restore/kvm/restore.ts';
 import { copyLatest } from '../../run/copy.ts';
+import { restoreDisks } from '../../testing/restores.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { ServingProgram } from '../../testing/servingProgram.ts';
 import type { Platform } from '../../worker/platform.ts';
@@ -162,13 +162,22 @@ describe('a repository on another machine', () => {
     const { repository } = site.place;
     const disk = {
       ...{ point: '2026-12-17T02-00-00Z', target: 'vda', size: 4096 },
-      hashes: { path: '/etc/passwd', sha256: '0'.repeat(64) },
+      hashes: { path: `${site.folder}/${uuid}/2026-12-17T02-00-00Z/vda.hashes`, sha256: '0'.repeat(64) },
     };
     const inside = `${site.folder}/${uuid}/2026-12-17T02-00-00Z`;
-    for (const path of ['/etc/passwd', `${inside}/..`, `${inside}/../../../x`, `${folder}/vmcl.cjs`]) {
+    for (const path of [
+      '/etc/passwd',
+      `${inside}/..`,
+      `${inside}/../../../x`,
+      `${folder}/vmcl.cjs`,
+      `${inside}/screen.png`,
+    ]) {
       const image = { path, format: 'raw' } as const;
       await expect(repository.openDisk({ ...disk, image })).rejects.toMatchObject({ kind: 'not-permitted' });
     }
+    const draft = await repository.begin(uuid, { last: [], longestChain: 30, signal });
+    await expect(draft.add('vda.qcow2', Buffer.from('QFI'))).rejects.toMatchObject({ kind: 'not-permitted' });
+    await draft.abandon();
     const at = { uuid, name: disk.point };
     await expect(repository.read(at, '../../repository.json')).rejects.toMatchObject({
       kind: 'invalid-input',

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { basename } from 'node:path';
 import type { Readable } from 'node:stream';
 import { type CancellationToken, ResponseError } from 'vscode-jsonrpc/node';
 import { z } from 'zod';
@@ -138,7 +139,7 @@ class Session {
       endTurn: async ({ uuid, writer }) => done((await there()).endTurn(uuid, writer)),
       changes: async ({ lists, part }) => {
         const repository = await there();
-        for (const list of lists) mustBeOfPoint(repository, list);
+        for (const list of lists) mustBeOfPoint(repository, list, `${basename(list, '.hashes')}.hashes`);
         return { changed: await repository.changes(lists, part) };
       },
       verify: async ({ disk }, { signal, onProgress }) => {
@@ -215,14 +216,15 @@ async function done(work: Promise<unknown> | undefined): Promise<Record<string, 
 }
 
 /** A host's key gives access to the repository, and to nothing else on this machine. */
-function mustBeWithin(repository: Repository, { image, hashes }: StoredDisk): void {
-  mustBeOfPoint(repository, hashes.path);
+function mustBeWithin(repository: Repository, { target, image, hashes }: StoredDisk): void {
+  mustBeOfPoint(repository, hashes.path, `${target}.hashes`);
+  // No call can change such a file once it is published. Notes and small files can be anything.
   for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing)
-    mustBeOfPoint(repository, each.path);
+    mustBeOfPoint(repository, each.path, `${target}.${each.format}`);
 }
 
-function mustBeOfPoint({ folder }: Repository, path: string): void {
-  if (pointOfFile(path)?.repository === folder && !/\/\.\.?$/.test(path)) return;
+function mustBeOfPoint({ folder }: Repository, path: string, name: string): void {
+  if (pointOfFile(path)?.repository === folder && basename(path) === name) return;
   throw new MinimeError({
     kind: 'not-permitted',
     message: `${path} belongs to no restore point in ${folder}.`,

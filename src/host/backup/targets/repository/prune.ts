@@ -15,12 +15,30 @@ import {
 import { type PointUse, type Repository, readNote } from './repository.ts';
 import { expired } from './retention.ts';
 
+type IsSpared = (point: Point) => boolean;
+
+/**
+ * The points that a job of this cluster may not delete without an admin's word: all that none of them has made. `prunesOthers`:
+ * see `BackupJob`.
+ */
+export const notOfJobs =
+  (cluster: string, prunesOthers: boolean | undefined): IsSpared =>
+  ({ manifest: { madeBy } }) =>
+    madeBy === undefined
+      ? prunesOthers === false
+      : prunesOthers !== true && (madeBy.cluster !== cluster || madeBy.retention === undefined);
+
 /**
  * The points of one VM that the retention no longer requires (`expired`), from which no VM runs and no one
  * restores, and on which no damaged point builds: it may only be unreadable for a moment, and later points may
  * build on it. `now`: Unix milliseconds.
  */
-export async function disposable({ good, bad }: Points, retention: Retention, now: number): Promise<Point[]> {
+export async function disposable(
+  { good, bad }: Points,
+  retention: Retention,
+  now: number,
+  isSpared: IsSpared = () => false,
+): Promise<Point[]> {
   const uses = (await good[0]?.repository.uses()) ?? [];
   const used = new Set(uses.map(({ point }) => point));
   const below = new Set(bad.flatMap((point) => belowBad(good, point)));
@@ -29,8 +47,11 @@ export async function disposable({ good, bad }: Points, retention: Retention, no
   return expired(
     good.map((point) => ({
       ...point,
-      kept: isNeeded(point),
-      damaged: (point.verified?.problems.length ?? 0) > 0,
+      kept: isNeeded(point) || isSpared(point),
+      // Points that lack a disk must not displace the last ones that have it.
+      damaged:
+        (point.verified?.problems.length ?? 0) > 0 ||
+        point.manifest.leftOut?.some(({ kind }) => kind === 'unreadable') === true,
     })),
     retention,
   );
@@ -50,9 +71,14 @@ function belowBad(good: readonly Point[], { name, parents, isNewer }: BadPoint):
  * Deletes the points of one VM that are no longer needed, and resolves with them. If cut short, it leaves
  * only complete points, and the next run deletes the rest.
  */
-export async function prune(points: Points, retention: Retention, now: number): Promise<Point[]> {
+export async function prune(
+  points: Points,
+  retention: Retention,
+  now: number,
+  isSpared?: IsSpared,
+): Promise<Point[]> {
   const deleted: Point[] = [];
-  for (const point of await disposable(points, retention, now)) {
+  for (const point of await disposable(points, retention, now, isSpared)) {
     // Deleting many points takes minutes, in which someone may begin to restore from one. It may build on the older
     // ones, which come next.
     const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));

@@ -259,7 +259,7 @@ describe.each([
     const made: Point[] = [];
     for (let count = 0; count < 4; count++) {
       site.disk.write(count * 8192, randomBytes(4096));
-      if (count === 2) site.disk.grow(mib);
+      if (count === 1) site.disk.grow(mib);
       made.push(await site.backUp(count < 3 ? 'all' : 'changes', chain));
       await mustHold(made[count] as Point);
     }

@@ -1,6 +1,7 @@
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
+import type { ErrorInfo } from '../../../../contract/errors.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
-import type { ManifestDisk, PointPlace } from './points/manifest.ts';
+import type { ManifestDisk, PointPlace, WrittenDisk } from './points/manifest.ts';
 
 /**
  * What the reader on the VM's host needs from the writer, for each disk. Only numbers and bytes, so that a
@@ -82,6 +83,8 @@ export interface Room {
   free: number;
   /** True if files can share blocks, so that each point is complete by itself. */
   clones: boolean;
+  /** Why nothing can be written there now. It can be read all the same. */
+  unwritable?: ErrorInfo | undefined;
 }
 
 /** Files of a point that may change. All others never do. */
@@ -109,7 +112,7 @@ export interface StoredDisk {
   target: string;
   size: number;
   image: ImageFile;
-  hashes: { path: string; sha256: string };
+  hashes: { path: string } & Omit<ManifestDisk['hashes'], 'file'>;
 }
 
 export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {
@@ -131,8 +134,8 @@ export interface DraftOptions {
 
 export interface DraftDisk {
   sink: BlockSink;
-  /** Resolves when the disk is complete and on stable storage. */
-  finish(): Promise<Omit<ManifestDisk, 'read' | 'trackedImage'>>;
+  /** Resolves when the disk is complete and on stable storage. Without this call, the point does not get the disk. */
+  finish(): Promise<WrittenDisk>;
 }
 
 /**

@@ -17,7 +17,7 @@ it('tells what the latest good points stored, if asked', async () => {
     }
     await writeFile(join(points[2]?.folder ?? '', 'manifest.json'), '{}');
     const { repository, keys } = site.place;
-    const stored = points.map(({ manifest }) => manifest.disks[0]?.stored);
+    const stored = points.map(({ manifest }) => manifest.takes);
     expect((await survey(repository, keys, 2)).vms).toMatchObject([
       { uuid, points: 4, last: { stored: stored[3] }, recent: [stored[1], stored[3]] },
     ]);

@@ -1,21 +1,21 @@
-import type { PointSummary } from '../../../../contract/backups/backup.ts';
+import type { PointSummary, Retention } from '../../../../contract/backups/backup.ts';
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
-import { timeOf } from '../../../../contract/backups/retention.ts';
+import { timeOf, widest } from '../../../../contract/backups/retention.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';
 import type { SigningKeys } from './key.ts';
-import { type Point, readPoint } from './points/points.ts';
+import { type Point, parentsOf, readPoint } from './points/points.ts';
 import type { Repository } from './repository.ts';
 import { isLost, withExplainedErrors } from './trouble.ts';
 
 /** Growth is estimated from this many of the latest points of each VM. */
 const sampledPoints = 4;
 
-export const summaryOf = ({ manifest: { name, consistency, disks } }: Point): PointSummary => ({
-  name,
-  at: timeOf(name),
-  consistency,
-  stored: disks.reduce((sum, { stored }) => sum + stored, 0),
-});
+export function summaryOf({
+  manifest: { name, consistency, disks, takes, leftOut = [] },
+}: Point): PointSummary {
+  const stored = takes ?? disks.reduce((sum, disk) => sum + disk.stored, 0);
+  return { name, at: timeOf(name), consistency, stored, leftOut: leftOut.length === 0 ? undefined : leftOut };
+}
 
 /**
  * Summarises a repository from the latest points of each VM. Reading all points would take long. `recent`: for
@@ -29,12 +29,14 @@ export async function survey(
   return await withExplainedErrors(repository, async () => {
     const vms: RepositorySurvey['vms'] = [];
     let perDay = 0;
+    const retentions: Retention[] = [];
     for (const uuid of await repository.vms()) {
       const names = await repository.pointNames(uuid);
       const found = await lastGood(repository, { uuid, names }, keys, Math.max(sampledPoints, recent));
       const last = found.map(summaryOf);
       const [newest] = found;
       const name = newest?.manifest.vm.name ?? uuid;
+      retentions.push(...found.flatMap(({ manifest }) => manifest.madeBy?.retention ?? []).slice(0, 1));
       vms.push({
         uuid,
         name,
@@ -47,13 +49,14 @@ export async function survey(
     const users = [...new Set((await repository.uses()).map(({ user }) => user.uuid))];
     // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
     const room = await repository.room();
-    return { id: repository.id, ...room, perDay: Math.round(perDay), vms, users };
+    const retention = retentions.length === 0 ? undefined : widest(retentions);
+    return { id: repository.id, ...room, retention, perDay: Math.round(perDay), vms, users };
   });
 }
 
 const storedOf = ({ stored }: PointSummary): number => stored;
 
-/** Up to `wanted` points of a VM, latest first, without those that cannot be trusted. */
+/** Up to `wanted` points of a VM, latest first, without those that cannot be trusted or build on one that is gone. */
 async function lastGood(
   repository: Repository,
   { uuid, names }: { uuid: string; names: readonly string[] },
@@ -61,6 +64,8 @@ async function lastGood(
   wanted: number,
 ): Promise<Point[]> {
   const found: Point[] = [];
+  const isWhole = ({ manifest }: Point): boolean =>
+    (manifest.needs ?? parentsOf(manifest)).every((name) => names.includes(name));
   const left = [...names].reverse();
   while (found.length < wanted && left.length > 0) {
     // All at once, since each read of a distant repository takes its time.
@@ -70,7 +75,7 @@ async function lastGood(
         return undefined;
       }),
     );
-    found.push(...(await Promise.all(reading)).filter((point) => point !== undefined));
+    found.push(...(await Promise.all(reading)).filter((point) => point !== undefined).filter(isWhole));
   }
   return found;
 }

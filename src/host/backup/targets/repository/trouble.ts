@@ -27,6 +27,13 @@ const troubles: Readonly<Record<string, Trouble>> = {
     message: 'can only be read',
     remedy: 'Mount it for writing. After an error of its disk the kernel makes it read-only: see dmesg.',
   },
+  ENOTDIR: { message: 'is no folder', remedy: 'Name a folder.' },
+  ELOOP: {
+    message: 'holds a link, which Minime never makes there',
+    remedy: 'Find out who else can write there.',
+  },
+  ENAMETOOLONG: { message: 'cannot hold a file with so long a name', remedy: 'Choose a shorter name.' },
+  EFBIG: { message: 'cannot hold so large a file', remedy: 'Use another file system there, such as XFS.' },
   EACCES: refused,
   EPERM: refused,
   EIO: gone,
@@ -43,6 +50,10 @@ const troubles: Readonly<Record<string, Trouble>> = {
 /** True for errors of storage that is gone, or whose disk is bad. */
 export const isStorageGone = (error: unknown): boolean =>
   troubles[(error as NodeJS.ErrnoException).code ?? ''] === gone;
+
+/** True for errors of storage that is full or takes no writes, but may be read. */
+export const isUnwritable = (error: unknown): boolean =>
+  ['ENOSPC', 'EDQUOT', 'EROFS', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '');
 
 /** Where something is written: a folder on this host, or a repository. */
 type Where = string | Pick<Repository, 'folder' | 'name'>;
@@ -79,3 +90,10 @@ export async function withExplainedErrors<T>(where: Where, work: () => Promise<T
  */
 export const isLost = (error: unknown): boolean =>
   error instanceof MinimeError && error.kind === 'unreachable';
+
+/** Errors that say something about the files of a point. Any other says nothing, and must not be recorded as damage. */
+const ofContent: readonly unknown[] = ['ENOENT', 'ELOOP', 'EISDIR', 'ENOTDIR', 'EIO', 'EUCLEAN'];
+export const isDamage = (error: unknown): boolean =>
+  error instanceof MinimeError
+    ? error.kind === 'storage'
+    : ofContent.includes((error as NodeJS.ErrnoException).code);

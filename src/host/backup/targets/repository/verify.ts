@@ -4,7 +4,7 @@ import type { Progress } from '../../progress.ts';
 import { type Points, readPointFile, storedDisk } from './points/points.ts';
 import { noteVerified } from './points/verified.ts';
 import { whileKept } from './prune.ts';
-import { isLost } from './trouble.ts';
+import { explainError, isDamage } from './trouble.ts';
 
 export interface Verdict {
   uuid: string;
@@ -45,7 +45,7 @@ export async function verify(
         await work();
         return true;
       } catch (error) {
-        if (signal.aborted || isLost(error)) throw error;
+        if (signal.aborted || !isDamage(error)) throw explainError(error, point.repository);
         problems.push(toErrorInfo(error).message);
         return false;
       }

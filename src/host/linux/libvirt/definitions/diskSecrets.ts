@@ -14,6 +14,8 @@ export const secretsOfDisks = (devices: XmlElement | undefined): DiskSecret[] =>
 
 /** Their place in the XML depends on the version of libvirt. */
 function secretsIn(node: XmlElement): XmlElement[] {
-  const places = ['auth', 'encryption', 'source'].flatMap((name) => children(node, name));
+  const places = ['auth', 'encryption', 'source', 'backingStore', 'dataStore'].flatMap((name) =>
+    children(node, name),
+  );
   return [...children(node, 'secret'), ...places.flatMap(secretsIn)];
 }

@@ -1,9 +1,10 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import { attribute, child, children, parseXml, text, type XmlElement } from '../../../../util/xml.ts';
-import type { VmDisk, VmHostDevice, VmNic, VmSource, VmSpec } from '../../../ports/hypervisor.ts';
+import type { VmHostDevice, VmNic, VmSpec } from '../../../ports/hypervisor.ts';
 import { hostThingsOf } from '../needs/hostThings.ts';
 import { damageOf } from './damageNote.ts';
+import { vmDiskOf } from './disk.ts';
 import { secretsOfDisks } from './diskSecrets.ts';
 import { isIrreplaceable } from './domainDevices.ts';
 
@@ -37,7 +38,7 @@ export function parseDomain(xml: string): VmSpec & { uuid: string; name: string 
     machine: attribute(type, 'machine'),
     accelerated: attribute(domain, 'type') === 'kvm',
     cpu: cpuOf(child(domain, 'cpu')),
-    disks: children(devices, 'disk').map(diskOf),
+    disks: children(devices, 'disk').map(vmDiskOf),
     nics: children(devices, 'interface').map(nicOf),
     hostDevices: hostDevicesOf(devices),
     files: filesOf(os, devices),
@@ -84,49 +85,6 @@ function cpuOf(cpu: XmlElement | undefined): VmSpec['cpu'] {
       return model === '' ? { mode: 'default' } : { mode: 'custom', model };
   }
 }
-
-function diskOf(disk: XmlElement): VmDisk {
-  const device = attribute(disk, 'device') || 'disk';
-  const source = child(disk, 'source');
-  const from = source === undefined ? undefined : sourceOf(attribute(disk, 'type'), source);
-  const policy = attribute(source, 'startupPolicy');
-  const below = imagesBelow(disk);
-  return {
-    target: attribute(child(disk, 'target'), 'dev'),
-    device: device === 'cdrom' || device === 'floppy' || device === 'lun' ? device : 'disk',
-    optional: policy === 'optional',
-    ...(policy === 'requisite' ? { optionalLive: true as const } : {}),
-    source: from,
-    ...(below.length === 0 ? {} : { below }),
-  };
-}
-
-function imagesBelow(disk: XmlElement): string[] {
-  const image = child(disk, 'backingStore');
-  const source = child(image, 'source');
-  const path = attribute(source, 'file') || attribute(source, 'name');
-  return image === undefined || path === '' ? [] : [path, ...imagesBelow(image)];
-}
-
-function sourceOf(type: string, source: XmlElement): VmSource | undefined {
-  switch (type) {
-    case 'file':
-      return present('file', attribute(source, 'file'));
-    case 'dir':
-      return present('file', attribute(source, 'dir'));
-    case 'block':
-      return present('block', attribute(source, 'dev'));
-    case 'network':
-      return { kind: 'network', protocol: attribute(source, 'protocol'), name: attribute(source, 'name') };
-    case 'volume':
-      return { kind: 'volume', pool: attribute(source, 'pool'), volume: attribute(source, 'volume') };
-    default:
-      return { kind: 'unknown', text: `a disk of type ${type}` };
-  }
-}
-
-const present = (kind: 'file' | 'block', path: string): VmSource | undefined =>
-  path === '' ? undefined : { kind, path };
 
 function nicOf(nic: XmlElement): VmNic {
   const source = child(nic, 'source');

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { attribute, child, parseXml, text } from '../../../../util/xml.ts';
-import type { VmSource, VmSpec } from '../../../ports/hypervisor.ts';
+import { unknownSpec, type VmSource, type VmSpec } from '../../../ports/hypervisor.ts';
 import type { Virsh } from '../virsh.ts';
 
 /**
@@ -47,6 +47,20 @@ export async function resolveVolumes(virsh: Virsh, spec: VmSpec): Promise<VmSpec
     ),
   );
   return { ...spec, disks };
+}
+
+/** Like `findVolumes`, for one source. */
+export async function findVolume(virsh: Virsh, source: VmSource): Promise<VmSource> {
+  const disks = [{ target: '', device: 'disk', optional: false, source } as const];
+  return (await findVolumes(virsh, { ...unknownSpec, disks })).disks[0]?.source ?? source;
+}
+
+/** Undefined unless the pool exists and its volumes are files. */
+export async function folderOfPool(virsh: Virsh, pool: string): Promise<string | undefined> {
+  const xml = await virsh.run(['pool-dumpxml', '--pool', pool], answerMs).catch(() => undefined);
+  const described = xml === undefined ? undefined : parseXml(xml, 'pool');
+  if ([...blockPools, ...networkPools].includes(attribute(described, 'type'))) return undefined;
+  return text(child(described, 'target', 'path')) || undefined;
 }
 
 async function resolve(virsh: Virsh, pool: string, volume: string): Promise<VmSource> {

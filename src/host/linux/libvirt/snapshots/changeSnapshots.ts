@@ -44,7 +44,13 @@ export async function changeSnapshots(tools: Tools, uuid: string, change: Snapsh
   if (change.what !== 'take') await virsh.run(['snapshot-info', id, `--snapshotname=${change.name}`]);
   if (!isActive || change.what === 'revert') await dropCheckpoints(tools, id, isActive);
   const argv = virsh.argv(argumentsFor(id, change));
-  const result = await runner.run(argv, { timeoutMs: changeMs });
+  let result = await runner.run(argv, { timeoutMs: changeMs });
+  if (change.what === 'revert' && result.stderr.includes('dirty bitmaps')) {
+    // The bitmap of the last backup, which libvirt does not list. What the VM has done since is given up anyway.
+    if ((await virsh.list([])).has(id)) await virsh.run(['destroy', id], checkpointMs);
+    await removeBitmaps(runner, virsh, id);
+    result = await runner.run(argv, { timeoutMs: changeMs });
+  }
   if (result.code === 0) return;
   virsh.mustBeReachable(result);
   throw domainFailure(argv, result);

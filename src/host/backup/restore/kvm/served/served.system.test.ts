@@ -12,12 +12,13 @@ import type { Source } from '../../../targets/repository/images/readChecked.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
 import { placeOfPoint } from '../../../targets/repository/points/points.ts';
 import { deletePoint } from '../../../targets/repository/prune.ts';
+import { restoreAsNew } from '../../../testing/restores.ts';
 import { images, mib, runner, SampleRepository, signal, uuid } from '../../../testing/sampleRepository.ts';
 import { ServingProgram } from '../../../testing/servingProgram.ts';
 import { listenForVms } from '../../../testing/servingSocket.ts';
 import type { Platform } from '../../../worker/platform.ts';
 import { finishRestore } from '../finishRestore.ts';
-import { type RestoreOptions, restoreAsNew } from '../restore.ts';
+import type { RestoreOptions } from '../restore.ts';
 import { nameOfDisk, readDiskName } from './diskName.ts';
 
 const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"/><target dev="vda"/><source file="/old/web.qcow2"/></disk></devices></domain>`;

@@ -2,10 +2,10 @@ import { MinimeError } from '../../../../../contract/errors.ts';
 import { rm, stat } from '../../../../util/files.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { Images } from '../../../images/images.ts';
+import { mustBeWhole } from '../images/hashList.ts';
 import { copyChecked, type Reading } from '../images/readChecked.ts';
 import { depthOf, reasonOf } from '../points/points.ts';
 import type { NoBase, StoredDisk } from '../repository.ts';
-import { hashOfFile } from './hashOfFile.ts';
 
 /** What the last point has of a disk, from which the next one starts. */
 export interface Base {
@@ -36,9 +36,11 @@ export async function basesOf(
   place: NewPlace,
 ): Promise<Map<string, Base | NoBase>> {
   const bases = new Map<string, Base | NoBase>();
+  // For all disks together: otherwise each point would have one that builds on the point before, and none could be deleted.
+  const beginsChain = last.some(({ image }) => depthOf(image) >= place.longestChain);
   for (const disk of last) {
     try {
-      bases.set(disk.target, await baseOf(disk, from, place));
+      bases.set(disk.target, await baseOf(disk, from, place, beginsChain));
     } catch (error) {
       const expected = error instanceof MinimeError || (error as NodeJS.ErrnoException).code !== undefined;
       if (!expected || from.signal.aborted) {
@@ -56,18 +58,19 @@ export async function basesOf(
 async function baseOf(
   disk: StoredDisk,
   from: Reading,
-  { images, folder, clones, longestChain }: NewPlace,
+  { images, folder, clones }: NewPlace,
+  beginsChain: boolean,
 ): Promise<Base | NoBase> {
-  const { target: name, size, image, hashes } = disk;
+  const { target: name, size, image } = disk;
   for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing) {
     if (!(await stat(each.path)).isFile()) return { why: `${each.path} is no file` };
   }
-  if (depthOf(image) < longestChain) {
+  if (!beginsChain) {
     const making = images.make({ folder, name, size, clones }, image);
     // Whoever needs the image gets the error.
     const made = making.catch(() => undefined);
     try {
-      await mustBeWhole(hashes);
+      await mustBeWhole(disk);
       return { disk, making };
     } catch (error) {
       const { path } = (await made) ?? {};
@@ -75,7 +78,7 @@ async function baseOf(
       throw error;
     }
   }
-  await mustBeWhole(hashes);
+  await mustBeWhole(disk);
   const copy = await images.make({ folder, name, size, clones }, undefined);
   try {
     await copyChecked(from, disk, { images, to: copy });
@@ -84,9 +87,4 @@ async function baseOf(
     throw error;
   }
   return { disk, copy };
-}
-
-async function mustBeWhole({ path, sha256 }: StoredDisk['hashes']): Promise<void> {
-  if ((await hashOfFile(path)) !== sha256)
-    throw new MinimeError({ kind: 'storage', message: `${path} is damaged` });
 }

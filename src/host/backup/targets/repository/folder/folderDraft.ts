@@ -1,17 +1,15 @@
-import { open } from 'node:fs/promises';
+import { lstat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { diskSteps, removeUnfinished } from '../../../../util/atomicFile.ts';
 import { rename, rm, stat } from '../../../../util/files.ts';
-import { withoutLinks } from '../../../../util/unfollowing.ts';
-import { blockCount, hashBytes } from '../../../images/blocks.ts';
+import { blockCount } from '../../../images/blocks.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { Images } from '../../../images/images.ts';
-import { copyResized } from '../../../images/makeImage.ts';
 import { DiskWriter } from '../images/diskWriter.ts';
+import { HashFile } from '../images/hashList.ts';
 import type { DiskReader, Draft, DraftDisk, DraftOptions, NoBase, StoredDisk } from '../repository.ts';
 import { type Base, basesOf } from './bases.ts';
-import { hashOfFile } from './hashOfFile.ts';
 import { newFolder, removeFolder, removeLeftovers } from './leftovers.ts';
 import { makeFolders } from './makeFolders.ts';
 
@@ -35,6 +33,8 @@ export class FolderDraft implements Draft {
    * backup: cloning a disk that consists of many pieces takes a while.
    */
   readonly #early = new Map<string, Promise<ImageFile>>();
+  /** By target: the files of disks that the point does not get unless they are finished. */
+  readonly #unfinished = new Map<string, string[]>();
   /** The folders in it. */
   readonly #folders = new Set<string>();
   /** Images of the last point on which those of this one build. */
@@ -49,8 +49,10 @@ export class FolderDraft implements Draft {
     this.#folder = folder;
     this.#clones = clones;
     this.#bases = bases;
-    for (const [target, base] of bases)
+    for (const [target, base] of bases) {
       if ('making' in base && base.making !== undefined) this.#early.set(target, base.making);
+      if ('copy' in base && base.copy !== undefined) this.#unfinished.set(target, [base.copy.path]);
+    }
   }
 
   static async begin(
@@ -84,39 +86,47 @@ export class FolderDraft implements Draft {
   async disk(target: string, size: number): Promise<DraftDisk> {
     const images = this.#images;
     const found = this.#bases.get(target);
-    const base = found === undefined || 'why' in found ? undefined : found;
-    const hashes = join(this.#folder, `${target}.hashes`);
-    // The added bytes are zero, which is the hash of a block of zeros.
-    const hashesSize = blockCount(size) * hashBytes;
-    if (base === undefined) await createSparse(hashes, hashesSize);
-    else await copyResized(base.disk.hashes.path, hashes, hashesSize);
-    const place = { folder: this.#folder, name: target, size, clones: this.#clones };
+    const known = found === undefined || 'why' in found ? undefined : found;
     const early = this.#early.get(target);
     this.#early.delete(target);
-    const isResized = base !== undefined && base.disk.size !== size;
-    // Made anew: to resize an image, qemu-img would open whatever its header and those below it name.
-    if (isResized && early !== undefined) await rm((await early).path, { force: true });
-    const made = isResized ? undefined : early;
-    const file = base?.copy ?? (await (made ?? images.make(place, base?.disk.image)));
-    if (isResized && base.copy !== undefined) await images.resize(file, size);
-    if (file.backing !== undefined) this.#below.add(file.backing.path);
-    const image = await images.open(file, 'r+');
-    const sink = await DiskWriter.open(image, hashes, base === undefined);
+    // An image of another size is made anew: to resize one, qemu-img would open whatever its header names.
+    const made = known?.copy ?? (await early);
+    const fits = known?.disk.size === size;
+    if (made !== undefined && !fits) await rm(made.path, { force: true });
+    const base = fits || known?.copy === undefined ? known?.disk : undefined;
+    const place = { folder: this.#folder, name: target, size, clones: this.#clones };
+    const hashesPath = join(this.#folder, `${target}.hashes`);
+    const file = (fits ? made : undefined) ?? (await images.make(place, base?.image));
+    this.#unfinished.set(target, [file.path, hashesPath]);
+    const hashes = await HashFile.create(hashesPath, blockCount(size), base, this.#clones);
+    const image = await images.open(file, 'r+').catch(async (error: unknown) => {
+      await hashes.close();
+      throw error;
+    });
+    const sink = new DiskWriter(image, hashes, base === undefined);
     this.#open.push(sink);
     return {
       sink,
       finish: async () => {
-        await sink.flush();
+        const sums = await sink.finish();
         await sink.close();
-        const { format, backing } = file;
-        const parent = backing === undefined ? null : (base?.disk.point ?? null);
+        this.#unfinished.delete(target);
+        const { path, format, backing } = file;
+        if (backing !== undefined) this.#below.add(backing.path);
+        const isClone = format === 'raw' && base !== undefined && known?.copy === undefined;
+        const allocated = isClone ? sink.stored : 512 * (await unlessOvertaken(lstat(path))).blocks;
         return {
           target,
           size,
-          image: { file: `${target}.${format}`, format, parent },
-          hashes: { file: `${target}.hashes`, sha256: await unlessOvertaken(hashOfFile(hashes)) },
+          image: {
+            file: `${target}.${format}`,
+            format,
+            parent: backing === undefined ? null : (base?.point ?? null),
+          },
+          hashes: { file: `${target}.hashes`, ...sums },
           stored: sink.stored,
           changed: sink.changed,
+          takes: Math.max(allocated, sink.stored) + hashes.written,
         };
       },
     };
@@ -136,6 +146,12 @@ export class FolderDraft implements Draft {
   }
 
   async add(path: string, bytes: Buffer): Promise<void> {
+    // Whoever could write an image or change a checked one could make QEMU read any file.
+    if (/^[^/]*\.(raw|qcow2|hashes)$/.test(path))
+      throw new MinimeError({
+        kind: 'not-permitted',
+        message: `${path} is no small file of a restore point.`,
+      });
     const full = join(this.#folder, path);
     for (let parent = dirname(full); parent !== this.#folder; parent = dirname(parent))
       this.#folders.add(parent);
@@ -148,7 +164,9 @@ export class FolderDraft implements Draft {
 
   async publish(name: string): Promise<void> {
     const home = dirname(this.#folder);
-    // The VM does not have these disks any more.
+    // The VM does not have these disks any more, or they could not be read.
+    for (const disk of this.#open) await disk.close().catch(() => undefined);
+    for (const path of [...this.#unfinished.values()].flat()) await rm(path, { force: true });
     for (const making of this.#early.values()) await rm((await making).path, { force: true });
     const folders = [...this.#folders, this.#folder];
     await unlessOvertaken(Promise.all(folders.map((folder) => diskSteps.flushFolder(folder))));
@@ -163,15 +181,6 @@ export class FolderDraft implements Draft {
     await Promise.allSettled(this.#early.values());
     // A host may have lost its connection while it published the point, which must be whole or not there.
     await removeFolder(this.#folder);
-  }
-}
-
-async function createSparse(path: string, size: number): Promise<void> {
-  const file = await open(path, withoutLinks('wx'), 0o600);
-  try {
-    await file.truncate(size);
-  } finally {
-    await file.close();
   }
 }
 

@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { type Limit, limits } from '../../../../../contract/limits.ts';
@@ -7,17 +7,18 @@ import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
 import { diskSteps, temporaryFor, writeAtomically } from '../../../../util/atomicFile.ts';
 import { readdir, rm } from '../../../../util/files.ts';
 import { namesIn } from '../../../../util/filesIfThere.ts';
+import { ownPath } from '../../../../util/ownPath.ts';
 import { readBounded, readWithin } from '../../../../util/readBounded.ts';
 import { openRegular } from '../../../../util/unfollowing.ts';
 import type { Images } from '../../../images/images.ts';
 import { changesBetween } from '../images/changes.ts';
 import { readHashes } from '../images/hashList.ts';
-import { readChecked } from '../images/readChecked.ts';
+import { verifyDisk } from '../images/readChecked.ts';
 import type { PointPlace } from '../points/manifest.ts';
 import type { DiskReader, Repository, StoredDisk } from '../repository.ts';
 import { FolderDraft } from './folderDraft.ts';
 import { removeFolder } from './leftovers.ts';
-import { readMarker } from './place.ts';
+import { identify, readMarker, tryFolder } from './place.ts';
 import { patience, readOrLost } from './readOrLost.ts';
 import { endTurn, takeTurn } from './turns.ts';
 import { endUse, noteUse, usesIn } from './uses.ts';
@@ -26,11 +27,12 @@ import { endUse, noteUse, usesIn } from './uses.ts';
  * Opens the repository in a local folder. Rejects with `not-found` if there is none, for example because its
  * file system is not mounted.
  */
-export async function openFolder(images: Images, folder: string): Promise<Repository> {
-  const { id } = await readMarker(folder);
+export async function openFolder(images: Images, named: string): Promise<Repository> {
+  const folder = ownPath(named);
+  const { id } = await identify(folder);
   const pathOf = ({ uuid, name }: PointPlace, file = ''): string => join(folder, uuid, name, file);
   const mustAnswer = async (): Promise<void> => {
-    await readMarker(folder);
+    if ((await identify(folder)).id !== id) await readMarker(folder);
     // The marker may be in the cache of this host.
     await statfs(folder);
   };
@@ -46,12 +48,12 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
   return {
     id,
     folder,
-    name: folder,
+    name: resolve(named),
     isHere: true,
     room: async () => {
-      await readMarker(folder);
+      await identify(folder);
       const { blocks, bavail, bsize } = await statfs(folder);
-      return { size: blocks * bsize, free: bavail * bsize, clones: await images.clones(folder) };
+      return { size: blocks * bsize, free: bavail * bsize, ...(await tryFolder(images, folder)) };
     },
     tryWriting: async (bytes) => {
       const path = temporaryFor(join(folder, 'write-test'));
@@ -83,7 +85,7 @@ export async function openFolder(images: Images, folder: string): Promise<Reposi
     endTurn: (vm, writer) => endTurn(folder, vm, writer),
     openDisk,
     verify: (disk, { signal, onRead }) =>
-      readChecked({ repository: { openDisk }, signal }, disk, async (_offset, data) => onRead(data.length)),
+      verifyDisk({ repository: { openDisk }, signal }, images, disk, onRead),
     changes: changesBetween,
     begin: async (uuid, options) => {
       await readMarker(folder);

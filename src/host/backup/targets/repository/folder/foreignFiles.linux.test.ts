@@ -7,9 +7,10 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { limits } from '../../../../../contract/limits.ts';
 import { readBoundedFrom } from '../../../../util/readBounded.ts';
 import type { Images } from '../../../images/images.ts';
+import { mustBeWhole } from '../images/hashList.ts';
 import { pointsOf } from '../points/points.ts';
+import type { StoredDisk } from '../repository.ts';
 import { openFolder } from './folderRepository.ts';
-import { hashOfFile } from './hashOfFile.ts';
 
 const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
 const name = '2026-12-10T02-00-00Z';
@@ -69,7 +70,8 @@ it('refuses a sparse manifest by its beginning, and reads a long one whole', asy
 });
 
 it('computes no hash of a device', async () => {
-  await expect(hashOfFile('/dev/null')).rejects.toThrow('not a regular file');
+  const hashes = { path: '/dev/null', sha256: '' };
+  await expect(mustBeWhole({ size: 1, hashes } as StoredDisk)).rejects.toThrow('not a regular file');
 });
 
 it('reads no more of a file than it has measured', async () => {

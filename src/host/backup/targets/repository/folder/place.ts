@@ -3,15 +3,19 @@ import { stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { Place } from '../../../../../contract/backups/backupWork.ts';
-import { MinimeError } from '../../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
+import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
+import { firstOf } from '../../../../../util/words.ts';
 import { writeAtomically } from '../../../../util/atomicFile.ts';
 import { readdir } from '../../../../util/files.ts';
 import { parseJson } from '../../../../util/json.ts';
+import { ownPath } from '../../../../util/ownPath.ts';
 import { readWithin } from '../../../../util/readBounded.ts';
 import type { Images } from '../../../images/images.ts';
-import { explainError, withExplainedErrors } from '../trouble.ts';
+import type { Room } from '../repository.ts';
+import { explainError, isUnwritable, withExplainedErrors } from '../trouble.ts';
 import { makeFolders } from './makeFolders.ts';
 import { readme } from './readme.ts';
 
@@ -28,7 +32,8 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
     text = (await readWithin(join(folder, markerName), limits.repositoryMark)).toString();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw explainError(error, folder);
-    throw new MinimeError({
+    if (await holdsPoints(folder)) throw badMarker(folder, 'is missing');
+    throw new NoMarker({
       kind: 'not-found',
       message: `There is no backup repository in ${folder}.`,
       remedy: `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
@@ -37,24 +42,60 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
   const marker = readStored(parseJson(text), markerSchema);
   if (marker.state === 'good') return { id: marker.value.id };
   if (marker.state === 'newer') throw new NewerError(`The repository in ${folder}`, marker.cause, 'storage');
-  throw new MinimeError({
+  throw badMarker(folder, 'cannot be understood');
+}
+
+class NoMarker extends MinimeError {}
+
+const badMarker = (folder: string, what: string): MinimeError =>
+  new NoMarker({
     kind: 'storage',
-    message: `The repository in ${folder} is damaged: ${markerName} cannot be understood.`,
+    message: `The repository in ${folder} is damaged: ${markerName} ${what}.`,
+    remedy: `Its restore points can be read. To make new ones, repair it: vmcl backup init ${folder}`,
   });
+
+/** For a repository that has lost its marker. It can be read, and `makeRepository` gives it a new one. */
+const unmarkedId = '00000000';
+
+const holdsPoints = async (folder: string): Promise<boolean> =>
+  (await readdir(folder).catch(() => [])).some((name) => vmUuidSchema.safeParse(name).success);
+
+/** Like `readMarker`, for reading: on the worst day, the folders of the VMs may be all that is left. */
+export async function identify(folder: string): Promise<{ id: string }> {
+  try {
+    return await readMarker(folder);
+  } catch (error) {
+    if (!(error instanceof NoMarker) || !(await holdsPoints(folder))) throw error;
+    return { id: unmarkedId };
+  }
+}
+
+/** Finds out by writing whether files there can share blocks. */
+export async function tryFolder(
+  images: Images,
+  folder: string,
+): Promise<Pick<Room, 'clones' | 'unwritable'>> {
+  try {
+    return { clones: await images.clones(folder) };
+  } catch (error) {
+    if (!isUnwritable(error)) throw error;
+    return { clones: false, unwritable: toErrorInfo(explainError(error, folder)) };
+  }
 }
 
 /**
  * Checks whether a folder can hold backups. If it does not exist, its nearest parent is checked. Rejects with
  * `storage` if it cannot be used.
  */
-export async function placeOf(images: Images, folder: string): Promise<Place> {
+export async function placeOf(images: Images, named: string): Promise<Place> {
+  const folder = ownPath(named);
   return await withExplainedErrors(folder, async () => {
     const names = await namesAt(folder);
     const there = names === undefined ? await nearestParent(folder) : folder;
     const [{ dev }, { dev: systemDisk }] = await Promise.all([stat(there), stat('/')]);
     const { bavail, blocks, bsize } = await statfs(there);
     const onSystemDisk = dev === systemDisk;
-    const hasMarker = names?.includes(markerName) === true;
+    const hasMarker = names?.includes(markerName) === true || (await holdsPoints(folder));
     return {
       holds: hasMarker
         ? 'repository'
@@ -63,11 +104,11 @@ export async function placeOf(images: Images, folder: string): Promise<Place> {
           : names.some(isForeign)
             ? 'other'
             : 'nothing',
-      ...(hasMarker ? { id: (await readMarker(folder)).id } : {}),
+      ...(hasMarker ? { id: (await identify(folder)).id } : {}),
       size: blocks * bsize,
       free: bavail * bsize,
       // No test files are written to the system disk.
-      clones: names === undefined && onSystemDisk ? false : await images.clones(there),
+      ...(names === undefined && onSystemDisk ? { clones: false } : await tryFolder(images, there)),
       onSystemDisk,
     };
   });
@@ -78,11 +119,13 @@ export async function placeOf(images: Images, folder: string): Promise<Place> {
  * if the folder holds something else, or is on the system disk without `onSystemDisk`: that is also the case
  * while its file system is not mounted.
  */
-export async function makeRepository(images: Images, folder: string, onSystemDisk: boolean): Promise<Place> {
+export async function makeRepository(images: Images, named: string, onSystemDisk: boolean): Promise<Place> {
+  const folder = ownPath(named);
   const place = await placeOf(images, folder);
-  if (place.holds === 'repository') return place;
-  if (place.holds === 'other') throw foreign(folder);
-  if (place.onSystemDisk && !onSystemDisk) throw notMounted(folder);
+  if (place.holds === 'repository' && (place.id !== unmarkedId || place.unwritable !== undefined))
+    return place;
+  if (place.holds === 'other') throw foreign(folder, (await readdir(folder)).filter(isForeign));
+  if (place.onSystemDisk && !onSystemDisk && place.holds !== 'repository') throw notMounted(folder);
   await withExplainedErrors(folder, async () => {
     await makeFolders(await nearestParent(folder), folder);
     const write = (name: string, text: string): Promise<void> => writeAtomically(join(folder, name), text);
@@ -108,13 +151,19 @@ async function nearestParent(folder: string): Promise<string> {
   }
 }
 
-const isForeign = (name: string): boolean =>
-  name !== 'lost+found' && name !== 'README.txt' && !name.startsWith('.');
+/**
+ * What file systems and file servers put into a new share: ext4, quotas, NetApp (`~snapshot`), Synology (`@eaDir`,
+ * `#recycle`), QNAP (`@Recycle`), Windows, Netatalk.
+ */
+const ofStorage =
+  /^([.@#~$]|(lost\+found|README\.txt|a?quota\.\w+|System Volume Information|RECYCLER|Thumbs\.db|desktop\.ini|Network Trash Folder|Temporary Items)$)/i;
+const isForeign = (name: string): boolean => !ofStorage.test(name);
 
-const foreign = (folder: string): MinimeError =>
+const foreign = (folder: string, names: readonly string[]): MinimeError =>
   new MinimeError({
     kind: 'conflict',
     message: `${folder} holds something else, so no repository is made there.`,
+    cause: `It has ${firstOf(names, 3)}.`,
     remedy: 'Choose an empty folder, or a new one.',
   });
 

@@ -52,6 +52,7 @@ it('a restore point is not noted as damaged while its storage does not answer', 
       },
     };
     const site = await SampleRepository.create(folder, (there) => openFolder(soft, there));
+    site.disk.write(0, Buffer.alloc(4096, 1));
     await site.backUp();
     const points = await site.points();
     isDown = true;

@@ -4,12 +4,13 @@ import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
 import { writeAtomically } from '../../../../util/atomicFile.ts';
-import { mkdir, rm } from '../../../../util/files.ts';
+import { rm } from '../../../../util/files.ts';
 import { isMissing, namesIn } from '../../../../util/filesIfThere.ts';
 import { parseJson } from '../../../../util/json.ts';
 import { readWithin } from '../../../../util/readBounded.ts';
 import type { PointPlace } from '../points/manifest.ts';
 import type { PointUse } from '../repository.ts';
+import { makeFolders } from './makeFolders.ts';
 
 /**
  * Holds one file for each VM that runs from a restore point. The file name consists of the VM's UUID, the
@@ -42,16 +43,21 @@ export async function noteUse(repository: string, at: PointPlace, user: PointUse
   const text = `${user.name}\n${user.cluster === undefined ? '' : JSON.stringify(user.cluster)}`;
   const before = await readMark(mark);
   if (before === text) return false;
-  if (before === undefined) await mkdir(dirname(mark), { recursive: true, mode: 0o700 });
-  await writeAtomically(mark, text).catch((error: unknown) => {
+  try {
+    await makeFolders(repository, dirname(mark));
+    await writeAtomically(mark, text);
+    return before === undefined;
+  } catch (error) {
     // The point is protected all the same, and a repository that is full must not keep the VM from its own disks.
-    if (before === undefined) throw error;
-  });
-  return before === undefined;
+    if (before !== undefined || (error as NodeJS.ErrnoException).code === 'EROFS') return false;
+    throw error;
+  }
 }
 
 export const endUse = (repository: string, at: PointPlace, user: string): Promise<void> =>
-  rm(markOf(repository, at, user), { force: true });
+  rm(markOf(repository, at, user), { force: true }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EROFS') throw error;
+  });
 
 export async function usesIn(repository: string): Promise<PointUse[]> {
   const folder = join(repository, folderName);

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { blockBytes, hashBytes } from '../../../images/blocks.ts';
 import type { Image } from '../../../images/image.ts';
 import { DiskWriter } from './diskWriter.ts';
+import { HashFile } from './hashList.ts';
 
 const pageBytes = 4096;
 
@@ -15,15 +16,13 @@ it('hashes that do not fit on the disk are an error', async () => {
   try {
     const list = join(folder, 'vda.hashes');
     const blocks = (2 * pageBytes) / hashBytes;
-    await writeFile(list, '');
-    await truncate(list, 2 * pageBytes);
     // Room for one page, and the hashes of two blocks that are in two.
     await writeFile(join(folder, 'other'), Buffer.alloc(3 * pageBytes));
     const done = async () => undefined;
     const image = { size: blocks * blockBytes, write: done, flush: done, close: done } as unknown as Image;
-    const writer = await DiskWriter.open(image, list, true);
+    const writer = new DiskWriter(image, await HashFile.create(list, blocks, undefined, false), true);
     await writer.write(blocks / 2 - 1, Buffer.alloc(2 * hashBytes, 1), Buffer.alloc(2 * blockBytes, 1));
-    await expect(writer.flush()).rejects.toMatchObject({ code: 'ENOSPC' });
+    await expect(writer.finish()).rejects.toMatchObject({ code: 'ENOSPC' });
     await writer.close();
   } finally {
     execFileSync('umount', ['--lazy', folder]);

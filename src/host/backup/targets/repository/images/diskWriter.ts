@@ -1,4 +1,3 @@
-import { openRegular } from '../../../../util/unfollowing.ts';
 import { blockBytes, blockCount, differentBytes, hashBytes, isZero } from '../../../images/blocks.ts';
 import type { Image } from '../../../images/image.ts';
 import { changedParts } from '../points/manifest.ts';
@@ -20,17 +19,12 @@ export class DiskWriter implements BlockSink {
   /** Number of blocks written, in each of up to `changedParts` equal parts of the disk. */
   readonly changed: number[];
 
-  private constructor(image: Image, hashes: HashFile, isNew: boolean) {
+  /** `isNew`: the image still holds only zeros. */
+  constructor(image: Image, hashes: HashFile, isNew: boolean) {
     this.#image = image;
     this.#hashes = hashes;
     this.#isNew = isNew;
     this.changed = Array.from({ length: Math.min(changedParts, blockCount(image.size)) }, () => 0);
-  }
-
-  /** `isNew`: the image still holds only zeros. */
-  static async open(image: Image, hashesPath: string, isNew: boolean): Promise<DiskWriter> {
-    const hashes = await openRegular(hashesPath, 'r+');
-    return new DiskWriter(image, new HashFile(hashes, blockCount(image.size)), isNew);
   }
 
   hashes(firstBlock: number, count: number): Promise<Buffer> {
@@ -70,9 +64,9 @@ export class DiskWriter implements BlockSink {
     }
   }
 
-  /** Resolves when everything is on stable storage. */
-  async flush(): Promise<void> {
-    await Promise.all([this.#image.flush(), this.#hashes.flush()]);
+  /** Resolves with the checksums of the hash list, when everything is on stable storage. */
+  async finish(): ReturnType<HashFile['finish']> {
+    return (await Promise.all([this.#image.flush(), this.#hashes.finish()]))[1];
   }
 
   async close(): Promise<void> {

@@ -1,11 +1,12 @@
-import { mkdtemp, open, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { blockBytes, hashBytes } from '../../../images/blocks.ts';
 import { sha256 } from '../points/manifest.ts';
-import { HashFile, HashList, pageBlocks } from './hashList.ts';
+import type { StoredDisk } from '../repository.ts';
+import { HashFile, HashList, mustBeWhole, pageBlocks } from './hashList.ts';
 
 it('a list of hashes holds what was written last, however the calls overlap and wherever they are', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'minime-hashes-'));
@@ -20,11 +21,10 @@ it('a list of hashes holds what was written last, however the calls overlap and 
   try {
     await fc.assert(
       fc.asyncProperty(fc.array(call, { maxLength: 30 }), async (calls) => {
-        await writeFile(path, '');
-        await truncate(path, blocks * hashBytes);
+        await rm(path, { force: true });
         const expected = Buffer.alloc(blocks * hashBytes);
         const isRight: boolean[] = [];
-        const file = new HashFile(await open(path, 'r+'), blocks);
+        const file = await HashFile.create(path, blocks, undefined, false);
         await Promise.all(
           calls.map(async ({ first, count: wanted, value, writes }) => {
             const count = Math.min(wanted, blocks - first);
@@ -36,8 +36,10 @@ it('a list of hashes holds what was written last, however the calls overlap and 
           }),
         );
         expect(isRight).not.toContain(false);
-        await file.flush();
+        const hashes = { path, ...(await file.finish()) };
         await file.close();
+        expect(hashes.sha256).toBe(sha256(expected));
+        await mustBeWhole({ size: blocks * blockBytes, hashes } as StoredDisk);
         expect((await readFile(path)).equals(expected)).toBe(true);
       }),
       { numRuns: 30 },

@@ -11,6 +11,7 @@ it('a disk does not count as damaged if QEMU gives no answer', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'minime-silent-'));
   try {
     const site = await SampleRepository.create(folder);
+    site.disk.write(0, Buffer.alloc(4096, 1));
     const point = await site.backUp();
     const [disk] = point.manifest.disks;
     if (disk === undefined) throw new Error('there is no disk');

@@ -1,6 +1,8 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
+import { retentionSchema } from '../../../../../contract/backups/backup.ts';
 import { vmNeedsSchema } from '../../../../../contract/backups/backupWork.ts';
+import { leftOutSchema } from '../../../../../contract/backups/leftOut.ts';
 import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
@@ -22,6 +24,13 @@ const isCounts = (value: unknown): boolean =>
   value.length <= changedParts &&
   value.every((count) => Number.isSafeInteger(count) && count >= 0);
 
+export const usedPagesSchema = z.object({
+  /** In base64, one bit for each GiB of the disk, the lowest bit first: set if it is not all zeros. */
+  pages: z.base64().max(200_000),
+  /** SHA-256 of the hashes of these, one after the other. */
+  sha256: sha256Schema,
+});
+
 export const diskSchema = z.object({
   /** Name of the disk in the VM: vda, sdb, … */
   target: targetSchema,
@@ -37,7 +46,12 @@ export const diskSchema = z.object({
     parent: pointNameSchema.nullable(),
   }),
   /** File with the SHA-256 of each 64 KiB, one after the other. A block of zeros has 32 zero bytes. */
-  hashes: z.object({ file: insideSchema, sha256: sha256Schema }),
+  hashes: z.object({
+    file: insideSchema,
+    sha256: sha256Schema,
+    /** Spares the next backup the empty parts of this file. Absent in points of 0.2.0 and before. */
+    used: usedPagesSchema.optional(),
+  }),
   /**
    * `changes`: only what libvirt's dirty bitmap named was read. `all`: the whole disk was read, for the
    * reason in `why`.
@@ -54,7 +68,27 @@ export const diskSchema = z.object({
   origin: z.number().int().positive().optional(),
   /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. */
   trackedImage: z.string().optional(),
+  /** When a backup last read the whole disk, in Unix milliseconds. */
+  wholeAt: z.number().optional(),
+  /** Bytes that its image and its hashes take in the repository, beyond what they share with earlier points. */
+  takes: z.number().int().nonnegative().optional(),
+  /** True if the hypervisor encrypts the disk. The image is not encrypted. */
+  encrypted: z.boolean().optional(),
+  /** Size of a sector as the guest sees it, if it is not 512. */
+  sectorBytes: z.number().int().positive().optional(),
 });
+
+/** What the repository reports of a disk that it has written. */
+export const writtenDiskSchema = diskSchema.pick({
+  target: true,
+  size: true,
+  image: true,
+  hashes: true,
+  stored: true,
+  changed: true,
+  takes: true,
+});
+export type WrittenDisk = z.infer<typeof writtenDiskSchema>;
 
 export const manifestSchema = z.object({
   /** Version of this format. */
@@ -81,6 +115,18 @@ export const manifestSchema = z.object({
   definition: vmNeedsSchema.extend({ kind: z.string() }).optional(),
   /** One entry for each disk that was backed up. */
   disks: z.array(diskSchema),
+  /** Disks and media of the VM that are not in this point. Absent in points of 0.2.0 and before, which do not tell. */
+  leftOut: z.array(leftOutSchema).optional(),
+  /** Why the guest agent did not freeze the file systems, although there is one. */
+  whyCrash: z.string().optional(),
+  /** What an admin must know of this backup, in sentences. */
+  warnings: z.array(z.string()).optional(),
+  /** The cluster that made the point, or the machine ID of a host without one, and what its job keeps, if a job made it. */
+  madeBy: z.object({ cluster: z.string(), retention: retentionSchema.optional() }).optional(),
+  /** Names of all points on whose images this one builds. */
+  needs: z.array(pointNameSchema).optional(),
+  /** Bytes that all its files take in the repository, beyond what they share with earlier points. */
+  takes: z.number().int().nonnegative().optional(),
   /** Definition, NVRAM and TPM state. */
   files: z.array(z.object({ path: insideSchema, sha256: sha256Schema })),
 });
@@ -120,7 +166,7 @@ export function readManifest(
   if (keys !== undefined && !keys.some((key) => isSignature(signature.trim(), sign(bytes, key)))) {
     throw refuse(
       'its manifest was changed, or signed with the key of another cluster or host',
-      'If it comes from another cluster or host, and no one else can write to this repository, use --any-key.',
+      'If it comes from another cluster or host, and no one else can write to this repository, use --any-key, or sign its points with "vmcl backup trust".',
     );
   }
   const manifest = readStored(parseJson(bytes.toString()), manifestSchema);

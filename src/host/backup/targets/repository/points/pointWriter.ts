@@ -1,9 +1,11 @@
 import { join } from 'node:path';
+import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
+import { pieceBytes } from '../../../images/blocks.ts';
 import type { SigningKeys } from '../key.ts';
 import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
-import { type Point, pointsOf, storedDisk } from './points.ts';
+import { type Point, parentsOf, pointsOf, storedDisk } from './points.ts';
 
 export interface Place {
   repository: Repository;
@@ -24,6 +26,8 @@ const defaultChain = 30;
 /** Makes a restore point: decides which earlier points to trust, and signs the new one. */
 export class PointWriter {
   readonly last: Point | undefined;
+  /** Oldest first. */
+  readonly #points: readonly Point[];
   readonly #place: Place;
   readonly #draft: Draft;
   /** The highest number of all points, including those not trusted now: they may be trusted later. */
@@ -36,15 +40,16 @@ export class PointWriter {
     place: Place,
     draft: Draft,
     {
-      last,
+      good,
       number,
       why,
       lost,
-    }: { last: Point | undefined; number: number; why: string; lost: [string, NoBase][] },
+    }: { good: readonly Point[]; number: number; why: string; lost: [string, NoBase][] },
   ) {
     this.#place = place;
     this.#draft = draft;
-    this.last = last;
+    this.#points = good;
+    this.last = good.at(-1);
     this.#number = number;
     this.#why = why;
     this.#bases = new Map([...draft.bases, ...lost]);
@@ -84,12 +89,21 @@ export class PointWriter {
     const unknown = bad.filter((each) => each.number === 0).length;
     const number = Math.max(0, ...good.map(({ manifest }) => manifest.number), ...untrusted) + unknown;
     const draft = await repository.begin(uuid, { last: disks, longestChain, signal });
-    return new PointWriter(place, draft, { last, number, why, lost });
+    return new PointWriter(place, draft, { good, number, why, lost });
   }
 
   /** The size of the disk in the last point, on which the new one builds, or why it cannot build on it. */
   base(target: string): { size: number } | NoBase {
     return this.#bases.get(target) ?? { why: this.#why };
+  }
+
+  /** When a backup last read this disk whole, in Unix milliseconds. 0 if none of the points tells. */
+  lastReadWhole(target: string): number {
+    for (const { manifest } of [...this.#points].reverse()) {
+      const { wholeAt, read } = manifest.disks.find((disk) => disk.target === target) ?? {};
+      if (wholeAt !== undefined || read?.what === 'all') return wholeAt ?? timeOf(manifest.name);
+    }
+    return 0;
   }
 
   /** Starts the image of a disk with its content in the last point, or with zeros. */
@@ -108,7 +122,20 @@ export class PointWriter {
     const name = await this.#draft.freeName(at);
     const files = [...definition];
     const sums = files.map(({ path, bytes }) => ({ path, sha256: sha256(bytes) }));
-    const manifest: Manifest = { format: 1, name, number, ...rest, disks, files: sums };
+    const below = this.last === undefined ? [] : (this.last.manifest.needs ?? parentsOf(this.last.manifest));
+    const parents = parentsOf({ disks });
+    const needs = parents.length === 0 ? [] : [...new Set([...below, ...parents])];
+    const sizes = [
+      ...disks.map(({ takes, stored }) => takes ?? stored),
+      ...files.map(({ bytes }) => inPieces(bytes.length)),
+    ];
+    const content: Manifest = { format: 1, name, number, ...rest, disks, needs, files: sums };
+    // With the manifest itself and its signature.
+    const takes = sizes.reduce(
+      (sum, size) => sum + size,
+      inPieces(encodeManifest(content).length) + pieceBytes,
+    );
+    const manifest = { ...content, takes };
     const bytes = encodeManifest(manifest);
     files.push(
       { path: 'manifest.json', bytes },
@@ -131,6 +158,8 @@ export class PointWriter {
     return this.#draft.abandon();
   }
 }
+
+const inPieces = (bytes: number): number => Math.ceil(bytes / pieceBytes) * pieceBytes;
 
 const originOf = (disk: Pick<ManifestDisk, 'origin'> | undefined): number => disk?.origin ?? 1;
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import pMap from 'p-map';
-import { MinimeError } from '../../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { SigningKeys } from '../key.ts';
 import { type Note, type Repository, readNote, type StoredDisk } from '../repository.ts';
-import { isLost } from '../trouble.ts';
+import { isDamage, isLost } from '../trouble.ts';
 import { type Manifest, type ManifestDisk, type PointPlace, readManifest, sha256 } from './manifest.ts';
 import { readVerified, type Verified } from './verified.ts';
 
@@ -39,10 +39,13 @@ export interface BadPoint {
   uuid: string;
   name: string;
   problem: string;
+  remedy?: string | undefined;
   /** From its manifest, even though that is not trusted; 0 if it cannot be read. */
   number: number;
   /** Names of the points that it builds on, also from its manifest. Absent if that cannot be read. */
   parents?: readonly string[];
+  /** The name of its VM, also from its manifest. */
+  vmName?: string;
   /** Set if a newer release wrote it. */
   isNewer?: true;
 }
@@ -92,10 +95,15 @@ export async function pointsOf(
     } catch (error) {
       if (isLost(error)) throw error;
       const untrusted = await readPoint(repository, { uuid, name }, undefined).then(
-        ({ manifest }) => ({ number: manifest.number, parents: parentsOf(manifest) }),
+        ({ manifest }) => ({
+          number: manifest.number,
+          parents: parentsOf(manifest),
+          vmName: manifest.vm.name,
+        }),
         () => ({ number: 0, ...(error instanceof NewerError ? { isNewer: true as const } : {}) }),
       );
-      points.bad.push({ uuid, name, problem: reasonOf(error), ...untrusted });
+      const remedy = error instanceof MinimeError ? error.info.remedy : undefined;
+      points.bad.push({ uuid, name, problem: reasonOf(error), remedy, ...untrusted });
     }
   };
   await pMap(await repository.pointNames(uuid), read, { concurrency: limits.pointsAtOnce.value });
@@ -105,7 +113,7 @@ export async function pointsOf(
 }
 
 /** Names of the points that a point builds on directly. */
-export const parentsOf = ({ disks }: Manifest): string[] =>
+export const parentsOf = ({ disks }: Pick<Manifest, 'disks'>): string[] =>
   disks.flatMap(({ image }) => (image.parent === null ? [] : [image.parent]));
 
 /** Throws `storage` if a point that the disk builds on is missing or damaged. */
@@ -114,7 +122,7 @@ export const storedDisk = (points: readonly Point[], point: Point, disk: Manifes
   target: disk.target,
   size: disk.size,
   image: imageOf(points, point, disk),
-  hashes: { path: join(point.folder, disk.hashes.file), sha256: disk.hashes.sha256 },
+  hashes: { path: join(point.folder, disk.hashes.file), sha256: disk.hashes.sha256, used: disk.hashes.used },
 });
 
 /**
@@ -138,6 +146,23 @@ export function imageOf(points: readonly Point[], point: Point, disk: ManifestDi
   return { path, format, backing: imageOf(points, below, belowDisk) };
 }
 
+/** Counts a point as bad if one that it builds on is missing or damaged: it cannot be restored. */
+export function restorable({ good, bad }: Points): Points {
+  const points: Points = { good: [], bad: [...bad] };
+  for (const point of good) {
+    const { vm, name, number, disks } = point.manifest;
+    try {
+      for (const disk of disks) imageOf(good, point, disk);
+      points.good.push(point);
+    } catch (error) {
+      const { message: problem, remedy } = toErrorInfo(error);
+      points.bad.push({ uuid: vm.uuid, vmName: vm.name, name, number, problem, remedy });
+    }
+  }
+  points.bad.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return points;
+}
+
 export const depthOf = (image: ImageFile): number =>
   image.backing === undefined ? 1 : 1 + depthOf(image.backing);
 
@@ -145,7 +170,7 @@ export const depthOf = (image: ImageFile): number =>
 export async function readPointFile(point: Point, path: string, expected: string): Promise<Buffer> {
   const { name } = point.manifest;
   const bytes = await point.repository.read(placeOfPoint(point), path).catch((error: unknown) => {
-    throw isLost(error) ? error : damaged(name, path, reasonOf(error));
+    throw isDamage(error) ? damaged(name, path, reasonOf(error)) : error;
   });
   if (sha256(bytes) !== expected) throw damaged(name, path, 'it is not what was written there');
   return bytes;

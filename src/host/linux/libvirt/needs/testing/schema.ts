@@ -14,7 +14,7 @@ interface Part {
 }
 
 /** libvirt's RELAX NG schema of a domain. */
-class Schema {
+export class Schema {
   readonly #defines = new Map<string, XmlElement[]>();
 
   constructor(folder: string) {

@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
 import { attribute, child, children, parseXml, type XmlElement } from '../../../../../util/xml.ts';
@@ -21,13 +23,42 @@ export async function readSecrets(
 ): Promise<Secrets> {
   const names = new Set(secretsOf(xml).map(nameOf));
   if (names.size === 0) return new Map();
-  const lines = (await virsh.run(['secret-list'])).split('\n').map((line) => line.trim());
+  const lines = await virsh.run(['secret-list']);
   const found = [...names].map(async (name): Promise<[string, Secret]> => {
-    const line = lines.find((each) => each.startsWith(name) || each.endsWith(` ${name}`));
-    const [uuid = ''] = line?.split(/\s/) ?? [];
-    return [name, line === undefined ? 'missing' : await valueOf(virsh, uuid, folder)];
+    const uuid = uuidIn(lines, name);
+    return [name, uuid === undefined ? 'missing' : await valueOf(virsh, uuid, folder)];
   });
   return new Map(await Promise.all(found));
+}
+
+const uuidIn = (listed: string, name: string): string | undefined =>
+  listed
+    .split('\n')
+    .map((line) => line.trim())
+    .find((line) => line.startsWith(name) || line.endsWith(` ${name}`))
+    ?.split(/\s/)[0];
+
+/** The value of a `<secret>` in base64, also of a private one, which libvirt keeps in a file. Rejects with `not-found`. */
+export async function secretValue(virsh: Pick<Virsh, 'run'>, secret: XmlElement): Promise<string> {
+  const name = attribute(secret, 'uuid') || attribute(secret, 'usage');
+  const uuid = name === '' ? undefined : uuidIn(await virsh.run(['secret-list']), name);
+  const found = uuid === undefined ? 'missing' : await valueOf(virsh, uuid, libvirtPaths.secrets);
+  if (typeof found !== 'string') return found.value;
+  const kept =
+    found === 'private'
+      ? await readFile(join(libvirtPaths.secrets, `${uuid}.base64`), 'utf8').catch(() => '')
+      : '';
+  if (kept !== '') return kept.trim();
+  const why = {
+    missing: 'libvirt on this host has no such secret',
+    'without value': 'it has no value',
+    private: 'libvirt does not give it away',
+  };
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `The secret ${name} cannot be read: ${why[found]}.`,
+    remedy: 'Define it there with its value: virsh secret-define, then virsh secret-set-value.',
+  });
 }
 
 async function valueOf(virsh: Pick<Virsh, 'run'>, uuid: string, folder: string): Promise<Secret> {

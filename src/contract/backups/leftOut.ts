@@ -1,0 +1,24 @@
+import { z } from 'zod';
+
+/** A disk or medium of the VM that a restore point does not hold. */
+export const leftOutSchema = z.object({
+  /** Its name in the VM: vdb, sda, … */
+  target: z.string().max(100),
+  /**
+   * `excluded`: an admin chose that. `medium`: a CD or a floppy. `unsupported`: no backup can hold such a disk.
+   * `unreadable`: this backup could not read it.
+   */
+  kind: z.string().max(100),
+  /** The reason, to follow "because". */
+  why: z.string().max(2000),
+});
+export type LeftOut = z.infer<typeof leftOutSchema>;
+
+/** True if data of the VM is missing that the admin may expect in its backups. */
+export const isGap = ({ kind }: LeftOut): boolean => kind !== 'excluded' && kind !== 'medium';
+
+export const leftOutText = ({ target, why }: LeftOut): string =>
+  `${target} is left out, because ${why.replace(/\.$/, '')}.`;
+
+export const inClearText = (targets: readonly string[]): string =>
+  `${targets.join(', ')} ${targets.length === 1 ? 'is' : 'are'} encrypted in the VM, but the repository holds the data in clear.`;

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { diskOptions } from '../../../linux/libvirt/definitions/disk.ts';
+import { Schema } from '../../../linux/libvirt/needs/testing/schema.ts';
+import { isKnownDevice } from '../../restore/kvm/separateCopy.ts';
+import { sourceTypes } from './chooseDisks.ts';
+
+const schema = new Schema('/usr/share/libvirt/schemas');
+const devices = schema.named(schema.domain, 'element', 'devices');
+const disk = schema.named(devices, 'element', 'disk');
+
+it('every option of a disk in the schema of libvirt is known to change what the guest sees, or not to', () => {
+  const optionsOf = (nodes: typeof disk, prefix: string): string[] => [
+    ...schema.names(nodes, 'attribute').map((name) => `${prefix}@${name}`),
+    ...schema.names(nodes, 'element').map((name) => prefix + name),
+  ];
+  const all = [...optionsOf(disk, ''), ...optionsOf(schema.named(disk, 'element', 'source'), 'source/')];
+  expect(all).toEqual(expect.arrayContaining(['readonly', 'source/slices', 'source/@pool']));
+  expect(all.filter((option) => !Object.values(diskOptions).flat().includes(option))).toEqual([]);
+});
+
+it('every type and device of a disk is backed up, or left out for a reason', () => {
+  expect(Object.keys(sourceTypes)).toEqual(
+    expect.arrayContaining(['file', ...schema.valuesAt(disk, '@type')]),
+  );
+  expect(schema.valuesAt(disk, '@device').toSorted()).toEqual(['cdrom', 'disk', 'floppy', 'lun']);
+});
+
+it('for every device it is known whether a copy of the VM may have it', () => {
+  expect(schema.names(devices, 'element')).toContain('hostdev');
+  expect(schema.names(devices, 'element').filter((name) => !isKnownDevice(name))).toEqual([]);
+});
