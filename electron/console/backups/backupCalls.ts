@@ -1,7 +1,16 @@
 import type { SeenPlace } from '../../../src/contract/console-api/calls/backupCalls.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
-import { ask, askMember, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
+import {
+  ask,
+  askMember,
+  type MemberSession,
+  memberSession,
+  onlineMembers,
+  quorateMember,
+} from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
+import { whileLocked } from '../deploy/host-lock/hostLock.ts';
+import { installLibguestfs } from '../deploy/installPackages.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { restoreHost } from './restoreHost.ts';
@@ -57,6 +66,27 @@ export function createBackupCalls({ sessions, editor }: { sessions: Sessions; ed
       askMember(sessions, clusterId, node, 'backup.changes', part),
     'backups.screen': ({ clusterId, node, ...point }) =>
       askMember(sessions, clusterId, node, 'backup.screen', point),
+    'backups.previewRestore': ({ clusterId, node, ...restore }) =>
+      askMember(sessions, clusterId, node, 'backup.previewRestore', restore),
+    async 'backups.installFileTools'({ clusterId, node }) {
+      const session = memberSession(sessions, clusterId, node);
+      const hostId = session.view().entry.id;
+      // Never aborted: an installation that has begun must not be interrupted.
+      const request = {
+        hosts: sessions.connected(),
+        changes: [hostId],
+        signal: new AbortController().signal,
+        by: editor,
+      };
+      const reporter = { step: () => undefined, finding: () => undefined };
+      await whileLocked({ ...request, work: 'Install libguestfs' }, ({ hosts, signal }) =>
+        installLibguestfs(
+          { name: node, hostId, remote: hosts.get(hostId) ?? session.remote() },
+          { reporter, signal },
+        ),
+      );
+      return {};
+    },
     'backups.keep': ({ clusterId, node, ...point }) =>
       askMember(sessions, clusterId, node, 'backup.keep', point),
     'backups.delete': ({ clusterId, node, ...point }) =>

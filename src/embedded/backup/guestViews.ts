@@ -4,6 +4,7 @@ import { blockBytes, blockCount } from '../../host/backup/images/blocks.ts';
 import type { Images } from '../../host/backup/images/images.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import { mustNotDelayFailover } from '../../host/backup/sources/guards.ts';
+import { excludedDisk, noDisks } from '../../host/backup/sources/leftOut.ts';
 import { hypervisorVms } from '../../host/backup/sources/libvirt/definition.ts';
 import type { BackupSource, DiskView } from '../../host/backup/sources/source.ts';
 import type { Host } from '../../host/host.ts';
@@ -18,17 +19,19 @@ const lookMs = 2000;
  */
 export const embeddedSource = (host: Host, guests: Guests, at: Images['at']): BackupSource => ({
   ...hypervisorVms(host.hypervisor),
-  snapshot: async (vm, { last }) => {
+  snapshot: async (vm, { last, excluded }) => {
     const disk = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid)?.spec.disks[0];
     const guest = disk?.source?.kind === 'file' ? guests.on(disk.source.path) : undefined;
     if (disk === undefined || guest === undefined)
       throw new MinimeError({ kind: 'storage', message: `The disk of ${vm.name} is not there.` });
+    if (excluded.includes(disk.target)) throw noDisks([excludedDisk(disk.target)]);
     const checkpoint = `embedded-${randomBytes(4).toString('hex')}`;
     const changed = guest.changes?.since === last ? guest.changes.blocks : undefined;
     guest.changes = { since: checkpoint, blocks: new Set() };
     const content = await contentOf(at(guest.disk));
     return {
-      disks: [disk.target],
+      disks: [{ target: disk.target }],
+      leftOut: [],
       incremental: new Set(changed === undefined ? [] : [disk.target]),
       ...(changed === undefined && last !== null ? { doubt: 'the changes since then are not known' } : {}),
       checkpoint,

@@ -1,4 +1,3 @@
-import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../contract/errors.ts';
 import { blockBytes, isZero } from '../../host/backup/images/blocks.ts';
@@ -26,7 +25,6 @@ export const plainImages = (at: Images['at']): Images => ({
     if (format !== 'raw') throw onlyRaw(format);
     await (await RawImage.create(path, size)).close();
   },
-  resize: ({ path }, size) => truncate(path, size),
   open: ({ path }, mode) => RawImage.open(path, mode),
   vmFormat: 'raw',
   at,

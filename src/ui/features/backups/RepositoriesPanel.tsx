@@ -122,6 +122,7 @@ const partsOf = (place: string): string[] => place.split(/(?<=[^/]\/)/);
 
 function State({ repository: { through, unusableOn, error } }: { repository: Repository }) {
   if (through !== null) {
+    if (error !== undefined) return <Status tone="error">{words.unwritable}</Status>;
     return unusableOn.length === 0 ? (
       <Status tone="ok">{words.good}</Status>
     ) : (
@@ -151,7 +152,8 @@ function factsOf(repository: Repository): string[] {
   const { through, unusableOn, error, clones, holder, perDay = 0, use = [] } = repository;
   // Only a repository on a disk has a holder.
   const held = holder === undefined ? [] : [holder === null ? words.heldByNone : words.heldBy(holder)];
-  if (through === null) return [...held, error?.message ?? '', error?.remedy ?? ''].filter(Boolean);
+  if (through === null || error !== undefined)
+    return [...held, error?.message ?? '', error?.remedy ?? ''].filter(Boolean);
   return [
     ...held,
     ...(unusableOn.length === 0 ? [] : [words.missingOn(unusableOn)]),

@@ -67,6 +67,8 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   const [trusts, setTrusts] = useState(false);
   // The disks of embedded VMs are tiny, and this computer may be busy.
   const slowRate = (found: readonly SeenPlace[]) => (isEmbedded ? undefined : littleRate(found));
+  // Embedded hosts have one storage for everything.
+  const warningsOf = (found: readonly SeenPlace[]) => (isEmbedded ? [] : placeWarnings(found));
   /**
    * Returns the folder of the repository. In a folder that the hosts have mounted, `backups.look` creates the
    * repository later.
@@ -92,14 +94,25 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     // The dialog has no field for the name of the job.
     const isJobTaken = backups.settings.jobs.some((other) => other.name === job.name);
     const jobName = isJobTaken ? trimmed : job.name;
-    const read = isFirst ? readJob({ ...job, name: jobName, repository: trimmed }, []) : null;
+    const read = isFirst
+      ? readJob(
+          { ...job, name: jobName, repository: trimmed },
+          [],
+          vms.rows.map(({ shown }) => shown.vm),
+        )
+      : null;
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
     const folder = made ?? (await prepare(place.value));
     if (seen === null) {
       const look = { clusterId, folder, make: place.value.kind === 'folder' };
       const found = (await call('backups.look', look)).hosts;
-      if (missing(found, hosts).length > 0 || foreignVms(found) > 0 || slowRate(found) !== undefined) {
+      if (
+        missing(found, hosts).length > 0 ||
+        foreignVms(found) > 0 ||
+        warningsOf(found).length > 0 ||
+        slowRate(found) !== undefined
+      ) {
         setMade(folder);
         setSeen(found);
         return false;
@@ -117,12 +130,13 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   };
   const title = isFirst ? words.first : words.another;
   const isMissed = seen !== null && missing(seen, hosts).length > 0;
+  const warnings = warningsOf(seen ?? []);
   const slow = seen === null ? undefined : slowRate(seen);
   return (
     <FormDialog
       title={title}
       description={isFirst ? words.firstWhat : words.anotherWhat}
-      action={isMissed || slow !== undefined ? words.anyway : title}
+      action={isMissed || slow !== undefined || warnings.length > 0 ? words.anyway : title}
       size="medium"
       submit={submit}
       close={close}
@@ -146,6 +160,11 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
           <p>{texts.slow.meaning(formatSpan((sampleBytes / slow) * 1000))}</p>
         </Alert>
       )}
+      {warnings.map(({ title: heading, meaning }) => (
+        <Alert key={heading} variant="warning" isInline component="p" title={heading}>
+          <p>{meaning}</p>
+        </Alert>
+      ))}
       {seen !== null && foreignVms(seen) > 0 ? (
         <ForeignPoints vms={foreignVms(seen)} trusts={trusts} onChange={setTrusts} />
       ) : null}
@@ -174,6 +193,15 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       )}
     </FormDialog>
   );
+}
+
+function placeWarnings(seen: readonly SeenPlace[]): { title: string; meaning: string }[] {
+  const beside = [...new Set(seen.flatMap(({ place }) => place?.besideVms ?? []))];
+  const [unwritable] = seen.flatMap(({ place }) => place?.unwritable ?? []);
+  return [
+    ...(beside.length === 0 ? [] : [{ title: words.besideVms, meaning: words.besideVmsMeaning(beside) }]),
+    ...(unwritable === undefined ? [] : [{ title: unwritable.message, meaning: words.unwritableMeaning }]),
+  ];
 }
 
 const foreignVms = (seen: readonly SeenPlace[]): number =>

@@ -1,4 +1,5 @@
 import type { BackupJob, BackupTask, Retention, VmBackup } from '../../../contract/backups/backup.ts';
+import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { count } from '../../../util/words.ts';
 import { formatPercent } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
@@ -34,6 +35,8 @@ export function backupWord(
   if (damage !== undefined) return { tone: 'error', word: `${latest}, damaged` };
   if (late || failures > 2) return { tone: 'error', word: `${latest}, overdue` };
   if (failures > 0) return { tone: 'warning', word: `${latest}, newer one failed` };
+  const gaps = (last.leftOut ?? []).filter(isGap).map(({ target }) => target);
+  if (gaps.length > 0) return { tone: 'warning', word: `${latest}, without ${gaps.join(', ')}` };
   return bootFailure === undefined
     ? { tone: 'ok', word: latest }
     : { tone: 'warning', word: `${latest}, does not boot` };
@@ -44,8 +47,12 @@ export const reasonOf = ({
   damage,
   error,
   bootFailure,
-}: Pick<VmBackup, 'damage' | 'error' | 'bootFailure'>): string | undefined =>
-  damage ?? (error === undefined ? bootFailure : [error.message, error.remedy].filter(Boolean).join(' '));
+  last,
+}: Pick<VmBackup, 'damage' | 'error' | 'bootFailure' | 'last'>): string | undefined =>
+  damage ??
+  (error === undefined
+    ? (bootFailure ?? last?.leftOut?.map(leftOutText).join(' '))
+    : [error.message, error.remedy].filter(Boolean).join(' '));
 
 /** VMs whose backups need attention come first; otherwise the order stays. */
 export function worstFirst<T extends Parameters<typeof backupWord>[0]>(rows: readonly T[]): T[] {

@@ -5,6 +5,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
+import { selectLastBackups } from '../../store/selectors/backups.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { matches } from '../../store/useClusterVms.ts';
@@ -31,14 +32,16 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
   const words = useDeferredValue(filter);
   const noLoads = useMemo(() => ({}), []);
   const loads = useConsole((state) => (sort.column === 'cpu' ? state.sections.load : noLoads));
+  const backups = useConsole(selectLastBackups);
   const shown = useMemo(
     () =>
       sortRows(
         rows.filter((row) => inView(row, view) && matches(row, words)),
         sort,
         loads,
+        backups,
       ),
-    [rows, view, words, sort, loads],
+    [rows, view, words, sort, loads, backups],
   );
   const chosen = useChosen(shown);
   const views = vmViews

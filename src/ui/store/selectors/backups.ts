@@ -66,6 +66,14 @@ export const selectBackups = memoize(
     ),
 );
 
+/** By UUID: of the jobs that back up a VM, the one with its latest restore point. */
+export const selectLastBackups = memoize([selectBackups] as const, (all): ReadonlyMap<string, BackupRow> => {
+  const rows = Object.values(all).flatMap((backups) => backups.rows);
+  return new Map(
+    rows.toSorted((one, other) => (one.last?.at ?? 0) - (other.last?.at ?? 0)).map((row) => [row.uuid, row]),
+  );
+});
+
 /** What the jobs keep of the restore points of a VM. Undefined if none backs it up to this repository. */
 export function retentionOf(
   { settings, rows, copies }: Pick<ClusterBackups, 'settings' | 'rows' | 'copies'>,
@@ -162,7 +170,9 @@ function repositoryOf(
     const view = section.repositories.find((each) => each.name === name);
     return view === undefined ? [] : [{ host, view }];
   });
-  const good = views.find(({ view }) => view.id !== undefined);
+  // One that cannot be written to has an ID and an error. It can be restored from.
+  const readable = views.filter(({ view }) => view.id !== undefined);
+  const good = readable.find(({ view }) => view.error === undefined) ?? readable[0];
   const bad = views.filter(({ view }) => view.error !== undefined);
   return {
     ...(good?.view ?? bad[0]?.view ?? { name, folder }),

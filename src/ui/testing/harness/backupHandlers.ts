@@ -50,6 +50,8 @@ export const backupHandlers: Handlers = {
   }),
   'backups.restoreHost': () => ({ host: 'kvm2', others: [] }),
   'backups.screen': () => ({ png: guestScreen() }),
+  'backups.previewRestore': () => ({ notes: [] }),
+  'backups.installFileTools': () => ({}),
   'backups.keep': () => ({}),
   'backups.delete': () => ({}),
 };

@@ -20,7 +20,7 @@ const open = async (fail: string | null = null) =>
         close={() => undefined}
       />,
       healthy(),
-      fileHandlers(fail),
+      { ...fileHandlers(fail), 'backups.installFileTools': () => ({}) },
     ),
   );
 const click = async (role: 'button' | 'checkbox', name: string) =>
@@ -50,9 +50,11 @@ describe('the files of a restore point', () => {
     expect(id('files.close')).toEqual({ id: (id('files.open') as { id: string }).id });
   });
 
-  it('stay closed if the host lacks libguestfs, and the dialog says what to install', async () => {
-    await open('files');
+  it('stay closed if the host lacks libguestfs, and the dialog offers to install it', async () => {
+    const { bridge } = await open('files');
     expect(screen.getByText(/apt-get install libguestfs-tools/)).toBeTruthy();
-    expect(screen.getByRole('button', { name: 'Try again' })).toBeTruthy();
+    await click('button', 'Install it on kvm1');
+    const calls = bridge.calls.map(({ name }) => name).filter((name) => /files.open|install/.test(name));
+    expect(calls).toEqual(['files.open', 'backups.installFileTools', 'files.open']);
   });
 });

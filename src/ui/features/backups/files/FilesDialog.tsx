@@ -8,9 +8,12 @@ import {
   Spinner,
 } from '@patternfly/react-core';
 import { useId } from 'react';
+import { noLibguestfs } from '../../../../contract/backups/pointFiles.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
+import { useAction } from '../../../components/useAction.ts';
+import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { FileBrowser } from './FileBrowser.tsx';
 import { type PointToOpen, usePointFiles } from './usePointFiles.ts';
@@ -30,19 +33,31 @@ export function FilesDialog({ vm, point, of, close }: FilesDialogProps) {
   const titleId = useId();
   const now = useNow();
   const { value, error, again } = usePointFiles({ ...of, vm: vm.uuid, point: point.name });
+  const call = useCall();
+  const install = useAction(async () => {
+    await call('backups.installFileTools', { clusterId: of.clusterId, node: of.node });
+    again();
+  });
   return (
     <Modal isOpen variant="large" onClose={close} aria-labelledby={titleId} className="mm-files-dialog">
       <ModalHeader title={words.title(vm.name, momentWord(point.at, now))} labelId={titleId} />
       {value === null ? (
         <>
           <ModalBody>
-            {error === null ? (
+            {error === null || install.pending ? (
               <Bullseye className="mm-files-opening">
                 <Spinner aria-label={words.opening} />
-                <p>{words.openingWhat(of.node)}</p>
+                <p>{install.pending ? words.installing(of.node) : words.openingWhat(of.node)}</p>
               </Bullseye>
             ) : (
-              <ErrorNotice error={error} retry={{ label: words.tryAgain, run: again }} />
+              <ErrorNotice
+                error={install.error ?? error}
+                retry={
+                  error.message === noLibguestfs
+                    ? { label: words.install(of.node), run: () => void install.run() }
+                    : { label: words.tryAgain, run: again }
+                }
+              />
             )}
           </ModalBody>
           <ModalFooter>

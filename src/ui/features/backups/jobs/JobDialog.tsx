@@ -42,6 +42,7 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
     const read = readJob(
       form,
       others.map(({ name }) => name),
+      vms.rows.map(({ shown }) => shown.vm),
     );
     if ('problems' in read) {
       setProblems(read.problems);

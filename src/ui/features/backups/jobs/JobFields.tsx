@@ -1,13 +1,14 @@
 import { Checkbox, FormGroup, FormSelect, FormSelectOption, Radio } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import { allDays, type JobForm, type JobProblems } from './jobForm.ts';
+import { allDays, exclusionsText, type JobForm, type JobProblems } from './jobForm.ts';
 
 const words = texts.job;
 const choices: JobForm['choice'][] = ['all', 'only', 'named'];
@@ -26,6 +27,24 @@ export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
   return (
     <>
       <VmsFields form={form} problems={problems} change={change} vms={vms} />
+      {form.from === '' ? (
+        <>
+          <TextField
+            label={words.disks}
+            value={form.excludeText ?? exclusionsText(form.exclude, vms.nameOf)}
+            problem={problems.exclude}
+            help={words.disksHelp}
+            onChange={(excludeText) => change({ excludeText })}
+          />
+          <Checkbox
+            id="freeze"
+            label={words.freeze}
+            description={words.freezeHelp}
+            isChecked={form.freeze !== false}
+            onChange={(_event, freeze) => change({ freeze })}
+          />
+        </>
+      ) : null}
       <WhenFields form={form} problems={problems} change={change} />
       <RetentionFields value={form.retention} onChange={(retention) => change({ retention })} />
       <FormGroup label={words.speed} role="group" fieldId="limit">
@@ -54,6 +73,9 @@ export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
 }
 
 function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
+  const matched = vms.rows
+    .filter((vm) => isChosen({ kind: 'named', pattern: form.pattern }, vm))
+    .map(({ name }) => name);
   const id = useId();
   return (
     <>
@@ -93,7 +115,7 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
           isRequired
           value={form.pattern}
           problem={problems.vms}
-          help={words.namesHelp}
+          help={`${words.namesHelp} ${form.pattern.trim() === '' ? '' : words.matched(matched)}`}
           onChange={(pattern) => change({ pattern })}
         />
       ) : problems.vms === undefined ? null : (

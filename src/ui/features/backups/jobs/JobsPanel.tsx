@@ -2,14 +2,17 @@ import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
+import { Status } from '../../../components/status/Status.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { retentionWord, scheduleWord, vmsWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
+import { HeldPointsDialog, heldOf } from './HeldPointsDialog.tsx';
 import { JobDialog } from './JobDialog.tsx';
 
 const words = texts.jobs;
@@ -21,7 +24,10 @@ interface JobsPanelProps {
   vms: ClusterVms;
 }
 
-type Open = { kind: 'edit'; job: BackupJob | undefined } | { kind: 'remove'; job: BackupJob } | null;
+type Open =
+  | { kind: 'edit'; job: BackupJob | undefined }
+  | { kind: 'remove' | 'review'; job: BackupJob }
+  | null;
 
 /** What is backed up when, and for how long it is kept. */
 export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
@@ -66,10 +72,33 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
                       : words.copies(job.from, job.repository)}
                   </div>
                 </Td>
-                <Td dataLabel={columns.vms}>{vmsWord(job.vms, vms.nameOf)}</Td>
+                <Td dataLabel={columns.vms}>
+                  {vmsWord(job.vms, vms.nameOf)}
+                  {vms.rows.some((vm) => isChosen(job.vms, vm)) ? null : (
+                    <div>
+                      <Status tone="warning">{words.noVm}</Status>
+                    </div>
+                  )}
+                </Td>
                 <Td dataLabel={columns.schedule}>
                   {scheduleWord(job.schedule)}
                   <div className="mm-dim">{retentionWord(job.retention)}</div>
+                  {heldOf(backups, job).length === 0 ? null : (
+                    <div>
+                      <Status tone="warning">
+                        {words.held(heldOf(backups, job).flatMap(({ held }) => held ?? []).length)}
+                      </Status>
+                      <Button
+                        variant="link"
+                        isInline
+                        className="mm-after"
+                        isDisabled={!backups.live}
+                        onClick={() => setOpen({ kind: 'review', job })}
+                      >
+                        {words.review}
+                      </Button>
+                    </div>
+                  )}
                 </Td>
                 <Td dataLabel={columns.actions} modifier="fitContent">
                   <div className="mm-cell-actions">
@@ -95,6 +124,9 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
       )}
       {open?.kind === 'edit' ? (
         <JobDialog clusterId={clusterId} backups={backups} job={open.job} vms={vms} close={close} />
+      ) : null}
+      {open?.kind === 'review' ? (
+        <HeldPointsDialog clusterId={clusterId} backups={backups} job={open.job} close={close} />
       ) : null}
       {open?.kind === 'remove' ? (
         <ActionDialog

@@ -12,6 +12,8 @@ export interface JobForm extends Omit<BackupJob, 'from' | 'vms' | 'schedule'> {
   except: string[];
   only: string[];
   pattern: string;
+  /** What is typed for `exclude`. Absent until the admin changes it. */
+  excludeText?: string;
   /** Backups a day. Null if the form cannot express the schedule; its times are then kept. */
   perDay: number | null;
   firstAt: string;
@@ -74,28 +76,66 @@ export function timesOf(perDay: number, firstAt: string): string[] {
 const isTime = (text: string): boolean => /^([01]?\d|2[0-3]):[0-5]\d$/.test(text.trim());
 
 export type JobProblems = Partial<
-  Record<'name' | 'repository' | 'vms' | 'firstAt' | 'days' | 'until', string>
+  Record<'name' | 'repository' | 'vms' | 'firstAt' | 'days' | 'until' | 'exclude', string>
 >;
 
 /** The job described by the form, or what is wrong with which field. */
-export function readJob(form: JobForm, taken: readonly string[]): { value: BackupJob } | JobFault {
+export function readJob(
+  form: JobForm,
+  taken: readonly string[],
+  vms: readonly VmWithDisks[] = [],
+): { value: BackupJob } | JobFault {
   const { repository, from, perDay, firstAt, times, days, until } = form;
   if (from === repository) return { problems: { repository: words.sameRepository } };
   if (perDay !== null && !isTime(firstAt)) return { problems: { firstAt: words.firstAt } };
   if (until.trim() !== '' && !isTime(until)) return { problems: { until: words.until } };
+  const exclude = form.excludeText === undefined ? form.exclude : readExclusions(form.excludeText, vms);
+  if (typeof exclude === 'string') return { problems: { exclude: words.noSuchVm(exclude) } };
   const schedule = {
     days,
     times: perDay === null ? times : timesOf(perDay, firstAt.trim()),
     ...(until.trim() === '' ? {} : { until: timesOf(1, until.trim())[0] }),
   };
   // The schema drops the fields that only the form has.
-  const read = backupJobSchema.safeParse({ ...form, from: from || undefined, vms: vmsOf(form), schedule });
+  const read = backupJobSchema.safeParse({
+    ...form,
+    from: from || undefined,
+    vms: vmsOf(form),
+    exclude,
+    schedule,
+  });
   if (read.success) {
     return taken.includes(read.data.name) ? { problems: { name: words.nameTaken } } : { value: read.data };
   }
   const [issue] = read.error.issues;
   const field = issue?.path[0] === 'schedule' ? 'days' : issue?.path[0] === 'vms' ? 'vms' : 'name';
   return { problems: { [field]: issue?.message ?? words.invalid } };
+}
+
+export interface VmWithDisks {
+  uuid: string;
+  name: string;
+  disks: readonly { target: string }[];
+}
+
+export const exclusionsText = (exclude: BackupJob['exclude'], nameOf: (uuid: string) => string): string =>
+  (exclude ?? []).map(({ vm, disk }) => (vm === undefined ? disk : `${nameOf(vm)}:${disk}`)).join(', ');
+
+/** "db:vdb, vdc": a disk without a VM is that of all VMs. Returns the first part that names no disk, if there is one. */
+function readExclusions(text: string, vms: readonly VmWithDisks[]): BackupJob['exclude'] | string {
+  const exclude: NonNullable<BackupJob['exclude']> = [];
+  for (const part of text
+    .split(/[,;]/)
+    .map((each) => each.trim())
+    .filter(Boolean)) {
+    const [, name, disk = ''] = /^(?:(.*?)\s*:\s*)?([^:]*)$/.exec(part) ?? [];
+    const owners = vms.filter(
+      (vm) => vm.name === (name ?? vm.name) && vm.disks.some(({ target }) => target === disk),
+    );
+    if (owners.length === 0) return part;
+    exclude.push(...(name === undefined ? [{ disk }] : owners.map(({ uuid }) => ({ vm: uuid, disk }))));
+  }
+  return exclude.length === 0 ? undefined : exclude;
 }
 
 interface JobFault {

@@ -217,6 +217,7 @@ function Points(props: PointsProps) {
           clusterId={clusterId}
           vm={vm}
           repository={repository}
+          place={of.folder}
           isEmbedded={isEmbedded}
           point={open.point}
           isGone={isGone}

@@ -17,6 +17,7 @@ import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { PointDoubts } from './PointDoubts.tsx';
+import { RestoreNotes } from './RestoreNotes.tsx';
 import {
   hasDiskChoice,
   hasPlaceChoice,
@@ -32,6 +33,8 @@ interface RestoreDialogProps {
   clusterId: string;
   vm: { uuid: string; name: string };
   repository: string;
+  /** Where that repository is. */
+  place: string;
   isEmbedded: boolean;
   point: PointView;
   /** True if no host has the VM any more. */
@@ -55,7 +58,7 @@ interface Choice {
  * show the progress.
  */
 export function RestoreDialog(props: RestoreDialogProps) {
-  const { clusterId, vm, repository, isEmbedded, point, isGone, keeper, hosts, close } = props;
+  const { clusterId, vm, repository, place, isEmbedded, point, isGone, keeper, hosts, close } = props;
   const id = useId();
   const call = useCall();
   const now = useNow();
@@ -94,8 +97,8 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const isBest = kind !== 'images' && best !== null && hosts.includes(best);
   const host = chosenHost ?? (isBest ? best : keeper);
   const node = canBePlaced ? host : keeper;
+  const read = readRestore({ ...form, kind, start }, of);
   const submit = async () => {
-    const read = readRestore({ ...form, kind, start }, of);
     if ('problems' in read) {
       setProblems(read.problems);
       return false;
@@ -206,6 +209,23 @@ export function RestoreDialog(props: RestoreDialogProps) {
           onChange={setStart}
         />
       )}
+      {kind !== 'images' && point.disks.some(({ encrypted }) => encrypted) ? (
+        <Checkbox
+          id={`${id}-decrypt`}
+          label={words.decrypt}
+          description={words.decryptMeaning}
+          isChecked={form.decrypt === true}
+          onChange={(_event, decrypt) => change({ decrypt })}
+        />
+      ) : null}
+      <RestoreNotes
+        point={point}
+        restore={
+          'value' in read
+            ? { clusterId, node, folder: place, vm: vm.uuid, point: point.name, to: read.value }
+            : null
+        }
+      />
     </FormDialog>
   );
 }

@@ -16,6 +16,7 @@ export interface RestoreForm {
   folder: string;
   format: DiskFormat;
   start: RestoreStart;
+  decrypt?: boolean | undefined;
 }
 
 export interface RestoreProblems {
@@ -46,12 +47,16 @@ export function readRestore(
   form: RestoreForm,
   vm: OfVm,
 ): { value: RestoreTarget } | { problems: RestoreProblems } {
-  const { kind, disks, name, folder, format, start } = form;
+  const { kind, disks, name, folder, format, start, decrypt } = form;
   const isWanted = hasPlaceChoice(form, vm) && (kind === 'images' || folder.trim() !== '');
   const path = isWanted ? folderSchema.safeParse(folder) : undefined;
   const isPart = hasDiskChoice(form, vm) && disks.length < vm.targets.length;
   const to = restoreTargetSchema.safeParse({
-    ...{ kind, start, format, name },
+    kind,
+    start,
+    format,
+    name,
+    decrypt,
     // A wrong folder is reported below.
     ...(path === undefined ? {} : { folder: path.data ?? '/' }),
     ...(isPart ? { disks } : {}),

@@ -6,6 +6,9 @@ export const files = {
   opening: 'Opening the restore point',
   openingWhat: (host: string) =>
     `${host} starts a small virtual machine to read the file systems. This takes up to a minute.`,
+  install: (host: string) => `Install it on ${host}`,
+  installing: (host: string) =>
+    `${host} installs libguestfs from its package sources. This takes some minutes.`,
   tryAgain: 'Try again',
   openAgain: 'Open it again',
   close: 'Close',

@@ -1,4 +1,5 @@
 import type { BackupJob, ChosenVms, Retention } from '../../../../contract/backups/backup.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 export const jobs = {
   title: 'Jobs',
@@ -8,6 +9,13 @@ export const jobs = {
   columns: { name: 'Name', vms: 'VMs', schedule: 'Schedule and retention', actions: 'Actions' },
   to: (repository: string) => `to ${repository}`,
   copies: (from: string, to: string) => `copies from ${from} to ${to}`,
+  noVm: 'It chooses no VM.',
+  held: (points: number) => `It would delete ${count(points, 'restore point')} that it did not make.`,
+  review: 'Review…',
+  reviewTitle: (job: string) => `Let ${job} delete restore points that it did not make?`,
+  reviewAction: 'Let it delete them',
+  reviewMeaning: (retention: string) =>
+    `They are from another cluster, or were made by hand. The job keeps ${retention}, so its next backups would delete these, and later ones as they age. To keep them, edit the job to keep more, or keep single points.`,
   edit: 'Edit',
   editJob: (job: string) => `Edit ${job}`,
   remove: 'Remove',
@@ -40,7 +48,13 @@ export const job = {
   } satisfies Record<ChosenVms['kind'], { label: string; description: string }>,
   exclude: 'Exclude',
   names: 'Names',
-  namesHelp: '* stands for any text.',
+  namesHelp: '* stands for any text, ? for one character. Divide several patterns by commas.',
+  matched: (names: readonly string[]) =>
+    names.length === 0 ? 'No VM has such a name now.' : `Now: ${firstOf(names, 5)}.`,
+  disks: 'Leave out disks',
+  disksHelp: 'VM and disk, e.g. db:vdb, web:vdc. Every restore point names what it lacks.',
+  freeze: 'Freeze the file systems for the moment of the restore point',
+  freezeHelp: 'Needs the guest agent. Without it, a restore point is like a disk after a power cut.',
   howOften: 'How often',
   rhythms: { 1: 'Once a day', 2: 'Every 12 hours', 4: 'Every 6 hours', 6: 'Every 4 hours', 24: 'Every hour' },
   at: 'At',
@@ -78,5 +92,6 @@ export const jobProblems = {
   firstAt: 'Enter a time, e.g. 02:00.',
   until: 'Enter a time, e.g. 06:00.',
   nameTaken: 'There is already a job with this name.',
+  noSuchVm: (text: string) => `"${text}" names no disk of a VM. Enter it like db:vdb.`,
   invalid: 'This is not valid.',
 };

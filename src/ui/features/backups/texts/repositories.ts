@@ -1,5 +1,5 @@
 import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
-import { count } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 export type PlaceKind = 'folder' | 'disk' | 'machine';
 
@@ -16,6 +16,7 @@ export const repositories = {
   notChecked: 'Not checked yet',
   unusable: 'Cannot be used',
   good: 'Available',
+  unwritable: 'For restores only',
   notOnAll: 'Not on all hosts',
   missingOn: (hosts: readonly string[]) => `Missing on ${hosts.join(', ')}.`,
   heldBy: (host: string) => `Held by ${host}.`,
@@ -41,6 +42,10 @@ export const newRepository = {
     'The hosts back up your VMs automatically, even when Minime is closed. The first backup of each VM starts right away.',
   another: 'Add repository',
   anotherWhat: 'A place for restore points that all hosts can use.',
+  besideVms: 'This is the storage of the VMs',
+  besideVmsMeaning: (vms: readonly string[]) =>
+    `The disks of ${firstOf(vms, 5)} are on the same file system. If it is lost, so are their backups, and if backups fill it, the VMs stop.`,
+  unwritableMeaning: 'You can restore from it, but no backup can be made there.',
   anyway: 'Use it anyway',
   name: 'Name',
   nameOfFirst: 'Backups',
@@ -142,7 +147,7 @@ export const foreign = {
   why: 'They are probably from another cluster, or from this one before it was deployed again. Minime signs restore points so that no one can tamper with them unnoticed.',
   trust: 'Trust them',
   trustMeaning:
-    'You can then restore them, and new backups continue from them. Do this only if no one else can write to this storage.',
+    'You can then restore them, and new backups continue from them. No job deletes one before it has asked you. Do this only if no one else can write to this storage.',
 };
 
 export const removal = {

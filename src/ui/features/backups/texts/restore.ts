@@ -18,6 +18,9 @@ export const restore = {
   imagesAction: 'Write disk images',
   imagesMeaning:
     'The disks are written to files in a folder, e.g. for another hypervisor. Every block is compared with what was backed up.',
+  notes: 'Before you restore',
+  decrypt: 'Restore encrypted disks without encryption',
+  decryptMeaning: 'For a host that lacks their secret. Anyone who can read the storage can then read them.',
   disks: 'Disks',
   name: 'Name',
   host: 'Host',

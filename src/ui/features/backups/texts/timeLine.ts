@@ -28,6 +28,8 @@ export const timeLine = {
   marked: (lane: string, good: number, bad: number, all: number) =>
     `${lane}: ${good} of ${all}${bad === 0 ? '' : `, ${bad} failed`}`,
   facts: { guest: 'Guest', blocks: 'Blocks', boot: 'Boot', keeping: 'Kept' },
+  leftOut: 'Left out',
+  because: (why: string) => `Because ${why.replace(/\.$/, '')}.`,
   notTested: 'not tested',
   storedOf: (stored: string, size: string) => `${stored} stored, of ${size}`,
   permanent: 'Permanently',

@@ -1,6 +1,8 @@
 import { Table, TableContext, TableVariant, Th, Thead, Tr } from '@patternfly/react-table';
 import { measureElement, useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { VmMenu } from '../actions/VmMenu.tsx';
 import { texts, vmColumns } from '../texts/list.ts';
@@ -23,7 +25,8 @@ interface VmTableProps {
 
 /** Thousands of rows. Only those in view are in the page. */
 export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
-  const hidden = useHiddenColumns();
+  const hasBackups = useConsole((state) => selectLastBackups(state).size > 0);
+  const hidden = [...useHiddenColumns(), ...(hasBackups ? [] : ['backup'])];
   const scroller = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
   /** The height of each row element as the browser last reported it. */

@@ -10,9 +10,11 @@ import { Status } from '../../../components/status/Status.tsx';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import { isMissed } from '../../../store/selectors/leftVms.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
+import { backupWord } from '../../backups/backupWords.ts';
 import { VmDetails } from '../details/VmDetails.tsx';
 import { texts as actions } from '../texts/actions.ts';
 import { texts } from '../texts/list.ts';
@@ -94,6 +96,9 @@ export const VmTableRow = memo(function VmTableRow({
         <Cell label={columns.protection}>
           {isMissed(row.left) ? <span className="mm-dim">–</span> : <Protection row={row} />}
         </Cell>
+        <Cell label={columns.backup} className="mm-col-backup">
+          <LastBackup uuid={row.uuid} />
+        </Cell>
         <Cell label={columns.home} className="mm-col-home" title={row.home} truncate>
           {row.home}
         </Cell>
@@ -143,8 +148,16 @@ export const VmTableRow = memo(function VmTableRow({
 });
 
 /** The day changes too rarely to render every row with the clock. */
+const today = (): number => Date.now();
 const movedText = (home: string, at: number): string =>
-  words.movedFrom(shortenMiddle(home, 13), momentWord(at, Date.now()));
+  words.movedFrom(shortenMiddle(home, 13), momentWord(at, today()));
+
+function LastBackup({ uuid }: { uuid: string }) {
+  const backup = useConsole((state) => selectLastBackups(state).get(uuid));
+  if (backup === undefined) return <span className="mm-dim">{words.noJob}</span>;
+  const { tone, word } = backupWord(backup, undefined, today());
+  return <Status tone={tone}>{word.replace(/^Last backup /, '')}</Status>;
+}
 
 function Protection({ row }: { row: VmRow }) {
   const { tone, word, because } = protectionStatus(row);

@@ -1,3 +1,4 @@
+import type { VmBackup } from '../../../../contract/backups/backup.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import { isRunning } from '../../../../contract/vm/vm.ts';
 import { isMissed, isWaiting } from '../../../store/selectors/leftVms.ts';
@@ -62,12 +63,18 @@ const syncRank: Record<SyncState, number> = {
 
 const words = new Intl.Collator('en', { numeric: true, sensitivity: 'base' });
 
+type LastBackups = ReadonlyMap<string, Pick<VmBackup, 'last'>>;
 type Compare = (a: VmRow, b: VmRow) => number;
 
 /** Returns a sorted copy. Equal rows are sorted by name, so that the list does not jump. */
-export function sortRows(rows: VmRow[], sort: VmSort, loads: Loads): VmRow[] {
+export function sortRows(
+  rows: VmRow[],
+  sort: VmSort,
+  loads: Loads,
+  backups: LastBackups = new Map(),
+): VmRow[] {
   const byName = comparisonByName(rows);
-  const compare = sort.column === 'name' ? byName : comparison(sort.column, loads);
+  const compare = sort.column === 'name' ? byName : comparison(sort.column, loads, backups);
   const sign = sort.direction === 'asc' ? 1 : -1;
   return rows.toSorted((a, b) => sign * compare(a, b) || byName(a, b));
 }
@@ -88,10 +95,12 @@ function comparisonByName(rows: readonly VmRow[]): Compare {
   return (a, b) => (known.get(a.name) ?? 0) - (known.get(b.name) ?? 0);
 }
 
-function comparison(column: Exclude<VmColumn, 'name'>, loads: Loads): Compare {
+function comparison(column: Exclude<VmColumn, 'name'>, loads: Loads, backups: LastBackups): Compare {
   switch (column) {
     case 'state':
       return (a, b) => b.runningOn.length - a.runningOn.length || words.compare(a.state, b.state);
+    case 'backup':
+      return (a, b) => (backups.get(a.uuid)?.last?.at ?? 0) - (backups.get(b.uuid)?.last?.at ?? 0);
     case 'home':
       return (a, b) => words.compare(a.home, b.home);
     case 'host':

@@ -6,6 +6,7 @@ export const vmColumns = [
   'name',
   'state',
   'protection',
+  'backup',
   'home',
   'host',
   'memory',
@@ -28,6 +29,7 @@ const columns: Record<VmColumn, string> = {
   name: 'Name',
   state: 'State',
   protection: 'Protection',
+  backup: 'Last backup',
   home: 'Home',
   host: 'Runs on',
   memory: 'Memory',
@@ -44,6 +46,7 @@ const row = {
   andMore: (reason: string, more: number) => `${reason} (and ${more} more)`,
   movedFrom: (host: string, when: string) => `moved from ${host}, ${when}`,
   away: '(away)',
+  noJob: 'In no job',
 };
 
 /** The headings of the exported list. */

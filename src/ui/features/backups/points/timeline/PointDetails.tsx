@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import type { ReactNode } from 'react';
 import type { PointView } from '../../../../../contract/backups/backupWork.ts';
+import { inClearText, isGap } from '../../../../../contract/backups/leftOut.ts';
 import type { RetentionRule } from '../../../../../contract/backups/retention.ts';
 import { formatBytes } from '../../../../../util/words.ts';
 import { Status } from '../../../../components/status/Status.tsx';
@@ -51,7 +52,16 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
       </div>
       <div className="mm-point-body">
         <dl className="mm-pairs">
-          <Fact name={words.facts.guest}>{texts.point.consistency[point.consistency]}</Fact>
+          <Fact name={words.facts.guest}>
+            {texts.point.consistency[point.consistency]}
+            {[point.whyCrash && words.because(point.whyCrash), ...(point.warnings ?? [])]
+              .filter(Boolean)
+              .map((text) => (
+                <div key={text} className="mm-because">
+                  {text}
+                </div>
+              ))}
+          </Fact>
           <Fact name={words.facts.blocks}>
             <VerifiedState point={point} />
             {point.verified === undefined ? (
@@ -85,9 +95,18 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
             <Fact key={disk.target} name={disk.target}>
               {words.storedOf(formatBytes(disk.stored), formatBytes(disk.size))}
               <ChangeMap disk={disk} />
+              {disk.encrypted === true ? (
+                <div className="mm-because">{inClearText([disk.target])}</div>
+              ) : null}
               {disk.readAll === undefined ? null : (
                 <div className="mm-because">{texts.point.readInFull(disk.readAll)}</div>
               )}
+            </Fact>
+          ))}
+          {point.leftOut?.map((each) => (
+            <Fact key={each.target} name={each.target}>
+              {isGap(each) ? <Status tone="warning">{words.leftOut}</Status> : words.leftOut}
+              <div className="mm-because">{words.because(each.why)}</div>
             </Fact>
           ))}
         </dl>
