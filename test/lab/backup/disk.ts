@@ -116,9 +116,6 @@ export function backupDiskAfterFailover(site: () => Site): void {
     await backUp(site());
     const { stdout } = await vmcl(site(), 'list', vm, '-r', place, '--json');
     expect(JSON.parse(stdout).points).toHaveLength(3);
-    for (const action of ['destroy', 'undefine']) {
-      const options = action === 'undefine' ? ['--checkpoints-metadata'] : [];
-      await site().lab.exec(host, ['virsh', action, vm, ...options]);
-    }
+    for (const action of ['destroy', 'undefine']) await site().lab.exec(host, ['virsh', action, vm]);
   });
 }

@@ -59,6 +59,6 @@ export function diskKindTests(lab: () => BackupSite): void {
     await mustHoldData(off.name, ['vdf', 'vde']);
     // What is gone is still in the earlier restore points.
     await mustHoldData(paused.name, ['vdc', 'vdd']);
-    await site.shell(`virsh undefine ${vm} --checkpoints-metadata`);
+    await site.shell(`virsh undefine ${vm}`);
   });
 }

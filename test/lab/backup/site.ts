@@ -19,6 +19,8 @@ export interface Backup {
   folder: string;
   consistency: 'clean' | 'crash';
   disks: { target: string; stored: number; read: { what: 'changes' | 'all'; why?: string } }[];
+  leftOut: { target: string }[];
+  warnings?: string[];
   read: number;
   stored: number;
   milliseconds: number;
@@ -98,12 +100,16 @@ export class BackupSite {
     return await this.lab.exec(host, ['node', program, 'backup', command, ...args]);
   }
 
-  /** Gives an order to `vmcl backup work` as the agent does, and resolves with its output. */
-  async work(order: object): Promise<string> {
+  /** Gives an order to `vmcl backup work` as the agent does. */
+  static workCommand(order: { name: string; params: object }): string {
     // The work is cancelled when its input ends, and a pipe that is also open for writing does not.
-    const script =
-      'rm -f /run/order; mkfifo /run/order; exec <>/run/order; echo "$1" >&0; exec node "$2" backup work';
-    return (await this.lab.run(host, ['sh', '-c', script, 'work', JSON.stringify(order), program])).stdout;
+    const input = `rm -f /run/order; mkfifo /run/order; exec <>/run/order; echo '${JSON.stringify(order)}' >&0`;
+    return `${input}; node ${program} backup work ${order.name}`;
+  }
+
+  /** Resolves with its output. */
+  async work(order: { name: string; params: object }): Promise<string> {
+    return (await this.lab.run(host, ['sh', '-c', BackupSite.workCommand(order)])).stdout;
   }
 
   async backUp(vm: string, ...options: string[]): Promise<Backup> {

@@ -66,5 +66,5 @@ export async function expectLibvirtClosed(lab: Lab, from: string, to: string): P
   await lab.exec(to, ['rm', `/run/minime/expect/${uuid}.json`]);
   // The host that refused a request logs which host sent it.
   const journal = () => lab.exec(to, ['journalctl', '--identifier=minime-dispatch', '--output=cat']);
-  await expect.poll(journal).toMatch(new RegExp(`"peer":"${from}".*another host was refused`));
+  await expect.poll(journal).toMatch(new RegExp(`"peer":"${from}".*refused another host`));
 }

@@ -224,7 +224,7 @@ export function backupsAfterFailover(site: () => Site): void {
     expect(copying).toMatchObject({ state: 'done', result: expect.stringContaining('what was backed up') });
     for (const vm of [vmName, 'recorder-copy']) {
       await lab.exec(host, ['virsh', 'destroy', vm]);
-      await lab.exec(host, ['virsh', 'undefine', vm, '--checkpoints-metadata', '--snapshots-metadata']);
+      await lab.exec(host, ['virsh', 'undefine', vm, '--snapshots-metadata']);
     }
   });
 }

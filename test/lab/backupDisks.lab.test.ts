@@ -1,0 +1,222 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type DiskKind, diskKinds, PausedVm } from './backup/pausedVm.ts';
+import { sequenceTests } from './backup/sequences.ts';
+import { BackupSite } from './backup/site.ts';
+
+const mib = 2 ** 20;
+/** Its files share no blocks, so its points build on each other. */
+const chained = '/srv/vms/chained';
+const into = '/srv/vms/paused';
+
+let site: BackupSite;
+beforeAll(async () => {
+  site = await BackupSite.open(process.env.MINIME_LAB ?? 'bdisks');
+  await site.mustVmcl('init', chained, '--on-system-disk');
+  await PausedVm.prepare(site);
+});
+afterAll(() => site?.lab.down());
+
+const restore = (vm: string, ...options: string[]) =>
+  site.vmcl('restore', vm, '-r', site.repository, ...options);
+const run = (vm: string, ...options: string[]) =>
+  site.vmcl('run', vm, '-r', site.repository, '--reserve', '100', ...options);
+const definitionOf = (vm: string) => site.shell(`virsh dumpxml --inactive ${vm}`);
+const done = (text: string) => ({ exitCode: 0, stdout: expect.stringContaining(text) as string });
+/** Backs it up, and expects the point to hold what the guest sees. */
+const backUp = async (vm: PausedVm) => {
+  const backup = await site.backUp(vm.name);
+  expect(await vm.differences(site.repository, backup.name)).toEqual([]);
+  return backup;
+};
+const block = (device: string, target: string, more = "device='disk'") =>
+  `<disk type='block' ${more}><driver name='qemu' type='raw'/><source dev='${device}'/><target dev='${target}' bus='scsi'/></disk>`;
+const scsi = "<controller type='scsi' model='virtio-scsi'/>";
+
+test('each kind of disk is backed up as the guest sees it, off and running', async () => {
+  const vm = await PausedVm.define(site, 'every', Object.keys(diskKinds) as DiskKind[]);
+  await backUp(vm);
+  await vm.start();
+  await backUp(vm);
+  for (const [target, kind] of vm.kinds) if (kind !== 'readOnly') await vm.write(target, mib, 4096, 7);
+  expect((await backUp(vm)).disks[0]?.read).toEqual({ what: 'changes' });
+  await vm.stop();
+  await backUp(vm);
+  await vm.remove();
+});
+
+test('what is left out is named, costs the other disks nothing, and is not given to a copy', async () => {
+  const lun = site.lab.devices.quorum[site.host] ?? '';
+  const cdrom = `<disk type='file' device='cdrom'><source file='${into}/seed.iso'/><target dev='sdb' bus='scsi'/></disk>`;
+  const vm = await PausedVm.define(site, 'erp', ['qcow2', 'readOnly', 'raw', 'raw'], {
+    devices: scsi + block(lun, 'sda', "device='lun'") + cdrom,
+  });
+  await site.shell(`rm ${vm.pathOf('vdc')}`);
+  const { exitCode, stdout } = await run('erp', '--exclude', 'vdd');
+  expect(exitCode).toBe(6);
+  for (const text of [
+    'vdb: read whole',
+    'sda is left out, because it is a LUN',
+    'sdb is left out',
+    'vdc is left out',
+    'vdd is left out',
+  ])
+    expect(stdout).toContain(text);
+  expect((await restore('erp', '--replace')).stdout).toContain('sda');
+  expect(await restore('erp', '--into', into, '--as', 'erp-copy', '--disk', 'vda')).toMatchObject(
+    done('sda'),
+  );
+  const copy = await definitionOf('erp-copy');
+  for (const path of [lun, vm.pathOf('vda'), vm.pathOf('vdd')]) expect(copy).not.toContain(path);
+});
+
+test('a disk that only the running VM has comes back, and one that only its definition has is named', async () => {
+  const vm = await PausedVm.define(site, 'plugged', ['qcow2']);
+  await vm.start();
+  await vm.addDisk('raw', '--live');
+  await vm.addDisk('raw', '--config');
+  expect(await run('plugged')).toMatchObject(done('vdc is left out'));
+  expect(await restore('plugged', '--into', into, '--as', 'plugged2')).toMatchObject({ exitCode: 0 });
+  const copy = await definitionOf('plugged2');
+  expect(copy).toContain('plugged2-vdb.qcow2');
+  expect(copy).not.toContain(vm.pathOf('vdc'));
+  await vm.remove();
+});
+
+test.each([{ options: [] }, { options: ['--at-once'] }])(
+  'encrypted disks come back encrypted, and the admin is told of the repository: $options',
+  async ({ options }) => {
+    const vm = await PausedVm.define(site, `payroll${options.length}`, ['luks', 'luksInQcow2']);
+    expect(await run(vm.name)).toMatchObject(done('holds the data in clear'));
+    expect(await restore(vm.name, '--replace', '--yes', ...options)).toMatchObject({ exitCode: 0 });
+    await vm.start();
+    if (options.length > 0) await site.mustVmcl('finish', vm.name, '-r', site.repository);
+    for (const target of vm.sees.keys())
+      expect(await site.shell(`qemu-img info -U ${into}/${vm.name}-${target}.qcow2`)).toContain(
+        'encrypted: yes',
+      );
+    await backUp(vm);
+    await vm.remove();
+  },
+);
+
+test('a VM in a storage pool, or behind a link of root, is rolled back; relative paths mean what they do in a shell', async () => {
+  const vm = await PausedVm.define(site, 'wiki', ['volume', 'qcow2']);
+  await site.shell(`set -e; mkdir /srv/vms/linked /srv/vms/out; ln -s ${into} /mnt/images; ln -s /srv/vms/linked /mnt/backups
+    virsh dumpxml wiki | sed "s|${into}/|/mnt/images/|" >/run/wiki.xml; virsh define /run/wiki.xml
+    cd /mnt; b='node /srv/vms/vmcl.cjs backup'
+    $b init backups --on-system-disk; $b run wiki -r backups; $b verify wiki -r ./backups/
+    $b restore wiki -r backups --into ../srv/vms/out; $b restore wiki -r /mnt/backups --replace --yes`);
+  await backUp(vm);
+  await vm.remove();
+});
+
+test('a VM that is off cannot start while its disks are read, raw files and devices too', async () => {
+  const device = site.lab.devices.quorum[site.host] ?? '';
+  for (const [name, kinds, devices] of [
+    ['cold1', ['raw'], ''],
+    ['cold2', [], scsi + block(device, 'sda')],
+  ] as const) {
+    const vm = await PausedVm.define(site, name, kinds, { devices });
+    await site.shell(`head -c 64M /dev/urandom >${kinds.length === 0 ? device : vm.pathOf('vda')}`);
+    const slow = run(name, '--limit', '1');
+    await expect
+      .poll(() => site.shell(`find ${site.repository} -path '*/.new-*' -name '*.hashes'`))
+      .not.toBe('');
+    await expect(vm.start()).rejects.toThrow('lock');
+    await site.mustVmcl('stop', name);
+    expect((await slow).stderr).toContain('no new restore point');
+    await vm.start();
+    await vm.remove();
+  }
+});
+
+test('changes that the tracking has missed are found, stored and reported', async () => {
+  const vm = await PausedVm.define(site, 'missed', ['qcow2', 'qcow2']);
+  await vm.start();
+  await backUp(vm);
+  await vm.stop();
+  const [vda, vdb] = [vm.pathOf('vda'), vm.pathOf('vdb')];
+  await site.shell(`mv ${vda} ${vda}.x; mv ${vdb} ${vda}; mv ${vda}.x ${vdb}`);
+  const [first = Buffer.alloc(0), second = first] = [...vm.sees.values()];
+  vm.sees.set('vda', second).set('vdb', first);
+  await vm.start();
+  expect((await backUp(vm)).warnings).toEqual(
+    ['vda', 'vdb'].map(
+      (disk) => expect.stringContaining(`${disk} had changes that were not tracked`) as string,
+    ),
+  );
+  expect((await backUp(vm)).disks.map(({ read }) => read.what)).toEqual(['changes', 'changes']);
+  await vm.remove();
+});
+
+test('after backups a VM can be resized, also once it has crashed, be reverted to a snapshot, and be undefined', async () => {
+  const vm = await PausedVm.define(site, 'usual', ['qcow2']);
+  await vm.start();
+  await backUp(vm);
+  await vm.grow('vda');
+  await backUp(vm);
+  await vm.crash();
+  await vm.start();
+  await backUp(vm);
+  await vm.grow('vda');
+  await vm.virsh('snapshot-create-as', 'before');
+  const before = vm.sees.get('vda') ?? Buffer.alloc(0);
+  await vm.write('vda', 0, 4096, 5);
+  await backUp(vm);
+  await vm.virsh('snapshot-revert', 'before');
+  vm.sees.set('vda', before);
+  await backUp(vm);
+  await vm.remove();
+});
+
+test('a roll-back keeps the UEFI variables that the VM had, and names its point', async () => {
+  await site.lab.addVm(site.host, { name: 'uefi', nvram: true });
+  const variables = '/var/lib/libvirt/qemu/nvram/uefi_VARS.fd';
+  await site.shell(`virsh start uefi --paused; virsh destroy uefi`);
+  const { name } = await site.backUp('uefi');
+  await site.shell(`printf later | dd of=${variables} conv=notrunc 2>&1; cp ${variables} /run/later`);
+  const { stdout } = await restore('uefi', '--replace', '--yes');
+  expect(stdout).toContain(name);
+  const [, kept = ''] = /is kept in (\S+)\.$/m.exec(stdout) ?? [];
+  expect(await site.shell(`find ${kept} -type f -exec cmp -s {} /run/later ';' -print`)).not.toBe('');
+});
+
+test('a restored VM that cannot start is not reported as ready', async () => {
+  const vm = await PausedVm.define(site, 'needy', ['qcow2'], {
+    devices: "<interface type='bridge'><source bridge='gone0'/></interface>",
+  });
+  await site.backUp(vm.name);
+  const { exitCode, stdout } = await restore(vm.name, '--replace', '--yes');
+  expect(stdout).toMatch(/The VM cannot start:.*gone0/s);
+  expect(exitCode).toBe(6);
+});
+
+test('a repository that is full, read-only, without its key or without repository.json can be listed and restored from', async () => {
+  const folder = '/srv/small';
+  const vm = await PausedVm.define(site, 'worst', ['qcow2']);
+  await site.shell(`mkdir ${folder}; mount -t tmpfs -o size=16m tmpfs ${folder}`);
+  await site.mustVmcl('init', folder);
+  const { name } = await site.backUp('worst', '-r', folder);
+  const troubles = [
+    `cat /dev/zero >${folder}/.filler; true`,
+    `rm ${folder}/.filler ${folder}/repository.json`,
+    `mount -o remount,ro ${folder}`,
+  ];
+  for (const trouble of troubles) {
+    await site.shell(trouble);
+    expect(await site.mustVmcl('list', '-r', folder)).toContain(name);
+    expect(await site.work({ name: 'survey', params: { folder, recent: 5 } })).toContain(name);
+    expect(await vm.differences(folder, name)).toEqual([]);
+  }
+  const key = '/var/lib/minime/backup.key';
+  await site.shell(`mv ${key} ${key}.away`);
+  try {
+    const copy = ['worst', '-r', folder, '--into', into, '--as', 'worst2'];
+    expect((await site.vmcl('restore', ...copy)).stderr).toContain('--any-key');
+    await site.mustVmcl('restore', ...copy, '--any-key');
+  } finally {
+    await site.shell(`mv ${key}.away ${key}`);
+  }
+});
+
+sequenceTests(() => site, ['/srv/backup', chained]);
