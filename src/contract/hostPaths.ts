@@ -30,3 +30,7 @@ export const hostPaths = {
   /** Failover records, one file each. */
   history: '/var/lib/minime/history',
 } as const;
+
+/** Of a host that is alone. Below `state`: its jobs and other settings. Below /run/minime: what stands for its quorum disk. */
+export const documentsFolder = 'documents';
+export const aloneFolder = 'alone';

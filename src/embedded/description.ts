@@ -14,6 +14,8 @@ export const clusterDescriptionSchema = z.object({
   seed: z.number().int().default(1),
   /** True if its hosts come without high availability, so that it can be deployed. */
   bare: z.boolean().default(false),
+  /** Its one host shows itself as a single host. */
+  alone: z.boolean().optional(),
   /** In Pacemaker's order of preference. */
   hosts: z.array(
     z.object({

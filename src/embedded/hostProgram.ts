@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/dispatchProtocol.ts';
+import type { HostConfig } from '../contract/host-api/manifest.ts';
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
 import type { Host, Log } from '../host/host.ts';
 import { embeddedBackupWork } from './backup/embeddedBackupWork.ts';
@@ -29,7 +30,9 @@ export function hostProgram(
   const { clock, timing, files, version, onLog } = cluster.options;
   const life = new Life(boot.life);
   const view = cluster.hostFiles.show(name, { life, boot, patience });
-  const config = cluster.configOf(boot.host);
+  const isAlone = cluster.options.description.alone === true;
+  const deployed = cluster.configOf(boot.host);
+  const config: HostConfig = isAlone ? { ...deployed, fencing: { method: 'none', devices: [] } } : deployed;
   const embedded = cluster.host(boot.host);
   const log =
     (level: 'info' | 'warn' | 'error'): Log['info'] =>
@@ -76,6 +79,7 @@ export function hostProgram(
         boot,
         hosts: [...cluster.hosts.keys()],
         clusterName: config.clusterName,
+        isAlone,
         network: cluster.network,
         engine: cluster.engine,
         isUp: (other) => cluster.host(other).boot?.engineUp === true,

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
-import { hostPaths } from '../contract/hostPaths.ts';
+import { aloneFolder, documentsFolder, hostPaths } from '../contract/hostPaths.ts';
 import { workProcesses } from './backup/worker/workProcess.ts';
 import type { Host, Log } from './host.ts';
+import { aloneEngine } from './linux/alone/aloneEngine.ts';
+import { folderAsDisk } from './linux/alone/folderAsDisk.ts';
 import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
-import { readClusterKey, readHostConfig } from './linux/hostConfig.ts';
+import { aloneConfig, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
 import { agentBySocket } from './linux/machine/agentSocket.ts';
 import { LinuxMachine } from './linux/machine/linuxMachine.ts';
@@ -26,29 +28,36 @@ export interface LinuxHostOptions extends LibvirtOptions {
   engine?: ClusterEngine | undefined;
 }
 
-/** This machine: libvirt, Corosync and Pacemaker, ext4 quorum disks. */
+/** This machine: libvirt, and unless it is alone Corosync, Pacemaker and ext4 quorum disks. */
 export function linuxHost(
   version: string,
   log: Log,
   runner: Runner,
-  { engine = pacemaker(runner), ...libvirt }: LinuxHostOptions = {},
+  { engine: shared, ...libvirt }: LinuxHostOptions = {},
 ): Host {
   const machine = new LinuxMachine(runner);
+  const alone = aloneConfig();
+  const own = join(runFolder, aloneFolder);
+  const folders = { kept: join(hostPaths.state, documentsFolder), run: join(own, documentsFolder) };
+  const engine = shared ?? (alone === undefined ? pacemaker(runner) : aloneEngine(alone, folders));
   const host: Host = {
     version,
     clock: systemClock,
     machine,
     hypervisor: new LibvirtHypervisor(runner, runFolder, () => readHostConfig(), libvirt),
     engine,
-    quorumDisks: new Ext4QuorumDisks({
-      runner,
-      machine,
-      config: () => readHostConfig(),
-      folder: hostPaths.quorumDisks,
-      wasFencedSince: (node, since) => engine.wasFencedSince(node, since),
-      now: () => systemClock.now(),
-      log: (message) => log.info({}, message),
-    }),
+    quorumDisks:
+      alone !== undefined
+        ? folderAsDisk(machine, alone.nodeName, own)
+        : new Ext4QuorumDisks({
+            runner,
+            machine,
+            config: () => readHostConfig(),
+            folder: hostPaths.quorumDisks,
+            wasFencedSince: (node, since) => engine.wasFencedSince(node, since),
+            now: () => systemClock.now(),
+            log: (message) => log.info({}, message),
+          }),
     config: () => readHostConfig(),
     clusterKey: () => readClusterKey(),
     peers: peersOf(() => host),

@@ -9,6 +9,7 @@ import {
   findCluster,
   findRememberedCluster,
   type KnownCluster,
+  refuseBackupDisks,
   requireConfirmation,
   requireMember,
   withRemembered,
@@ -152,6 +153,57 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
               members.keepDeployed(spec.hosts, () => deployment.deploy(spec, context, { planId })),
             ),
           ),
+      );
+    },
+    async 'deploy.alone'({ hostId }) {
+      requireDeployable([hostId]);
+      const session = sessions.get(hostId);
+      const nodeName =
+        session.view().entry.pinned?.nodeName ??
+        deployment.nodeNameFor(await deployment.probeOf(session.remote()).output('uname', '-n'));
+      const hosts = [{ hostId, nodeName }];
+      const setUp = async (context: deployment.DeployContext): Promise<void> => {
+        for (const node of deployment.nodesOf(hosts, context)) await deployment.setUpAlone(node, context);
+      };
+      return startChange(
+        { kind: 'deploy', title: `Install Minime on ${nodeName}`, clusterName: nodeName, changes: [hostId] },
+        (context) =>
+          refreshAfter(
+            [hostId],
+            noteAfter(
+              [hostId],
+              `Minime was installed on ${nodeName}.`,
+              members.keepDeployed(hosts, () => setUp(context)),
+            ),
+          ),
+      );
+    },
+    'deploy.shrink'({ clusterId, node, confirm }) {
+      const views = sessions.views();
+      const cluster = findRememberedCluster(views, clusterId);
+      refuseEmbedded(sessions, memberIds(cluster));
+      requireMember(cluster, node);
+      requireConfirmation(confirm, cluster.name);
+      refuseBackupDisks(views, clusterId);
+      const idsOf = (stays: boolean) =>
+        cluster.ref.members
+          .filter(({ nodeName }) => (nodeName === node) === stays)
+          .map(({ hostId }) => hostId);
+      return startChange(
+        {
+          kind: 'remove-host',
+          title: `Shrink ${cluster.name} to ${node}`,
+          clusterName: cluster.name,
+          changes: changesOf(cluster),
+        },
+        async (context) => {
+          const shrinking = deployment.shrink(cluster.ref, node, context);
+          await refreshAfter(
+            memberIds(cluster),
+            noteAfter(idsOf(true), `${node} continues as a single host.`, shrinking),
+          );
+          await members.forget(idsOf(false));
+        },
       );
     },
     'deploy.verify'({ clusterId }) {

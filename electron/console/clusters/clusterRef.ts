@@ -113,4 +113,18 @@ export function requireConfirmation(typed: string, expected: string): void {
   });
 }
 
+/** Throws `conflict` if the cluster has a backup disk, which only Pacemaker mounts. */
+export function refuseBackupDisks(views: readonly HostView[], clusterId: string): void {
+  const [disk] = views.flatMap(({ sections: { cluster } }) =>
+    cluster?.id === clusterId ? (cluster.backupDisks ?? []) : [],
+  );
+  if (disk === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `Nothing was changed, because the backup disk ${disk.name} needs a cluster.`,
+    remedy:
+      'Remove that repository first. Afterwards you can mount the disk on the single host, and add its folder.',
+  });
+}
+
 export const isOnline = (view: HostView): boolean => view.connection.state === 'online';

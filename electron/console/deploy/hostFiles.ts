@@ -73,6 +73,24 @@ const installed: readonly { source: string; path: string; mode: string }[] = [
   })),
 ];
 
+export const ALONE_UNITS = [AGENT_UNIT, 'minime-restore-points.socket'] as const;
+
+/** What a host gets that is alone. Nothing of it changes how the host boots or shuts down its VMs, or listens on its network. */
+export function aloneFiles({ files }: HostResources): InstalledFile[] {
+  const paths: string[] = [hostPaths.command, hostPaths.relay, hostPaths.launcher, hostPaths.program];
+  const units = [...ALONE_UNITS, ...startedUnits].map((name) => `${UNIT_FOLDER}/${name}`);
+  // It has no user of Pacemaker.
+  const withoutPacemaker = (bytes: Buffer): Buffer =>
+    Buffer.from(String(bytes).replace(/^.*\bhacluster\b.*\n/gm, ''));
+  return files.flatMap((file) =>
+    file.path === TMPFILES
+      ? { ...file, bytes: withoutPacemaker(file.bytes) }
+      : [...paths, ...units].includes(file.path)
+        ? file
+        : [],
+  );
+}
+
 const instance = (name: string): string => name.replace('@.', '@x.');
 
 /**

@@ -1,5 +1,8 @@
 /** Deployment of clusters: the functions that the core calls. All of them reject with a MinimeError. */
+export { nodeNameFor, setUpAlone } from './alone/setUpAlone.ts';
+export { shrink } from './alone/shrink.ts';
 export type { ClusterRef, DeployContext, ProofContext } from './context.ts';
+export { nodesOf } from './context.ts';
 export { deploy } from './deploy.ts';
 export { commonFolders } from './facts/commonFolders.ts';
 export { hostFacts } from './facts/hostFacts.ts';

@@ -140,7 +140,9 @@ function clusterIds(views: readonly HostView[]): Set<string> {
   return new Set(
     views.flatMap((view) => {
       const { cluster } = view.sections;
-      return isOnline(view) && cluster?.engine === 'running' && cluster.id !== undefined ? [cluster.id] : [];
+      return isOnline(view) && cluster?.engine === 'running' && !cluster.alone && cluster.id !== undefined
+        ? [cluster.id]
+        : [];
     }),
   );
 }

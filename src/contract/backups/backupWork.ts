@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import {
+  backupJobSchema,
   backupOptionsSchema,
   folderSchema,
   pointSummarySchema,
@@ -53,7 +54,13 @@ export const placeSchema = z.object({
 export type Place = z.infer<typeof placeSchema>;
 
 /** Summary of the restore points of one VM. */
+/** What a new host needs beside the VM: the jobs that backed it up, and its place in the order of priority, if it had one. */
+export const recoverySchema = z.object({ jobs: z.array(backupJobSchema).max(100), rank: count.optional() });
+export type Recovery = z.infer<typeof recoverySchema>;
+
 const storedVmSchema = z.object({
+  /** From its latest point. Present only with `recent`. */
+  recovery: recoverySchema.optional(),
   uuid: z.string(),
   name: z.string(),
   points: count,
@@ -223,6 +230,7 @@ export const backupWork = {
       ...atOnce,
       retention: retentionSchema.optional(),
       prunesOthers,
+      recovery: recoverySchema.optional(),
     }),
     result: z.object({
       point: pointSummarySchema,

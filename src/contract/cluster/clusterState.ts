@@ -133,6 +133,8 @@ export const engineTimingSchema = z.object({
 export const clusterSectionSchema = z.object({
   /** `none`: this host belongs to no cluster. `stopped`: configured, but Corosync is not running. */
   engine: z.enum(['none', 'stopped', 'running']),
+  /** Set for a single host: it has no Corosync, quorum, fencing or failover, and counts as a running cluster of one. */
+  alone: z.literal(true).optional(),
   /** Assigned at deployment and kept in the manifest. Identifies the cluster, since names may repeat. */
   id: z.string().optional(),
   /** The name that the admin gave the cluster. */

@@ -67,6 +67,8 @@ export const loadSectionSchema = z.object({
 });
 
 export const protectionSchema = z.object({
+  /** Set on a single host, which restarts the VM only after a crash. */
+  alone: z.literal(true).optional(),
   /** False if one of the findings is an error: the VM could not be started on another host. */
   protected: z.boolean(),
   /** What prevents or endangers a start on another host. */

@@ -42,9 +42,9 @@ export const hostConfigSchema = z.object({
       source: z.string(),
     }),
   ),
-  /** The fence method, and the paths of the poison-pill disks. */
+  /** The fence method, and the paths of the poison-pill disks. `none`: this host is alone. */
   fencing: z.object({
-    method: z.enum(['sbd-disk', 'sbd-watchdog', 'agent']),
+    method: z.enum(['sbd-disk', 'sbd-watchdog', 'agent', 'none']),
     devices: z.array(z.string()),
   }),
   /**
@@ -67,3 +67,6 @@ export const hostConfigSchema = z.object({
 
 export type Manifest = z.infer<typeof manifestSchema>;
 export type HostConfig = z.infer<typeof hostConfigSchema>;
+
+/** True for a single host. Earlier releases do not know its fence method, so they take the file for a newer one and leave it. */
+export const isAlone = (config: HostConfig | undefined): boolean => config?.fencing.method === 'none';

@@ -28,6 +28,7 @@ export interface EmbeddedClusterEngineOptions {
   boot: Boot;
   hosts: readonly string[];
   clusterName: string;
+  isAlone: boolean;
   network: Network;
   engine: EmbeddedEngine;
   /** True if that host is on and its engine runs. */
@@ -58,6 +59,7 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     return {
       engine: boot.engineUp ? 'running' : 'stopped',
       transport: 'knet',
+      ...(this.#options.isAlone ? { alone: true } : {}),
       clusterName,
       localNode: boot.host,
       quorate,
@@ -69,7 +71,7 @@ export class EmbeddedClusterEngine implements ClusterEngine {
       fencing: {
         method: 'sbd-disk',
         agents: ['fence_sbd'],
-        enabled: hasPacemaker,
+        enabled: hasPacemaker && !this.#options.isAlone,
         devices: [{ path: poisonPillDisk, readable: engine.sbd.hasDisk, slots }],
         watchdog: { device: '/dev/watchdog', timeoutS: watchdogTimeoutS },
         history: engine.history.slice(0, 20),

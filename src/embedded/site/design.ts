@@ -81,6 +81,7 @@ export function designSite({ hosts, vms, speed, bare }: EmbeddedOptions): SiteDe
           name: clusters === 1 ? 'embedded' : `embedded-${String.fromCharCode(97 + index)}`,
           seed: index + 1,
           bare,
+          alone: hosts === 1 && !bare ? true : undefined,
           hosts: own.map((name) => ({ name, memory, cores: Math.max(8, Math.round(memory / 4)) })),
           vms: mine.map(({ tier: _tier, ...vm }) => vm),
         }),

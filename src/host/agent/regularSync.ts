@@ -3,6 +3,7 @@ import type { Host } from '../host.ts';
 import { tendMoves } from '../migration/automatic.ts';
 import { noteRealFencing } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
+import { bringDocuments } from '../sync/keptDocuments.ts';
 import { syncRoutine } from '../sync/routine.ts';
 import { downButWanted } from '../sync/run-record/wantedDown.ts';
 
@@ -12,6 +13,9 @@ import { downButWanted } from '../sync/run-record/wantedDown.ts';
  * really been fenced. Rejects like `syncRoutine`.
  */
 export async function regularSync(host: Host): Promise<SyncReport> {
+  await bringDocuments(host).catch((error: unknown) =>
+    host.log.warn({ error }, 'cannot give the cluster the settings that this host had alone; retrying later'),
+  );
   const report = await syncRoutine(host);
   try {
     if (await isAnyToStart(host)) await host.agent.startOwnVms();

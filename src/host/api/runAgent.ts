@@ -1,5 +1,6 @@
 import { aborted, pause } from '../../util/time.ts';
 import { Agent } from '../agent/agent.ts';
+import { holdOwnHomeIfAlone } from '../agent/heldHomes.ts';
 import { configOf, type Host } from '../host.ts';
 import { carryOut, listen } from '../linux/machine/agentSocket.ts';
 import { allSent } from '../notify/send.ts';
@@ -24,6 +25,7 @@ export async function runAgent(
   { signal, die }: { signal: AbortSignal; die: () => void },
 ): Promise<void> {
   const { nodeName } = await configOf(host);
+  await holdOwnHomeIfAlone(host);
   const agent = new Agent({
     host,
     shown,

@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
-import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
+import { type HostConfig, hostConfigSchema, isAlone } from '../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
 import { newerText } from '../util/storedFile.ts';
 
@@ -31,6 +32,17 @@ export async function readHostConfig(path: string = hostPaths.hostConfig): Promi
       },
       { cause: error },
     );
+  }
+}
+
+/** The configuration of a host that is alone, else undefined. For the start of the program, which chooses its engine then. */
+export function aloneConfig(): HostConfig | undefined {
+  try {
+    const config = hostConfigSchema.parse(JSON.parse(readFileSync(hostPaths.hostConfig, 'utf8')));
+    return isAlone(config) ? config : undefined;
+  } catch {
+    // `readHostConfig` says why.
+    return undefined;
   }
 }
 

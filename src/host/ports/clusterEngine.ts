@@ -24,6 +24,8 @@ export interface ResourceFailure {
 /** Raw state of the cluster engine, before any assessment. */
 export interface EngineState {
   engine: 'none' | 'stopped' | 'running';
+  /** See `ClusterSection`. */
+  alone?: true;
   transport?: 'knet' | 'udp' | 'udpu';
   clusterName?: string;
   /** This host's node name in the configuration of the engine. Absent if it is not listed there. */

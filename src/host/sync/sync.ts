@@ -1,7 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
-import type { HostConfig } from '../../contract/host-api/manifest.ts';
+import { type HostConfig, isAlone } from '../../contract/host-api/manifest.ts';
 import { NewerError } from '../../contract/stored/stored.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -133,7 +133,7 @@ class SyncRun {
     await this.#guard('the homes of guests', () => noteGuests(this.#host, signed, vms));
     const listed = await store.list();
     const stored = listed.filter(({ uuid }) => !stale.has(uuid));
-    await this.#takeAutostartOver(vms);
+    if (!isAlone(this.#config)) await this.#takeAutostartOver(vms);
     await this.#carryOut(store, await this.#decide(vms, stored), vms, stored);
     await this.#publish();
     const present = new Set(vms.map(({ uuid }) => uuid));

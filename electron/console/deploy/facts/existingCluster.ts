@@ -76,6 +76,10 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
   };
 }
 
+/** Undefined if the host has none that can be read. */
+export const hostConfigOf = async (probe: Probe): Promise<HostConfig | undefined> =>
+  parseIfValid(hostConfigSchema, await probe.text(hostPaths.hostConfig));
+
 /** Throws if a newer release wrote this file of a host: an operation would replace it. */
 export function refuseNewer(probe: Probe, path: string, schema: z.ZodType, text: string | null): void {
   const found = readStored(parseIfValid(z.unknown(), text), schema);

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { isLoopback } from '../corosync-conf/parse.ts';
 import type { ExistingCluster } from './existingCluster.ts';
 
@@ -43,6 +44,14 @@ export function foreignCluster(existing: ExistingCluster, own: OwnCluster | null
   const { manifest, hostConfig, record, corosyncConf, running } = existing;
   const isOurs = manifest !== undefined && manifest.clusterId === own?.clusterId;
   const isConfigured = hostConfig !== undefined || record !== undefined;
+  if (manifest !== undefined && !isOurs && isAlone(hostConfig)) {
+    return {
+      what: 'is a single host with backups of its own',
+      evidence: 'Only one such host can bring its jobs and its history into a new cluster.',
+      remedy:
+        'Choose "Remove Minime" for it first. Its restore points stay, and the cluster can continue them.',
+    };
+  }
   if (manifest !== undefined && !isOurs && isConfigured) {
     return another(hostConfig?.clusterName, 'It is configured for another cluster of Minime.');
   }

@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
-import type { HostResources } from '../hostFiles.ts';
+import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
+import { aloneFiles, type HostResources } from '../hostFiles.ts';
+import { hostConfigOf } from './existingCluster.ts';
 import type { Probe } from './probe.ts';
 
 /** True if the host program on a host, or a file that belongs to it, is missing or has other content than ours. */
-export async function programDiffers(probe: Probe, { files }: HostResources): Promise<boolean> {
+export async function programDiffers(probe: Probe, resources: HostResources): Promise<boolean> {
+  const files = isAlone(await hostConfigOf(probe)) ? aloneFiles(resources) : resources.files;
   // A file that is missing has no line.
   const { stdout } = await probe.exec('sha256sum', '--', ...files.map(({ path }) => path));
   const lines = new Set(stdout.split('\n'));

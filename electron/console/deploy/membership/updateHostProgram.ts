@@ -1,8 +1,11 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { setUpAlone } from '../alone/setUpAlone.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
-import type { Probe } from '../facts/probe.ts';
+import { hostConfigOf } from '../facts/existingCluster.ts';
+import { type Probe, probeOf } from '../facts/probe.ts';
 import type { Design } from '../plan/design.ts';
 import { dispatchPaths, hasAllKeys, withMadeKeys } from '../plan/dispatch.ts';
 import { configurationSteps } from '../plan/engine/configuration.ts';
@@ -23,7 +26,19 @@ export async function reviewUpdate(
   cluster: ClusterRef,
   context: Omit<DeployContext, 'reporter'>,
 ): Promise<UpdateReview> {
+  if ((await aloneIn(membersOf(cluster, context), context)) !== undefined) return { id: '', steps: [] };
   return await reviewOf(await planUpdate(cluster, membersOf(cluster, context), context), context.signal);
+}
+
+async function aloneIn(
+  [node, ...others]: readonly Node[],
+  { signal }: Pick<DeployContext, 'signal'>,
+): Promise<Node | undefined> {
+  return node !== undefined &&
+    others.length === 0 &&
+    isAlone(await hostConfigOf(probeOf(node.remote, signal)))
+    ? node
+    : undefined;
 }
 
 async function planUpdate(
@@ -50,6 +65,8 @@ export async function updateHostProgram(
 ): Promise<void> {
   const { signal, resources } = context;
   const members = membersOf(cluster, context);
+  const alone = await aloneIn(members, context);
+  if (alone !== undefined) return await setUpAlone(alone, context);
   const plan = await planUpdate(cluster, members, context);
   const changes = await reviewOf(plan, signal);
   if (changes.steps.length > 0 && changes.id !== reviewed) throw notReviewed(changes);

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { SbdTiming } from '../cib/cib.ts';
 import type { Node } from '../context.ts';
@@ -48,6 +49,18 @@ export const AUTHKEY = '/etc/corosync/authkey';
 /** Corosync accepts 128 to 4096 bytes. corosync-keygen uses 256. */
 const AUTHKEY_BYTES = 256;
 
+/** A single host that grows into a cluster gives it its ID, which its restore points and its history carry. */
+export const clusterIdOf = (
+  spec: DeploymentSpec,
+  hosts: readonly Pick<Inspection, 'existing' | 'machineId'>[],
+): string =>
+  hosts.find(({ existing }) => existing.record !== undefined)?.existing.record?.clusterId ??
+  hosts.map(({ existing }) => existing.hostConfig).find(isAlone)?.clusterId ??
+  clusterIdFor(
+    spec.clusterName,
+    hosts.map(({ machineId }) => machineId),
+  );
+
 export async function design(
   spec: DeploymentSpec,
   hosts: readonly Inspection[],
@@ -56,12 +69,7 @@ export async function design(
   signal: AbortSignal,
 ): Promise<Design> {
   const known = hosts.find((host) => host.existing.record !== undefined)?.existing.record;
-  const clusterId =
-    known?.clusterId ??
-    clusterIdFor(
-      spec.clusterName,
-      hosts.map((host) => host.machineId),
-    );
+  const clusterId = clusterIdOf(spec, hosts);
   const names = spec.hosts.map((host) => host.nodeName);
   const assigned = assignNodeIds(names, known?.nodeIds ?? {});
   // The package's example may be running on a new host.

@@ -5,7 +5,7 @@ import { formatCorosyncConf } from '../corosync-conf/format.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import type { Probe } from '../facts/probe.ts';
-import { HOST_UNITS } from '../hostFiles.ts';
+import { HOST_UNITS, type HostResources } from '../hostFiles.ts';
 import { formatRecord, recordPath } from '../record.ts';
 import { AUTHKEY, type Design, ownCluster } from './design.ts';
 import { dispatchFiles, dispatchOf, hostMadeFiles } from './dispatch.ts';
@@ -59,17 +59,18 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
       '32 random bytes',
     ),
     ...dispatchFiles(plan, host),
-    ...plan.resources.files.map((file) => ({
-      title: `Install ${file.path}`,
-      path: file.path,
-      mode: file.mode,
-      bytes: file.bytes,
-      ...(file.path === hostPaths.program
-        ? { shown: null, summary: `The host program, version ${plan.resources.version}` }
-        : { shown: file.bytes.toString('utf8') }),
-    })),
+    ...resourceFiles(plan.resources),
   ];
 }
+
+export const resourceFiles = ({ files, version }: HostResources): PlannedFile[] =>
+  files.map((file) => ({
+    title: `Install ${file.path}`,
+    ...file,
+    ...(file.path === hostPaths.program
+      ? { shown: null, summary: `The host program, version ${version}` }
+      : { shown: file.bytes.toString('utf8') }),
+  }));
 
 /** Rejects with `conflict` if another admin has added this host to a cluster in the meantime. */
 export const stillFree =
@@ -90,7 +91,7 @@ export function manifestOf(
 ): PlannedFile {
   const before = host.existing.manifest;
   const installed = installedBy(plan, files);
-  const manifest: Manifest = {
+  return manifestFile({
     format: 1,
     clusterId: plan.clusterId,
     vmclVersion: plan.resources.version,
@@ -98,7 +99,10 @@ export function manifestOf(
     files: [...installed.files, ...retired.files],
     packages: [...new Set([...(before?.packages ?? []), ...host.packages.added])].toSorted(),
     units: [...installed.units, ...retired.units],
-  };
+  });
+}
+
+export function manifestFile(manifest: Manifest): PlannedFile {
   return {
     title: 'Write the list of what is installed',
     path: hostPaths.manifest,
@@ -114,16 +118,16 @@ export const installedBy = (
   plan: Design,
   files: readonly PlannedFile[],
 ): Pick<Manifest, 'files' | 'units'> => ({
-  files: [
-    ...files.map(({ path, bytes, mode }) => ({
-      path,
-      ...(bytes === null ? {} : { sha256: sha256(bytes) }),
-      mode,
-    })),
-    ...hostMadeFiles,
-  ],
+  files: [...listedFiles(files), ...hostMadeFiles],
   units: [...HOST_UNITS, ...engineUnits(plan)],
 });
+
+export const listedFiles = (files: readonly PlannedFile[]): Manifest['files'] =>
+  files.map(({ path, bytes, mode }) => ({
+    path,
+    ...(bytes === null ? {} : { sha256: sha256(bytes) }),
+    mode,
+  }));
 
 const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 

@@ -1,4 +1,6 @@
-import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
+import { aloneFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
+import type { Node } from '../context.ts';
 import { dispatchKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
@@ -12,13 +14,13 @@ import { allAre, commandStep, type Step } from './step.ts';
  */
 const RESTART_TIMEOUT_MS = 120_000;
 
-export function programSteps({ node }: Inspection): Step[] {
+export function agentSteps(node: Node, units: readonly string[]): Step[] {
   return [
     commandStep(node, 'program', 'units', 'Start the units of Minime', {
-      argv: ['systemctl', 'enable', '--now', ...HOST_UNITS],
+      argv: ['systemctl', 'enable', '--now', ...units],
       done: async (probe) =>
-        (await allAre(probe, 'is-enabled', HOST_UNITS, 'enabled')) &&
-        (await allAre(probe, 'is-active', HOST_UNITS, 'active')),
+        (await allAre(probe, 'is-enabled', units, 'enabled')) &&
+        (await allAre(probe, 'is-active', units, 'active')),
     }),
     commandStep(node, 'program', 'agent', `Restart ${AGENT_UNIT} if it runs an older program (VMs run on)`, {
       argv: ['systemctl', 'try-restart', AGENT_UNIT],
@@ -28,6 +30,27 @@ export function programSteps({ node }: Inspection): Step[] {
       verify: false,
       timeoutMs: RESTART_TIMEOUT_MS,
     }),
+  ];
+}
+
+/** The agent of a host that was alone would go on with the engine that it started with, and take the folder for its disk. */
+export function joiningSteps({ node, existing }: Inspection): Step[] {
+  if (!isAlone(existing.hostConfig)) return [];
+  const forget = `systemctl stop ${AGENT_UNIT} && rm -rf /run/minime/homes /run/minime/${aloneFolder}`;
+  return [
+    commandStep(node, 'files', 'alone', 'Stop the agent of the single host (VMs run on)', {
+      argv: ['sh', '-c', forget],
+      done: async (probe) =>
+        !(await allAre(probe, 'is-active', [AGENT_UNIT], 'active')) &&
+        (await probe.exec('test', '-e', '/run/minime/homes')).code !== 0,
+      timeoutMs: RESTART_TIMEOUT_MS,
+    }),
+  ];
+}
+
+export function programSteps({ node }: Inspection): Step[] {
+  return [
+    ...agentSteps(node, HOST_UNITS),
     commandStep(
       node,
       'program',

@@ -1,4 +1,5 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 import { loadedUnits, TMPFILES } from '../hostFiles.ts';
 import type { Design } from './design.ts';
@@ -8,7 +9,7 @@ import { engineSteps, membershipSteps } from './engine/engine.ts';
 import { COROSYNC_CONF, filesOf, installedBy, manifestOf, stillFree } from './files.ts';
 import type { Inspection } from './inspection.ts';
 import { packageSteps } from './packages/packages.ts';
-import { programSteps } from './program.ts';
+import { joiningSteps, programSteps } from './program.ts';
 import * as quorumDisks from './quorumDisks.ts';
 import { type Retired, retiredFileSteps, retiredOf, retiredUnitSteps } from './retired.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
@@ -33,7 +34,8 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...manifestSteps(host, manifest),
         ...packageSteps(host),
         ...keySteps(host),
-        ...fileSteps(host, files),
+        ...joiningSteps(host),
+        ...installSteps(host.node, files, tmpfilesStep(host.node)),
         completeManifestStep(host, manifest),
         ...poisonPill.sightSteps(plan, host.node, signal),
         ...quorumDisks.sightSteps(plan, host.node),
@@ -69,7 +71,7 @@ function leftOverSteps(plan: Design, host: Inspection): Step[] {
   ];
 }
 
-function manifestSteps({ node }: Inspection, manifest: PlannedFile): Step[] {
+export function manifestSteps({ node }: Pick<Inspection, 'node'>, manifest: PlannedFile): Step[] {
   const { title, ...file } = manifest;
   return [
     commandStep(
@@ -95,7 +97,17 @@ function lastManifestSteps({ node }: Inspection, manifest: PlannedFile, retired:
   return [fileStep(node, 'program', `${title}, without what was removed`, file)];
 }
 
-function fileSteps({ node }: Inspection, files: readonly PlannedFile[]): Step[] {
+const tmpfilesStep = (node: Node): Step =>
+  commandStep(node, 'files', 'tmpfiles', 'Make the file that Pacemaker notes losses of hosts in', {
+    argv: ['systemd-tmpfiles', '--create', TMPFILES],
+    done: async (probe) => {
+      const answer = await probe.exec('stat', '--format=%a %U %F', ...PRIVATE_FILES.map(({ path }) => path));
+      const lines = answer.stdout.split('\n');
+      return PRIVATE_FILES.every(({ is }, index) => lines[index]?.startsWith(is) === true);
+    },
+  });
+
+export function installSteps(node: Node, files: readonly PlannedFile[], tmpfiles: Step): Step[] {
   const folders = new Set(files.map((file) => file.path.slice(0, file.path.lastIndexOf('/'))));
   const units = loadedUnits(files.map((file) => file.path));
   return [
@@ -107,18 +119,7 @@ function fileSteps({ node }: Inspection, files: readonly PlannedFile[]): Step[] 
       foldersCommand([...folders, hostPaths.state, hostPaths.quorumDisks]),
     ),
     ...files.map(({ title, ...file }) => fileStep(node, 'files', title, file)),
-    commandStep(node, 'files', 'tmpfiles', 'Make the file that Pacemaker notes losses of hosts in', {
-      argv: ['systemd-tmpfiles', '--create', TMPFILES],
-      done: async (probe) => {
-        const answer = await probe.exec(
-          'stat',
-          '--format=%a %U %F',
-          ...PRIVATE_FILES.map(({ path }) => path),
-        );
-        const lines = answer.stdout.split('\n');
-        return PRIVATE_FILES.every(({ is }, index) => lines[index]?.startsWith(is) === true);
-      },
-    }),
+    tmpfiles,
     commandStep(node, 'files', 'daemon-reload', 'Have systemd read the units', {
       argv: ['systemctl', 'daemon-reload'],
       done: async (probe) => {

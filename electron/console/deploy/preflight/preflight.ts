@@ -5,7 +5,7 @@ import type { CheckName, FindingId } from '../../../../src/contract/findingIds.t
 import { type DeployContext, type Node, throwIfAborted } from '../context.ts';
 import { networkAddresses } from '../facts/hostFacts.ts';
 import { probeOf } from '../facts/probe.ts';
-import { clusterIdFor } from '../identity.ts';
+import { clusterIdOf } from '../plan/design.ts';
 import { type Inspection, inspect } from '../plan/inspection.ts';
 import { hasMultipath, sbdTimes } from '../plan/sbd/sbdTimes.ts';
 import { checkCables } from './cables.ts';
@@ -51,8 +51,7 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
   const nodes = hosts.map((host) => host.node);
   const whole = hosts.length === spec.hosts.length;
   const known = hosts.find((host) => host.existing.record !== undefined)?.existing.record;
-  const machineIds = hosts.map((host) => host.machineId);
-  const clusterId = known?.clusterId ?? clusterIdFor(spec.clusterName, machineIds);
+  const clusterId = clusterIdOf(spec, hosts);
   const nodeNames = [...spec.hosts.map((host) => host.nodeName), ...Object.keys(known?.nodeIds ?? {})];
   const { serialCables: cables = [] } = spec;
   const folders = new Set(

@@ -4,6 +4,7 @@ import { execute } from '../execute/execute.ts';
 import { mountsOf } from '../facts/hostStorage.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { installedDriver } from '../facts/watchdogs.ts';
+import { aloneFiles } from '../hostFiles.ts';
 import { findInterruptedInstall } from '../plan/packages/repair.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
 import type { Step } from '../plan/step.ts';
@@ -12,6 +13,7 @@ import { requireDown } from './requireDown.ts';
 import {
   cleanSteps,
   heartbeatSteps,
+  leaveEngineSteps,
   quiesceSteps,
   stopSteps,
   unloadSteps,
@@ -23,6 +25,8 @@ import { wipePoisonPills, wipeQuorumDisk } from './wipe.ts';
 export interface RemoveOptions {
   /** Keeps the packages that deployment installed. Default: false. */
   keepPackages?: boolean;
+  /** The node that only leaves the engine. It keeps the program, the key, the settings and the history. */
+  continuesAlone?: string;
 }
 
 export interface RemoveResult {
@@ -92,16 +96,18 @@ export async function stepsOf(
     home,
     source: quorumDiskSource(record.spec, home),
   }));
-  const packages = await packagesToPurge(host, context, options);
+  const stays = options.continuesAlone === node.name;
   const probe = probeOf(node.remote, context.signal);
   const driver = await installedDriver(probe);
   return [
-    ...stopSteps(node, manifest.units),
+    ...stopSteps(node, manifest.units, stays),
     ...unmountSteps(node, hostConfig?.quorumDisks ?? recorded ?? []),
     ...unmountBackupSteps(node, await mountsOf(probe)),
     ...heartbeatSteps(node, hostConfig),
     ...unloadSteps(node, driver),
-    ...cleanSteps(node, manifest, { distribution, ...packages }),
+    ...(stays
+      ? leaveEngineSteps(node, manifest, aloneFiles(context.resources))
+      : cleanSteps(node, manifest, { distribution, ...(await packagesToPurge(host, context, options)) })),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
 import type { HostConfig, Manifest } from '../../../../src/contract/host-api/manifest.ts';
-import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
 import type { Distribution, InterruptedInstall } from '../distributions/distribution.ts';
@@ -49,7 +49,7 @@ export function quiesceSteps(leader: Node): Step[] {
  * Stops the services on a host. Because of the maintenance mode, its quorum disk stays mounted until the
  * unmount step.
  */
-export function stopSteps(node: Node, units: readonly string[]): Step[] {
+export function stopSteps(node: Node, units: readonly string[], keepsSettings = false): Step[] {
   const ours = units.filter((unit) => unit.startsWith('minime-'));
   const engine = units.filter((unit) => !unit.startsWith('minime-'));
   const down = (names: readonly string[]) => async (probe: Probe) =>
@@ -72,6 +72,18 @@ export function stopSteps(node: Node, units: readonly string[]): Step[] {
       },
       verify: false,
     }),
+    ...(keepsSettings
+      ? [
+          commandStep(node, 'stop-resources', 'settings', 'Save the jobs, priorities and notifications', {
+            argv: [hostPaths.command, 'keep-settings'],
+            // An earlier attempt has saved them before it stopped Pacemaker.
+            done: async (probe) =>
+              (await down(['pacemaker.service'])(probe)) &&
+              (await probe.exec('test', '-d', `${hostPaths.state}/${documentsFolder}`)).code === 0,
+            verify: false,
+          }),
+        ]
+      : []),
     commandStep(node, 'stop-resources', 'pacemaker', 'Stop Pacemaker', {
       argv: ['systemctl', 'stop', 'pacemaker.service'],
       done: down(['pacemaker.service']),
@@ -179,6 +191,36 @@ const ENGINE_STATE = ['/var/lib/pacemaker/cib', '/var/lib/pacemaker/pengine', '/
  */
 const NEEDED_TO_REPEAT: readonly string[] = [hostPaths.command, hostPaths.hostConfig, hostPaths.manifest];
 
+const absent = (paths: readonly string[]) => async (probe: Probe) =>
+  (await Promise.all(paths.map((path) => probe.exec('test', '-e', path)))).every(
+    (answer) => answer.code !== 0,
+  );
+
+const deleteSteps = (node: Node, files: readonly string[]): Step[] => [
+  commandStep(node, 'clean', 'engine-state', 'Delete what Corosync and Pacemaker remember', {
+    argv: ['find', ...ENGINE_STATE, '-type', 'f', '-delete'],
+    done: async (probe) => (await probe.exec('find', ...ENGINE_STATE, '-type', 'f')).stdout.trim() === '',
+  }),
+  commandStep(node, 'clean', 'files', 'Delete the files', {
+    argv: ['rm', '--force', '--', ...files],
+    done: absent(files),
+  }),
+];
+
+/** Removes what only a cluster needs. `kept`: the files of a host that is alone. */
+export function leaveEngineSteps(node: Node, manifest: Manifest, kept: readonly { path: string }[]): Step[] {
+  const stay = [...NEEDED_TO_REPEAT, hostPaths.clusterKey, ...kept.map(({ path }) => path)];
+  const files = [...manifest.files.map(({ path }) => path), CIB_FILE].filter((path) => !stay.includes(path));
+  const folders = [hostPaths.dispatch, '/run/minime/homes', '/run/minime/heartbeats'];
+  return [
+    ...deleteSteps(node, files),
+    commandStep(node, 'clean', 'state', 'Delete what the host knew of the others', {
+      argv: ['rm', '--recursive', '--force', '--one-file-system', '--', ...folders],
+      done: absent(folders),
+    }),
+  ];
+}
+
 /**
  * Removes everything listed in the manifest. Files are removed before packages, so that the package manager
  * finds its folders empty.
@@ -197,10 +239,6 @@ export function cleanSteps(
     const states = query.parse((await probe.exec(...query.argv)).stdout);
     return purge.some((name) => states.get(name)?.installed === true);
   };
-  const absent = (paths: readonly string[]) => async (probe: Probe) =>
-    (await Promise.all(paths.map((path) => probe.exec('test', '-e', path)))).every(
-      (answer) => answer.code !== 0,
-    );
   // These also contain records of failovers and incomplete keys.
   const stateFolders = [hostPaths.state, hostPaths.dispatch, '/run/minime'];
   const emptyFolders = [
@@ -208,14 +246,7 @@ export function cleanSteps(
     ...[...DROP_IN_FOLDERS, dirname(WATCHDOG_DROP_IN)],
   ];
   return [
-    commandStep(node, 'clean', 'engine-state', 'Delete what Corosync and Pacemaker remember', {
-      argv: ['find', ...ENGINE_STATE, '-type', 'f', '-delete'],
-      done: async (probe) => (await probe.exec('find', ...ENGINE_STATE, '-type', 'f')).stdout.trim() === '',
-    }),
-    commandStep(node, 'clean', 'files', 'Delete the files', {
-      argv: ['rm', '--force', '--', ...files],
-      done: absent(files),
-    }),
+    ...deleteSteps(node, files),
     ...(purge.length === 0
       ? []
       : [

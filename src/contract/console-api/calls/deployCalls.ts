@@ -53,6 +53,13 @@ export const deployCalls = {
     input: z.object({ spec: deploymentSpecSchema, planId: z.string().optional() }),
     output: operationStarted,
   },
+  /** Makes a host without a cluster a single host: it gets the host program, and nothing that could reset it. */
+  'deploy.alone': { input: z.object({ hostId: z.string() }), output: operationStarted },
+  /** Removes a cluster from all hosts but `node`, which continues alone. `confirm`: the cluster's name as typed by the admin. */
+  'deploy.shrink': {
+    input: clusterId.extend({ node: z.string(), confirm: z.string() }),
+    output: operationStarted,
+  },
   'deploy.verify': { input: clusterId, output: operationStarted },
   'deploy.fenceTest': {
     input: clusterId.extend({ target: z.string(), confirm: z.string() }),

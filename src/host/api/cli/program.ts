@@ -7,6 +7,7 @@ import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { forgetAutostart, giveBackAutostart, rememberedAutostart } from '../../sync/autostart.ts';
+import { keepDocuments } from '../../sync/keptDocuments.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
@@ -178,6 +179,14 @@ export function vmclProgram(
     .description("give libvirt's autostart back for all of them, when this host leaves the cluster")
     .action(async () => {
       for (const name of await giveBackAutostart(host)) print(name);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('keep-settings', { hidden: true })
+    .description('save the settings of the cluster for when this host is alone; run by the console')
+    .action(async () => {
+      await keepDocuments(host);
       finish(exitCodes.done);
     });
 

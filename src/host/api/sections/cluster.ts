@@ -19,6 +19,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
   const name = state.clusterName ?? config?.clusterName;
   return {
     engine: state.engine,
+    alone: state.alone,
     quorate: state.quorate,
     members,
     links: state.links,
@@ -31,7 +32,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     backupDisks: state.backupDisks,
     problems: [
       ...clusterProblems(state, self),
-      ...(config === undefined ? [] : heartbeatProblems(heard, state, self)),
+      ...(config === undefined || state.alone ? [] : heartbeatProblems(heard, state, self)),
     ],
     ...(config === undefined ? {} : { id: config.clusterId }),
     name,

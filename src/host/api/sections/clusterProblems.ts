@@ -11,7 +11,7 @@ import { judgeFencing } from './fencingProblems.ts';
 
 /** What is wrong with the cluster right now, as this host sees it. Pure. */
 export function clusterProblems(state: EngineState, self: string): Finding[] {
-  if (state.engine === 'none') return [];
+  if (state.engine === 'none' || state.alone) return [];
   return [
     ...state.trouble.map((trouble) => judgeTrouble(trouble, self)),
     ...(state.engine === 'stopped' ? [engineStopped(self)] : []),

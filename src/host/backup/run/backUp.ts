@@ -1,4 +1,5 @@
 import type { JobOptions, Retention } from '../../../contract/backups/backup.ts';
+import type { Recovery } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { settle } from '../../../util/time.ts';
@@ -28,6 +29,7 @@ export interface BackupOptions extends JobOptions {
   full?: boolean | undefined;
   /** What the job keeps, for the record. Undefined if no job makes this backup. */
   retention?: Retention | undefined;
+  recovery?: Recovery | undefined;
   /** See `inTurn`. */
   maxConcurrent?: number | undefined;
   signal: AbortSignal;
@@ -173,6 +175,7 @@ class Backup {
           .map((target) => ({ target, kind: 'unsupported', why })),
       ],
       warnings: warnings.length === 0 ? undefined : warnings,
+      recovery: this.#options.recovery,
       madeBy: { cluster: await ownerOf(host), retention: this.#options.retention },
     };
     return await writer.publish(facts, [...files, ...(snapshot.files ?? [])]);

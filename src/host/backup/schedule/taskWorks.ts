@@ -14,6 +14,7 @@ import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { backupWarningsMessage, olderPointsDamagedMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
+import { policyForFailover } from '../../policy/policyInForce.ts';
 import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
@@ -152,6 +153,7 @@ export class TaskFactory {
           ...options,
           ...limitsOf(to, options?.limit),
           ...(jobs.length === 0 ? {} : pruningOf(jobs)),
+          recovery: { jobs: jobs.filter(({ from }) => from === undefined), rank: await this.#rankOf(vm) },
         };
         return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
       });
@@ -164,6 +166,12 @@ export class TaskFactory {
         notifyInBackground(this.#host, backupWarningsMessage(vm.name, result.warnings));
       return backedUpText(result);
     });
+  }
+
+  async #rankOf({ uuid }: BackedUpVm): Promise<number | undefined> {
+    const { policy } = await policyForFailover(this.#host);
+    const rank = policy.tiers.flatMap(({ vms }) => vms).indexOf(uuid);
+    return rank < 0 ? undefined : rank;
   }
 
   /**

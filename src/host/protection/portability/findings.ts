@@ -17,6 +17,8 @@ export interface PortabilityView extends StorageView {
   own: PeerFacts | undefined;
   /** Absent if nothing is known of them. */
   locks?: readonly FolderLocks[];
+  /** A host that is alone restarts its VMs only itself, so nothing ties them. */
+  isAlone?: boolean;
 }
 
 type Vm = Pick<VmRecord, 'name' | 'persistent' | 'autostart' | 'spec' | 'unreadable'>;
@@ -28,7 +30,11 @@ export type Draft = Omit<Finding, 'host' | 'subject'>;
 export function judgePortability(vm: Vm, view: PortabilityView): Protection {
   const drafts = vm.unreadable === undefined ? judgeSpec(vm, view) : [unreadable(vm.unreadable)];
   const findings = drafts.map((draft) => ({ ...draft, host: view.host, subject: vm.name }));
-  return { protected: !findings.some(({ severity }) => severity === 'error'), findings };
+  return {
+    protected: !findings.some(({ severity }) => severity === 'error'),
+    findings,
+    ...(view.isAlone === true ? { alone: true as const } : {}),
+  };
 }
 
 const unreadable = (reason: string): Draft => ({
@@ -40,6 +46,7 @@ const unreadable = (reason: string): Draft => ({
 });
 
 function judgeSpec(vm: Vm, view: PortabilityView): Draft[] {
+  if (view.isAlone === true) return [];
   return [
     ...judgePersistence(vm),
     ...vm.spec.disks.flatMap((disk) => judgeDisk(disk, view)),

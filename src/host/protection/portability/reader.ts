@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
 import type { PortabilityView } from './findings.ts';
@@ -34,6 +35,7 @@ export class PortabilityReader {
       peers,
       own: all.get(name),
       locks,
+      isAlone: isAlone(config),
     };
   }
 

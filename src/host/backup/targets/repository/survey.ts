@@ -42,7 +42,12 @@ export async function survey(
         name,
         points: names.length,
         ...(newest === undefined ? {} : { last: summaryOf(newest) }),
-        ...(recent === 0 ? {} : { recent: last.slice(0, recent).map(storedOf).reverse() }),
+        ...(recent === 0
+          ? {}
+          : {
+              recent: last.slice(0, recent).map(storedOf).reverse(),
+              recovery: found.find(({ manifest }) => manifest.recovery)?.manifest.recovery,
+            }),
       });
       perDay += growthOf(last.slice(0, sampledPoints));
     }

@@ -1,7 +1,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
 import { retentionSchema } from '../../../../../contract/backups/backup.ts';
-import { vmNeedsSchema } from '../../../../../contract/backups/backupWork.ts';
+import { recoverySchema, vmNeedsSchema } from '../../../../../contract/backups/backupWork.ts';
 import { leftOutSchema } from '../../../../../contract/backups/leftOut.ts';
 import { pointNameSchema } from '../../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
@@ -123,6 +123,8 @@ export const manifestSchema = z.object({
   warnings: z.array(z.string()).optional(),
   /** The cluster that made the point, or the machine ID of a host without one, and what its job keeps, if a job made it. */
   madeBy: z.object({ cluster: z.string(), retention: retentionSchema.optional() }).optional(),
+  /** For a new host after the loss of the old one. */
+  recovery: recoverySchema.optional().catch(undefined),
   /** Names of all points on whose images this one builds. */
   needs: z.array(pointNameSchema).optional(),
   /** Bytes that all its files take in the repository, beyond what they share with earlier points. */

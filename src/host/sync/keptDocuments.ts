@@ -1,0 +1,27 @@
+import { join } from 'node:path';
+import { isAlone } from '../../contract/host-api/manifest.ts';
+import { documentsFolder } from '../../contract/hostPaths.ts';
+import type { Host } from '../host.ts';
+import { createDocumentIn, documentsIn } from '../linux/alone/aloneEngine.ts';
+import { rm } from '../util/files.ts';
+
+/* Jobs, priorities and notifications follow a host that grows into a cluster, and the last host of one that shrinks. */
+
+/** These are about hosts, fencing and failovers of one cluster. */
+const staysBehind = /^(disk|alarm|drill|maintenance|fence|question|failover)-/;
+
+/** Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. */
+export async function bringDocuments(host: Host): Promise<void> {
+  const folder = join(host.paths.state, documentsFolder);
+  const kept = await documentsIn(folder);
+  if (kept.size === 0 || isAlone(await host.config())) return;
+  for (const [name, text] of kept) if (!staysBehind.test(name)) await host.engine.createDocument(name, text);
+  await rm(folder, { recursive: true, force: true });
+}
+
+/** Saves the documents of the cluster for when this host is alone. Its agent must be stopped. */
+export async function keepDocuments(host: Host): Promise<void> {
+  for (const [name, text] of await host.engine.documents('')) {
+    if (!staysBehind.test(name)) await createDocumentIn(join(host.paths.state, documentsFolder), name, text);
+  }
+}
