@@ -11,7 +11,7 @@ export interface ClusterVms {
   nameOf: (uuid: string) => string;
 }
 
-export function useClusterVms(cluster: Cluster): ClusterVms {
+export function useClusterVms(cluster: Pick<Cluster, 'key'>): ClusterVms {
   const all = useConsole(selectVmRows);
   return useMemo(() => {
     const rows = vmRowsOf(all, cluster.key);

@@ -2,6 +2,7 @@ import { Bullseye, Button, Spinner } from '@patternfly/react-core';
 import { useState } from 'react';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { download } from '../../components/lists/download.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -14,6 +15,7 @@ import { RepositoryDialog } from './RepositoryDialog.tsx';
 import { TasksPanel } from './TasksPanel.tsx';
 import { texts } from './texts/index.ts';
 import { LostVmsPanel } from './vms/LostVmsPanel.tsx';
+import { recoverySheet } from './vms/recovery.ts';
 import { useStored } from './vms/useStored.ts';
 import { VmBackupsPanel } from './vms/VmBackupsPanel.tsx';
 
@@ -25,7 +27,12 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
   return (
     <Screen
       title={words.title(cluster.name)}
-      context={words.context}
+      context={cluster.view.alone ? words.alone : words.context}
+      actions={
+        backups === undefined || backups.settings.jobs.length === 0 ? null : (
+          <SheetButton name={cluster.name} backups={backups} />
+        )
+      }
       status={backups === undefined ? null : <Edited backups={backups} />}
     >
       <Body cluster={cluster} backups={backups} />
@@ -35,7 +42,7 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
 
 function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups | undefined }) {
   const vms = useClusterVms(cluster);
-  const [isSettingUp, setSettingUp] = useState(false);
+  const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
   const { id } = cluster;
   const stored = useStored(id ?? '', backups?.repositories ?? []);
   if (id === null) {
@@ -56,9 +63,14 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
         <Nothing
           title={words.none}
           actions={
-            <Button isDisabled={!backups.live} onClick={() => setSettingUp(true)}>
-              {words.setUp}
-            </Button>
+            <>
+              <Button isDisabled={!backups.live} onClick={() => setDialog('set-up')}>
+                {words.setUp}
+              </Button>
+              <Button variant="secondary" isDisabled={!backups.live} onClick={() => setDialog('recovery')}>
+                {texts.singleHost.restore}
+              </Button>
+            </>
           }
         >
           {words.why}
@@ -67,25 +79,42 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
         <>
           <TasksPanel clusterId={id} tasks={backups.tasks} />
           <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
-          <LostVmsPanel cluster={cluster} vms={vms} stored={stored} />
+          <LostVmsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           <div className="mm-halves">
             <JobsPanel clusterId={id} backups={backups} vms={vms} />
-            <RepositoriesPanel clusterId={id} backups={backups} add={() => setSettingUp(true)} />
+            <RepositoriesPanel clusterId={id} backups={backups} add={() => setDialog('set-up')} />
           </div>
         </>
       )}
       {/* Stays open if another admin creates the first repository meanwhile. */}
-      {isSettingUp ? (
+      {dialog !== null ? (
         <RepositoryDialog
           clusterId={id}
           backups={backups}
           hosts={cluster.hosts.filter(({ member }) => member !== null).map(({ name }) => name)}
           isEmbedded={cluster.viewFrom.embedded}
           vms={vms}
-          close={() => setSettingUp(false)}
+          isAlone={cluster.view.alone === true}
+          isRecovery={dialog === 'recovery'}
+          close={() => setDialog(null)}
         />
       ) : null}
     </>
+  );
+}
+
+function SheetButton({ name, backups: { settings, rows } }: { name: string; backups: ClusterBackups }) {
+  const vms = [...new Set(rows.map((row) => row.name))];
+  const save = (): void =>
+    download({
+      name: `recovery-${name}.txt`,
+      type: 'text/plain',
+      text: recoverySheet(name, settings, vms, Date.now()),
+    });
+  return (
+    <Button variant="secondary" onClick={save}>
+      {texts.recovery.sheet}
+    </Button>
   );
 }
 

@@ -2,6 +2,7 @@ import { Alert } from '@patternfly/react-core';
 import { useState } from 'react';
 import { parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
 import type { SeenPlace } from '../../../contract/console-api/calls/backupCalls.ts';
+import { MinimeError } from '../../../contract/errors.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -10,7 +11,7 @@ import { useCall } from '../../store/ConsoleContext.tsx';
 import type { ClusterBackups } from '../../store/selectors/backups.ts';
 import type { ClusterVms } from '../../store/useClusterVms.ts';
 import { ForeignPoints } from './ForeignPoints.tsx';
-import { JobFields } from './jobs/JobFields.tsx';
+import { JobFields, WhenFields } from './jobs/JobFields.tsx';
 import { type JobForm, type JobProblems, newJob, readJob } from './jobs/jobForm.ts';
 import { PlaceFields } from './place/PlaceFields.tsx';
 import {
@@ -22,16 +23,26 @@ import {
 } from './place/placeForm.ts';
 import { SeenPlaces } from './SeenPlaces.tsx';
 import { texts } from './texts/index.ts';
-import { useSettings } from './useSettings.ts';
 
 const words = texts.newRepository;
 
 interface RepositoryDialogProps {
   clusterId: string;
-  backups: ClusterBackups;
+  backups: Pick<ClusterBackups, 'settings' | 'revision'>;
   /** All hosts of the cluster. */
   hosts: readonly string[];
   isEmbedded: boolean;
+  isAlone: boolean;
+  /** Makes no job: those in the repository come back with its VMs. */
+  isRecovery?: boolean;
+  /** For a host that does not have Minime yet. `run` resolves with its `clusterId`; `step`: what it is doing. */
+  install?: {
+    title: string;
+    what: string;
+    step: string | undefined;
+    run: () => Promise<string>;
+    done: (clusterId: string) => void;
+  };
   vms: ClusterVms;
   close: () => void;
 }
@@ -41,12 +52,13 @@ interface RepositoryDialogProps {
  * backups.
  */
 export function RepositoryDialog(props: RepositoryDialogProps) {
-  const { clusterId, backups, hosts, isEmbedded, vms, close } = props;
+  const { backups, isEmbedded, isAlone, isRecovery = false, install, vms, close } = props;
   const { repositories } = backups.settings;
   // Stays as it was opened: another admin may create the first repository meanwhile.
   const [isFirst] = useState(repositories.length === 0);
   const call = useCall();
-  const set = useSettings(clusterId, backups);
+  const hasJob = isFirst && !isRecovery;
+  const hostsOf = (found: readonly SeenPlace[]) => (isAlone ? found.map(({ host }) => host) : props.hosts);
   const [name, setName] = useState(isFirst ? words.nameOfFirst : '');
   const [form, setForm] = useState<PlaceForm>({
     kind: 'folder',
@@ -64,7 +76,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   const [made, setMade] = useState<string | null>(null);
   /** What the hosts see in that folder. */
   const [seen, setSeen] = useState<readonly SeenPlace[] | null>(null);
-  const [trusts, setTrusts] = useState(false);
+  const [trusts, setTrusts] = useState(isRecovery);
   // The disks of embedded VMs are tiny, and this computer may be busy.
   const slowRate = (found: readonly SeenPlace[]) => (isEmbedded ? undefined : littleRate(found));
   // Embedded hosts have one storage for everything.
@@ -73,7 +85,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
    * Returns the folder of the repository. In a folder that the hosts have mounted, `backups.look` creates the
    * repository later.
    */
-  const prepare = async (place: NewPlace): Promise<string> => {
+  const prepare = async (clusterId: string, place: NewPlace): Promise<string> => {
     if (place.kind === 'folder') return place.folder;
     if (place.kind === 'disk') {
       const { device } = place;
@@ -94,7 +106,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     // The dialog has no field for the name of the job.
     const isJobTaken = backups.settings.jobs.some((other) => other.name === job.name);
     const jobName = isJobTaken ? trimmed : job.name;
-    const read = isFirst
+    const read = hasJob
       ? readJob(
           { ...job, name: jobName, repository: trimmed },
           [],
@@ -103,12 +115,16 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       : null;
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
-    const folder = made ?? (await prepare(place.value));
+    const clusterId = (await install?.run()) ?? props.clusterId;
+    const folder = made ?? (await prepare(clusterId, place.value));
     if (seen === null) {
-      const look = { clusterId, folder, make: place.value.kind === 'folder' };
+      const look = { clusterId, folder, make: place.value.kind === 'folder' && !isRecovery };
       const found = (await call('backups.look', look)).hosts;
+      const [{ error, place: there } = { error: undefined, place: undefined }] = found;
+      if (isRecovery && there?.holds !== 'repository')
+        throw new MinimeError(error ?? { kind: 'not-found', ...words.noRepository(folder) });
       if (
-        missing(found, hosts).length > 0 ||
+        missing(found, hostsOf(found)).length > 0 ||
         foreignVms(found) > 0 ||
         warningsOf(found).length > 0 ||
         slowRate(found) !== undefined
@@ -122,27 +138,51 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       let { after } = await trust({});
       while (after !== null) ({ after } = await trust({ after }));
     }
-    await set((settings) => ({
+    const {
+      settings: { jobs },
+      revision,
+    } = backups;
+    const settings = {
       repositories: [...repositories, { name: trimmed, folder }],
-      jobs: read === null ? settings.jobs : [...settings.jobs, read.value],
-    }));
+      jobs: read === null ? jobs : [...jobs, read.value],
+    };
+    await call('backups.set', { clusterId, settings, revision });
+    install?.done(clusterId);
     return true;
   };
-  const title = isFirst ? words.first : words.another;
-  const isMissed = seen !== null && missing(seen, hosts).length > 0;
+  const title =
+    install?.title ?? (isRecovery ? texts.singleHost.restore : isFirst ? words.first : words.another);
+  const jobFields = {
+    form: job,
+    problems: jobProblems,
+    change: (part: Partial<JobForm>) => {
+      setJob((now) => ({ ...now, ...part }));
+      setJobProblems({});
+    },
+  };
+  const isMissed = seen !== null && missing(seen, hostsOf(seen)).length > 0;
   const warnings = warningsOf(seen ?? []);
   const slow = seen === null ? undefined : slowRate(seen);
   return (
     <FormDialog
       title={title}
-      description={isFirst ? words.firstWhat : words.anotherWhat}
+      description={
+        isRecovery
+          ? words.recoveryWhat
+          : isFirst
+            ? isAlone
+              ? words.firstAlone
+              : words.firstWhat
+            : words.anotherWhat
+      }
       action={isMissed || slow !== undefined || warnings.length > 0 ? words.anyway : title}
       size="medium"
       submit={submit}
       close={close}
     >
       <PlaceFields
-        clusterId={clusterId}
+        clusterId={props.clusterId}
+        isAlone={isAlone}
         takenDisks={repositories.flatMap(({ folder }) => parseDiskPlace(folder) ?? [])}
         form={form}
         problems={problems}
@@ -154,7 +194,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
           setProblems({});
         }}
       />
-      {isMissed ? <SeenPlaces seen={seen} missing={missing(seen, hosts)} kind={form.kind} /> : null}
+      {isMissed ? <SeenPlaces seen={seen} missing={missing(seen, hostsOf(seen))} kind={form.kind} /> : null}
       {slow === undefined ? null : (
         <Alert variant="warning" isInline component="p" title={texts.slow.title(formatBytes(slow))}>
           <p>{texts.slow.meaning(formatSpan((sampleBytes / slow) * 1000))}</p>
@@ -168,17 +208,11 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       {seen !== null && foreignVms(seen) > 0 ? (
         <ForeignPoints vms={foreignVms(seen)} trusts={trusts} onChange={setTrusts} />
       ) : null}
-      {isFirst ? (
-        <JobFields
-          form={job}
-          problems={jobProblems}
-          change={(part) => {
-            setJob((now) => ({ ...now, ...part }));
-            setJobProblems({});
-          }}
-          vms={vms}
-        />
-      ) : null}
+      {!hasJob ? null : install === undefined ? (
+        <JobFields {...jobFields} vms={vms} />
+      ) : (
+        <WhenFields {...jobFields} />
+      )}
       {isFirst && repositories.length === 0 ? null : (
         <TextField
           label={words.name}
@@ -189,6 +223,16 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
             setName(value);
             setProblems({});
           }}
+        />
+      )}
+      {install === undefined ? null : (
+        <Alert
+          variant="info"
+          isInline
+          isPlain
+          component="p"
+          isLiveRegion
+          title={install.step ?? install.what}
         />
       )}
     </FormDialog>

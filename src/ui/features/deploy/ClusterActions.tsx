@@ -9,6 +9,7 @@ import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { AddClusterHostDialog } from './cluster/AddClusterHostDialog.tsx';
 import { RemoveClusterDialog } from './cluster/RemoveClusterDialog.tsx';
+import { ShrinkDialog } from './cluster/ShrinkDialog.tsx';
 import { UpdateReviewDialog } from './cluster/UpdateReviewDialog.tsx';
 import { needsUpdate } from './cluster/updates.ts';
 import { FenceTestDialog } from './FenceTestDialog.tsx';
@@ -16,7 +17,7 @@ import { texts } from './texts/index.ts';
 
 const words = texts.actions;
 
-type Dialog = 'add-host' | 'fence-test' | 'remove' | null;
+type Dialog = 'add-host' | 'fence-test' | 'remove' | 'shrink' | null;
 
 /** Actions on a whole cluster. Minime does not change a cluster that it did not deploy. */
 export function ClusterActions({ cluster }: { cluster: Cluster }) {
@@ -49,6 +50,24 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
     else setReview(changes);
   });
   const error = verify.error ?? update.error;
+  const isAlone = cluster.view.alone === true;
+  const remove = deployed
+    ? [
+        {
+          label: isAlone ? words.removeAlone : words.remove,
+          isDanger: true,
+          onClick: () => setDialog('remove'),
+        },
+      ]
+    : [];
+  const items = isAlone
+    ? [...(embedded ? [] : [{ label: words.grow, onClick: () => navigate({ screen: 'deploy' }) }]), ...remove]
+    : [
+        ...(embedded ? [] : [{ label: words.addHost, onClick: () => setDialog('add-host') }]),
+        { label: words.testFencing, onClick: () => setDialog('fence-test') },
+        ...(embedded ? [] : [{ label: words.shrink, isDanger: true, onClick: () => setDialog('shrink') }]),
+        ...remove,
+      ];
   return (
     <>
       {offersUpdate ? (
@@ -56,17 +75,12 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
           {words.update}
         </Button>
       ) : null}
-      <Button variant="secondary" isLoading={verify.pending} onClick={() => void verify.run()}>
-        {words.verify}
-      </Button>
-      <ActionMenu
-        text={words.menu}
-        items={[
-          ...(embedded ? [] : [{ label: words.addHost, onClick: () => setDialog('add-host') }]),
-          { label: words.testFencing, onClick: () => setDialog('fence-test') },
-          ...(deployed ? [{ label: words.remove, isDanger: true, onClick: () => setDialog('remove') }] : []),
-        ]}
-      />
+      {isAlone ? null : (
+        <Button variant="secondary" isLoading={verify.pending} onClick={() => void verify.run()}>
+          {words.verify}
+        </Button>
+      )}
+      {items.length === 0 ? null : <ActionMenu text={isAlone ? words.menuAlone : words.menu} items={items} />}
       {error === null ? null : <ErrorNotice error={error} />}
       {review === null ? null : (
         <UpdateReviewDialog review={review} update={startUpdate} close={() => setReview(null)} />
@@ -77,6 +91,7 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
       {dialog === 'fence-test' ? (
         <FenceTestDialog cluster={cluster} clusterId={clusterId} close={close} />
       ) : null}
+      {dialog === 'shrink' ? <ShrinkDialog cluster={cluster} clusterId={clusterId} close={close} /> : null}
       {dialog === 'remove' ? (
         <RemoveClusterDialog cluster={cluster} clusterId={clusterId} close={close} />
       ) : null}

@@ -7,7 +7,7 @@ import { texts } from './texts.ts';
 
 const words = texts.start;
 
-const sizes = [3, 5, 8];
+const sizes = [1, 3, 5, 8];
 const vmsPerHost = 4;
 
 /**
@@ -19,7 +19,7 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
   const [speed, setSpeed] = useState(1);
   const [bare, setBare] = useState(false);
   const submit = async () => {
-    await call('embedded.start', { hosts, speed, bare });
+    await call('embedded.start', { hosts, speed, bare: bare && hosts > 1 });
     navigate({ screen: 'embedded' });
     return true;
   };
@@ -33,7 +33,10 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
     >
       <Choice
         label={words.size}
-        options={sizes.map((size) => [size, words.sizeOf(size, size * vmsPerHost)])}
+        options={sizes.map((size) => [
+          size,
+          size === 1 ? words.single : words.sizeOf(size, size * vmsPerHost),
+        ])}
         value={hosts}
         onChange={setHosts}
       />
@@ -46,15 +49,17 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
         value={speed}
         onChange={setSpeed}
       />
-      <Choice
-        label={words.highAvailability}
-        options={[
-          [0, words.setUp],
-          [1, words.bare],
-        ]}
-        value={Number(bare)}
-        onChange={(choice) => setBare(choice === 1)}
-      />
+      {hosts === 1 ? null : (
+        <Choice
+          label={words.highAvailability}
+          options={[
+            [0, words.setUp],
+            [1, words.bare],
+          ]}
+          value={Number(bare)}
+          onChange={(choice) => setBare(choice === 1)}
+        />
+      )}
     </FormDialog>
   );
 }

@@ -169,6 +169,7 @@ const start = {
   intro:
     'Hosts that run inside Minime, with the real host program and simulated VMs. They are reached over SSH like any host, kept in one folder, and removed with one button. Nothing outside Minime is touched.',
   size: 'Size',
+  single: 'A single host with 12 VMs: backups, and no failover',
   sizeOf: (hosts: number, vms: number) => `${hosts} hosts, ${vms} VMs`,
   speed: 'Speed',
   realSpeed: 'Like real hosts: a failover takes about half a minute',

@@ -8,7 +8,11 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.ts';
+import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';
+import { BackUpHostDialog } from '../backups/BackUpHostDialog.tsx';
+import { texts as backupTexts } from '../backups/texts/index.ts';
+import { refusal } from '../deploy/draft/eligibility.ts';
 import { TryEmbeddedButton } from '../embedded/TryEmbeddedButton.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { texts as connectionTexts } from '../host-connection/texts.ts';
@@ -23,6 +27,9 @@ export function FreeHostsScreen() {
   const anyCluster = clusters.length > 0;
   const problems = problemsOf(useConsole(selectProblems), null);
   const [adding, setAdding] = useState(false);
+  // Stays open while the host becomes a single host, and so leaves this list.
+  const [settingUp, setSettingUp] = useState<{ host: HostIdentity; isRecovery: boolean } | null>(null);
+  const able = hosts.filter((host) => refusal(host, null, false) === null);
   return (
     <Screen
       title={anyCluster ? words.title : words.titleWithoutClusters}
@@ -82,6 +89,30 @@ export function FreeHostsScreen() {
           rows={hosts.map((host) => ({ name: host.name, host, member: null, view: null }))}
         />
       )}
+      {able.map((host) => (
+        <Panel
+          key={host.id}
+          title={words.alone(host.name)}
+          summary={<span className="mm-dim">{words.aloneHint}</span>}
+          actions={
+            <>
+              <Button variant="secondary" size="sm" onClick={() => setSettingUp({ host, isRecovery: true })}>
+                {backupTexts.singleHost.restore}
+              </Button>
+              <Button
+                variant={hosts.length === 1 ? 'primary' : 'secondary'}
+                size="sm"
+                onClick={() => setSettingUp({ host, isRecovery: false })}
+              >
+                {backupTexts.singleHost.backUp}
+              </Button>
+            </>
+          }
+        >
+          {null}
+        </Panel>
+      ))}
+      {settingUp === null ? null : <BackUpHostDialog {...settingUp} close={() => setSettingUp(null)} />}
       {adding ? <AddHostDialog close={() => setAdding(false)} /> : null}
     </Screen>
   );

@@ -24,7 +24,8 @@ export function HostScreen({ hostId }: { hostId: string }) {
 }
 
 function HostState({ host, cluster, row }: HostWithCluster) {
-  const links = row?.view?.links;
+  const isAlone = cluster?.view.alone === true;
+  const links = isAlone ? undefined : row?.view?.links;
   return (
     <>
       <HostProblems host={host} cluster={cluster} />
@@ -40,7 +41,7 @@ function HostState({ host, cluster, row }: HostWithCluster) {
         <div className="mm-column">
           <ConnectionPanel host={host} />
           {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
-          {cluster === null ? null : <HostQuorumDisks host={host} />}
+          {cluster === null || isAlone ? null : <HostQuorumDisks host={host} />}
           <SystemPanel hostId={host.id} />
           <UpdatesPanel host={host} cluster={cluster} />
         </div>

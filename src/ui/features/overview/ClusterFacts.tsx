@@ -1,5 +1,4 @@
 import { isActive, isRunning, isStuck } from '../../../contract/vm/vm.ts';
-
 import { Fact, FactDetail } from '../../components/layout/Fact.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
@@ -21,23 +20,27 @@ export function ClusterFacts({ cluster }: { cluster: Cluster }) {
   const live = viewFrom.freshness === 'live';
   return (
     <section className="mm-facts" aria-label={words.title}>
-      <Fact name={words.quorum}>
-        {live ? <Quorum cluster={cluster} /> : <StaleBadge since={viewFrom.staleSince} />}
-        <FactDetail>
-          {view.votes === undefined
-            ? words.votesUnknown
-            : words.votes(view.votes.total, view.votes.expected, view.votes.needed)}
-        </FactDetail>
-      </Fact>
-      <Fact name={words.hosts}>
-        <HostCount cluster={cluster} />
-      </Fact>
-      <Fact name={words.links}>
-        <LinkCount cluster={cluster} />
-      </Fact>
-      <Fact name={words.disks}>
-        <DiskCount cluster={cluster} />
-      </Fact>
+      {view.alone ? null : (
+        <>
+          <Fact name={words.quorum}>
+            {live ? <Quorum cluster={cluster} /> : <StaleBadge since={viewFrom.staleSince} />}
+            <FactDetail>
+              {view.votes === undefined
+                ? words.votesUnknown
+                : words.votes(view.votes.total, view.votes.expected, view.votes.needed)}
+            </FactDetail>
+          </Fact>
+          <Fact name={words.hosts}>
+            <HostCount cluster={cluster} />
+          </Fact>
+          <Fact name={words.links}>
+            <LinkCount cluster={cluster} />
+          </Fact>
+          <Fact name={words.disks}>
+            <DiskCount cluster={cluster} />
+          </Fact>
+        </>
+      )}
       <Fact name={words.vms}>
         <VmCount cluster={cluster} />
       </Fact>
@@ -135,7 +138,7 @@ function VmCount({ cluster }: { cluster: Cluster }) {
     untried === 0 ? '' : words.untried(untried),
     unseen === 0 ? '' : words.unknown(unseen),
   ].filter((part) => part !== '');
-  const whole = running.length === 0 ? words.defined(rows.length) : words.allProtected;
+  const whole = running.length === 0 || cluster.view.alone ? words.defined(rows.length) : words.allProtected;
   return (
     <>
       <Status tone={tone}>{stuck ? standing.paused : standing.running}</Status>

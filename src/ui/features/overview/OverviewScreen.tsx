@@ -31,7 +31,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
   return (
     <Screen
       title={cluster.name}
-      context={texts.context}
+      context={cluster.view.alone ? texts.alone : texts.context}
       status={<ClusterHealth cluster={cluster} />}
       actions={<ClusterActions cluster={cluster} />}
     >
@@ -41,19 +41,23 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       ))}
       <MembershipBanner cluster={cluster} />
       <ProblemsPanel cluster={cluster} />
-      <div className="mm-halves">
-        <div className="mm-column">
-          <HostsPanel cluster={cluster} />
-          <ReadinessPanel cluster={cluster} />
-          <QuorumDisksPanel cluster={cluster} />
-          <VmStoragePanel cluster={cluster} />
+      {cluster.view.alone ? (
+        <HostsPanel cluster={cluster} />
+      ) : (
+        <div className="mm-halves">
+          <div className="mm-column">
+            <HostsPanel cluster={cluster} />
+            <ReadinessPanel cluster={cluster} />
+            <QuorumDisksPanel cluster={cluster} />
+            <VmStoragePanel cluster={cluster} />
+          </div>
+          <div className="mm-column">
+            <HeartbeatPanel cluster={cluster} />
+            <FencingPanel cluster={cluster} />
+            <VirtualIpsPanel cluster={cluster} />
+          </div>
         </div>
-        <div className="mm-column">
-          <HeartbeatPanel cluster={cluster} />
-          <FencingPanel cluster={cluster} />
-          <VirtualIpsPanel cluster={cluster} />
-        </div>
-      </div>
+      )}
     </Screen>
   );
 }

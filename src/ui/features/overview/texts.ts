@@ -233,6 +233,7 @@ const fencing = {
 
 export const texts = {
   context: 'Cluster',
+  alone: 'Single host',
   facts,
   membership,
   problems,

@@ -44,7 +44,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
     const applied = applyChange(policy, carriedTo);
     return 'policy' in applied ? applied.policy : policy;
   }, [policy, carriedTo]);
-  const whatIf = useForecast(cluster.id, preview, inForce.policy, failed);
+  const whatIf = useForecast(cluster.view.alone ? null : cluster.id, preview, inForce.policy, failed);
   const aboutCarried = () => {
     if (carry === null || carriedTo === null) return null;
     const moved = common.vms(carry.vms, vms.nameOf);
@@ -54,9 +54,9 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   };
   const about = aboutCarried() ?? (edited ? texts.about.draft : texts.about.current);
   return (
-    <div className="mm-prio-screen">
+    <div className={cluster.view.alone ? 'mm-prio-screen mm-prio-alone' : 'mm-prio-screen'}>
       <div className="mm-panel mm-prio-main">
-        <TabStrip tab={tab} setTab={setTab} />
+        <TabStrip tab={tab} setTab={setTab} isAlone={cluster.view.alone === true} />
         <section id={PANEL} role="tabpanel" aria-label={common.parts[tab]} className="mm-prio-tabpanel">
           {tab === 'order' ? (
             <PriorityList
@@ -84,26 +84,38 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
           )}
         </section>
       </div>
-      <WhatIfPanel
-        whatIf={whatIf}
-        policy={policy}
-        hosts={cluster.hosts}
-        running={running}
-        failed={failed}
-        setFailed={actions.setFailed}
-        maintenance={inForce.section.maintenance}
-        about={about}
-      />
+      {cluster.view.alone ? null : (
+        <WhatIfPanel
+          whatIf={whatIf}
+          policy={policy}
+          hosts={cluster.hosts}
+          running={running}
+          failed={failed}
+          setFailed={actions.setFailed}
+          maintenance={inForce.section.maintenance}
+          about={about}
+        />
+      )}
     </div>
   );
 }
 
-const TabStrip = memo(function TabStrip({ tab, setTab }: { tab: TabName; setTab: (tab: TabName) => void }) {
+const TabStrip = memo(function TabStrip({
+  tab,
+  setTab,
+  isAlone,
+}: {
+  tab: TabName;
+  setTab: (tab: TabName) => void;
+  isAlone: boolean;
+}) {
   return (
     <Tabs aria-label={texts.tabs} activeKey={tab} onSelect={(_event, key) => setTab(key as TabName)}>
-      {Object.entries(common.parts).map(([key, name]) => (
-        <Tab key={key} eventKey={key} tabContentId={PANEL} title={<TabTitleText>{name}</TabTitleText>} />
-      ))}
+      {Object.entries(common.parts)
+        .filter(([key]) => !isAlone || key !== 'failover')
+        .map(([key, name]) => (
+          <Tab key={key} eventKey={key} tabContentId={PANEL} title={<TabTitleText>{name}</TabTitleText>} />
+        ))}
     </Tabs>
   );
 });

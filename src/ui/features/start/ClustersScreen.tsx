@@ -16,6 +16,7 @@ import type { Health } from '../../store/selectors/problems/problems.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { healthTone, healthWord } from '../problems/health.ts';
+import { AllBackupsPanel } from './AllBackupsPanel.tsx';
 import { texts } from './texts.ts';
 
 const { columns } = texts;
@@ -44,6 +45,7 @@ export function ClustersScreen() {
           </Tbody>
         </Table>
       </Panel>
+      <AllBackupsPanel />
     </Screen>
   );
 }

@@ -11,4 +11,9 @@ export const texts = {
   },
   online: (online: number, all: number) => `${online} of ${all} online`,
   noFailover: 'none',
+  backups: {
+    title: 'Backups',
+    shown: (shown: number, all: number) => (shown === all ? 'Worst first' : `The worst ${shown} of ${all}`),
+    columns: { vm: 'VM', host: 'Host', last: 'Last restore point', repository: 'Repository' },
+  },
 };

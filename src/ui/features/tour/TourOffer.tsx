@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectOpenProblems } from '../../store/selectors/problems/concerns.ts';
 import { useTour } from './TourContext.tsx';
 import { texts } from './texts.ts';
@@ -11,7 +12,11 @@ export function TourOffer() {
   const isUrgent = useConsole((state) =>
     selectOpenProblems(state).some(({ finding }) => finding.severity === 'error'),
   );
-  if (seen || at !== null || isUrgent) return null;
+  // The tour is about failover.
+  const isAlone = useConsole(
+    (state) => selectClusters(state).length > 0 && selectClusters(state).every(({ view }) => view.alone),
+  );
+  if (seen || at !== null || isUrgent || isAlone) return null;
   return (
     <p className="mm-tour-offer">
       <span>{texts.offer}</span>

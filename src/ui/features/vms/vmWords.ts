@@ -87,7 +87,10 @@ function leftStatus({ told }: StrandedVm): VmStatus {
  * Whether the VM could start on another host. It does not count as protected if no connected host can confirm
  * that.
  */
+export const isOnSingleHost = ({ shown }: VmRow): boolean => shown.vm.protection.alone === true;
+
 export function protectionStatus(row: VmRow): VmStatus {
+  if (row.protected && isOnSingleHost(row)) return { tone: 'info', word: texts.alone };
   if (!row.protected) return { tone: 'warning', word: texts.unprotected };
   if (!row.live) return { tone: 'unknown', word: texts.wasProtected };
   if (row.sync === 'unknown') return { tone: 'unknown', word: texts.protectionUnknown };

@@ -115,6 +115,9 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
   const name = useConsole((state) => selectClusters(state).find(({ key }) => key === clusterKey)?.name ?? '');
   const health = useConsole((state) => healthOfCluster(state, clusterKey));
   const hasDraft = useHasDraft(clusterKey);
+  const isAlone = useConsole(
+    (state) => selectClusters(state).find(({ key }) => key === clusterKey)?.view.alone === true,
+  );
   return (
     <NavExpandable
       title={
@@ -129,15 +132,17 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
       isActive={isHere}
       onExpand={(_event, expand) => setOpen(expand)}
     >
-      {tabs.map((tab) => (
-        <Item
-          key={tab}
-          to={{ screen: 'cluster', key: clusterKey, tab }}
-          label={words.tabs[tab]}
-          detail={tab === 'priorities' && hasDraft ? words.draft : ''}
-          isActive={isHere && tabOf(route) === tab}
-        />
-      ))}
+      {tabs
+        .filter((tab) => !isAlone || tab !== 'drill')
+        .map((tab) => (
+          <Item
+            key={tab}
+            to={{ screen: 'cluster', key: clusterKey, tab }}
+            label={words.tabs[tab]}
+            detail={tab === 'priorities' && hasDraft ? words.draft : ''}
+            isActive={isHere && tabOf(route) === tab}
+          />
+        ))}
     </NavExpandable>
   );
 }

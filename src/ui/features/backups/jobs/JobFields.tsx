@@ -127,7 +127,7 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
   );
 }
 
-function WhenFields({ form, problems, change }: Omit<JobFieldsProps, 'vms'>) {
+export function WhenFields({ form, problems, change }: Omit<JobFieldsProps, 'vms'>) {
   const id = useId();
   const { perDay, times, days } = form;
   return (

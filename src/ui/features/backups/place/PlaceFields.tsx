@@ -16,29 +16,41 @@ interface PlaceFieldsProps {
   takenDisks: readonly string[];
   /** Embedded hosts cannot reach other machines, and have no disks for backups. */
   isEmbedded: boolean;
+  /** A single host has no disks that Pacemaker mounts. */
+  isAlone: boolean;
   change: (part: Partial<PlaceForm>) => void;
 }
 
 const kinds: PlaceForm['kind'][] = ['folder', 'disk', 'machine'];
 
 /** Asks where to create a repository. */
-export function PlaceFields({ clusterId, takenDisks, form, problems, isEmbedded, change }: PlaceFieldsProps) {
+export function PlaceFields({
+  clusterId,
+  takenDisks,
+  form,
+  problems,
+  isEmbedded,
+  isAlone,
+  change,
+}: PlaceFieldsProps) {
   const id = useId();
   const isMachine = form.kind === 'machine';
   return (
     <>
       {isEmbedded ? null : (
         <FormGroup role="radiogroup" className="mm-kinds" label={words.where} fieldId={id}>
-          {kinds.map((kind) => (
-            <Radio
-              key={kind}
-              id={`${id}-${kind}`}
-              name={id}
-              {...words.kinds[kind]}
-              isChecked={form.kind === kind}
-              onChange={() => change({ kind })}
-            />
-          ))}
+          {kinds
+            .filter((kind) => !isAlone || kind !== 'disk')
+            .map((kind) => (
+              <Radio
+                key={kind}
+                id={`${id}-${kind}`}
+                name={id}
+                {...(isAlone && kind === 'folder' ? words.folderAlone : words.kinds[kind])}
+                isChecked={form.kind === kind}
+                onChange={() => change({ kind })}
+              />
+            ))}
         </FormGroup>
       )}
       {isMachine ? (
@@ -84,7 +96,15 @@ export function PlaceFields({ clusterId, takenDisks, form, problems, isEmbedded,
           isRequired
           value={form.folder}
           problem={problems.folder}
-          help={isEmbedded ? words.folderEmbedded : isMachine ? words.folderThere : words.folderHere}
+          help={
+            isEmbedded
+              ? words.folderEmbedded
+              : isMachine
+                ? words.folderThere
+                : isAlone
+                  ? words.folderHereAlone
+                  : words.folderHere
+          }
           onChange={(folder) => change({ folder })}
         />
       )}

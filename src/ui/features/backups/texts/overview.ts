@@ -4,6 +4,7 @@ import { count } from '../../../../util/words.ts';
 export const page = {
   title: (cluster: string) => `Backups of ${cluster}`,
   context: 'Cluster',
+  alone: 'Single host',
   setBy: (admin: string) => `Set by ${admin}`,
   notManaged: 'This cluster was not deployed by Minime',
   notManagedWhy: 'Minime backs up VMs only in clusters that it deployed.',
@@ -56,6 +57,45 @@ export const lostVms = {
     points: 'Restore points',
     actions: 'Actions',
   },
+};
+
+export const singleHost = {
+  backUp: 'Back up this host',
+  restore: 'Restore from an existing repository',
+  installs: (host: string) =>
+    `${host} gets Minime's agent, and Node.js, Perl, qemu-utils and xfsprogs if it lacks them. Nothing listens on its network or can reset it, and its VMs start at boot as before.`,
+  cancelled: 'The installation was cancelled.',
+  silent: (host: string) => `Minime is installed on ${host}, but the host has not reported yet.`,
+  silentRemedy: 'Try again. If it stays silent, see journalctl --unit minime-agent there.',
+};
+
+/** After the loss of a host. */
+export const recovery = {
+  all: 'Restore all…',
+  title: 'Restore all VMs',
+  what: (host: string) =>
+    `They come back on ${host} from their latest restore points, in their order of priority.`,
+  action: (vms: number) => `Restore ${count(vms, 'VM')}`,
+  vm: (name: string, moment: string) => `${name}, as of ${moment}`,
+  folder: 'Folder for their disks',
+  start: 'Start each one when it is restored',
+  startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',
+  jobs: (names: readonly string[]) => `Their backup jobs come back too: ${names.join(', ')}.`,
+  sheet: 'Recovery sheet',
+  sheetTitle: (name: string, day: string) =>
+    `Recovery sheet of ${name}, ${day}\nKeep it away from the host. It has no password or key, and none is needed.`,
+  sheetRepositories: 'Repositories (note here how their storage is mounted or reached):',
+  sheetJobs: 'Jobs:',
+  sheetVms: 'VMs:',
+  sheetSteps: [
+    'If the host is lost:',
+    '  1. Install Linux and libvirt on a new one, with the same names of bridges and networks.',
+    '     VMs with encrypted disks also need their libvirt secrets, which are in no backup.',
+    '  2. Mount the storage of a repository there.',
+    '  3. In Minime, add the host, and choose "Restore from an existing repository".',
+    '  4. Trust the restore points, then choose "Restore all".',
+    'Without Minime: README.txt in the repository says how to restore with qemu-img and virsh.',
+  ].join('\n'),
 };
 
 export const tasks = {

@@ -40,6 +40,13 @@ export const newRepository = {
   first: 'Set up backups',
   firstWhat:
     'The hosts back up your VMs automatically, even when Minime is closed. The first backup of each VM starts right away.',
+  firstAlone:
+    'The host backs up all its VMs by itself, even when Minime is closed. The first backup of each VM starts right away.',
+  recoveryWhat: 'Name the place that has the backups. Next you choose which of its VMs come back.',
+  noRepository: (folder: string) => ({
+    message: `There is no backup repository in ${folder}.`,
+    remedy: 'Mount its storage, and name the folder that has README.txt in it.',
+  }),
   another: 'Add repository',
   anotherWhat: 'A place for restore points that all hosts can use.',
   besideVms: 'This is the storage of the VMs',
@@ -72,6 +79,13 @@ export const place = {
         'A NAS or any Linux machine outside the cluster. Its backups survive the loss of the storage of your VMs.',
     },
   } satisfies Record<PlaceKind, { label: string; description: string }>,
+  folderAlone: {
+    label: 'A disk or share that the host has mounted',
+    description:
+      'A second disk, a USB disk or an NFS export. While it is missing, you are told, and nothing is written in its place.',
+  },
+  folderHereAlone:
+    'On that disk or share, ideally not where the VMs are. It is created if it does not exist.',
   address: 'Address',
   addressHelp:
     'A name or IP address that the hosts can reach too. The machine needs Node.js 18 or newer, and qemu-utils.',

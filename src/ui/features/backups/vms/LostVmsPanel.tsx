@@ -1,12 +1,16 @@
+import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { useState } from 'react';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
+import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { texts } from '../texts/index.ts';
+import { RestoreAllDialog } from './RestoreAllDialog.tsx';
 import type { StoredVm } from './useStored.ts';
 
 const words = texts.lostVms;
@@ -14,12 +18,15 @@ const { columns } = words;
 
 interface LostVmsPanelProps {
   cluster: Cluster;
+  clusterId: string;
+  backups: ClusterBackups;
   vms: ClusterVms;
   stored: readonly StoredVm[];
 }
 
 /** VMs that exist only in the repositories: they were deleted, or lost together with their hosts. */
-export function LostVmsPanel({ cluster, vms, stored }: LostVmsPanelProps) {
+export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostVmsPanelProps) {
+  const [isRestoring, setRestoring] = useState(false);
   const now = useNow();
   // A host that does not answer may still have the VM.
   const isKnown = cluster.hosts.every(({ host }) => host?.freshness === 'live');
@@ -28,6 +35,15 @@ export function LostVmsPanel({ cluster, vms, stored }: LostVmsPanelProps) {
   return (
     <Panel
       title={words.title}
+      actions={
+        <Button
+          variant={vms.rows.length === 0 ? 'primary' : 'secondary'}
+          size="sm"
+          onClick={() => setRestoring(true)}
+        >
+          {texts.recovery.all}
+        </Button>
+      }
       summary={
         <span className="mm-dim">
           {words.summary(new Set(lost.map(({ uuid }) => uuid)).size, cluster.name)}
@@ -67,6 +83,14 @@ export function LostVmsPanel({ cluster, vms, stored }: LostVmsPanelProps) {
           </Tbody>
         </Table>
       </Bounded>
+      {isRestoring ? (
+        <RestoreAllDialog
+          clusterId={clusterId}
+          backups={backups}
+          lost={lost}
+          close={() => setRestoring(false)}
+        />
+      ) : null}
     </Panel>
   );
 }

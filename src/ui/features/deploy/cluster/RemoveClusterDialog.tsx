@@ -1,5 +1,4 @@
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
-
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
@@ -15,6 +14,7 @@ interface RemoveClusterDialogProps {
 
 export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveClusterDialogProps) {
   const call = useCall();
+  const isAlone = cluster.view.alone === true;
   const absent = cluster.hosts.filter(({ host }) => host?.freshness !== 'live').map(({ name }) => name);
   const remove = async () => {
     const { operationId } = await call('deploy.removeCluster', { clusterId, confirm: cluster.name });
@@ -22,15 +22,16 @@ export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveCluster
   };
   return (
     <ConfirmByTyping
-      title={words.clusterTitle(cluster.name)}
+      title={(isAlone ? words.aloneTitle : words.clusterTitle)(cluster.name)}
       expected={cluster.name}
-      expectedIs={words.clusterName}
-      action={words.clusterAction}
+      expectedIs={isAlone ? words.hostName : words.clusterName}
+      action={isAlone ? texts.actions.removeAlone : words.clusterAction}
       perform={remove}
       close={close}
     >
       <p>
-        {words.cluster(cluster.hosts.length)} <strong>{words.unprotected}</strong>
+        {isAlone ? words.alone : words.cluster(cluster.hosts.length)}{' '}
+        <strong>{isAlone ? words.aloneLoss : words.unprotected}</strong>
       </p>
       {absent.length === 0 ? null : (
         <p>

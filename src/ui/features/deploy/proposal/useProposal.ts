@@ -15,7 +15,11 @@ export function useProposal(): Action<[]> {
   const bareEmbedded = useConsole(({ embedded }) => embedded?.bare === true);
   const free = useConsole(selectFreeHosts);
   const hostIds = useDeploy(({ draft }) => draft.hostIds);
-  const proposed = JSON.stringify(proposedHosts(free, bareEmbedded, hostIds));
+  // Of several single hosts, only the admin knows which one is to bring its backups into the cluster.
+  const alone = useConsole(selectClusters).flatMap(({ view, viewFrom }) => (view.alone ? viewFrom : []));
+  const proposed = JSON.stringify(
+    proposedHosts([...(alone.length === 1 ? alone : []), ...free], bareEmbedded, hostIds),
+  );
   const chosen = JSON.stringify(hostIds);
   // Other hosts would replace a plan while it is read, and rows while they are filled in. Once a deployment has
   // begun, some of these hosts are already in a cluster.

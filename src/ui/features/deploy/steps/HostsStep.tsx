@@ -97,7 +97,7 @@ function HostChoice({ host, isChosen, choose }: HostChoiceProps) {
       <Td dataLabel={columns.eligible}>
         {reason !== null ? (
           <Status tone={isChosen ? 'error' : 'off'}>{words.notEligible(reason)}</Status>
-        ) : cluster === undefined ? (
+        ) : cluster === undefined || cluster.view.alone ? (
           <Status tone="ok">{words.eligible}</Status>
         ) : (
           <Status tone="info">{words.eligibleAgain(cluster.name)}</Status>

@@ -9,6 +9,19 @@ export const actions = {
   addHost: 'Add a host',
   testFencing: 'Test fencing',
   remove: 'Remove cluster',
+  shrink: 'Shrink to one host',
+  menuAlone: 'Minime',
+  grow: 'Grow into a cluster',
+  removeAlone: 'Remove Minime',
+};
+
+export const shrink = {
+  title: (cluster: string) => `Shrink ${cluster} to one host?`,
+  action: 'Shrink',
+  host: 'Host that continues',
+  what: (host: string) =>
+    `${host} continues as a single host, with the backup jobs, notifications and history. Minime is removed from the others, and Corosync, Pacemaker and SBD stop everywhere.`,
+  loss: 'VMs keep running where they are. None fails over any more, and those on the other hosts are no longer backed up.',
 };
 
 /** A host that joins a running cluster. */
@@ -57,6 +70,10 @@ export const fenceHost = {
 
 export const removal = {
   clusterTitle: (cluster: string) => `Remove the cluster ${cluster}?`,
+  aloneTitle: (host: string) => `Remove Minime from ${host}?`,
+  alone:
+    'Everything that Minime installed there is removed, with the jobs and the history. VMs keep running, and restore points stay where they are.',
+  aloneLoss: 'No more backups are made.',
   clusterName: 'the name of the cluster',
   clusterAction: 'Remove cluster',
   cluster: (hosts: number) =>

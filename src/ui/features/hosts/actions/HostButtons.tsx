@@ -17,7 +17,7 @@ export function HostButtons({ host, cluster }: { host: HostIdentity; cluster: Cl
   return (
     <>
       {canConnect(host) ? <ConnectButton hostId={host.id} /> : null}
-      {cluster === null || cluster.id === null ? null : (
+      {cluster === null || cluster.id === null || cluster.view.alone ? null : (
         <MaintenanceButton host={host} clusterKey={cluster.key} clusterId={cluster.id} />
       )}
       <HostMenu host={host} cluster={cluster} onPage />

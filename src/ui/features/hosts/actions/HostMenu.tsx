@@ -34,9 +34,11 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
   const sync = useAction(() => call('hosts.sync', { hostId: host.id }));
   const error = connect.error ?? disconnect.error ?? sync.error;
   const close = () => setDialog(null);
-  const clusterId = cluster?.id ?? null;
+  // These actions migrate VMs, or need other hosts.
+  const isAlone = cluster?.view.alone === true;
+  const clusterId = isAlone ? null : (cluster?.id ?? null);
   const former = useConsole((state) => selectFormerCluster(state, host.id));
-  const leaves = cluster ?? former;
+  const leaves = isAlone ? null : (cluster ?? former);
   const nodeName = useConsole((state) => state.entries[host.id]?.pinned?.nodeName);
   const live = host.freshness === 'live';
   const item = (isOffered: boolean, offered: ActionMenuItem) => (isOffered ? [offered] : []);
@@ -47,7 +49,7 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
   });
   const items = [
     ...item(!onPage && canConnect(host), { label: words.connect, onClick: () => void connect.run() }),
-    ...item(live && cluster !== null, { label: words.sync, onClick: () => void sync.run() }),
+    ...item(live && cluster !== null && !isAlone, { label: words.sync, onClick: () => void sync.run() }),
     ...item(live && clusterId !== null, asks(words.reboot, 'reboot')),
     ...item(live && clusterId !== null, asks(words.shutDown, 'shut-down', true)),
     ...item(canDisconnect(host), { label: words.disconnect, onClick: () => void disconnect.run() }),

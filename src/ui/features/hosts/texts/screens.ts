@@ -34,9 +34,11 @@ export const free = {
   title: 'Hosts without a cluster',
   titleWithoutClusters: 'Hosts',
   deploy: 'Deploy a cluster',
+  alone: (host: string) => `${host} on its own`,
+  aloneHint: 'One host is enough for backups',
   none: 'No hosts yet',
   noneHint:
-    'Add a hypervisor host that Minime can reach over SSH, then deploy a cluster or add the host to one.',
+    'Add a hypervisor host that Minime can reach over SSH, then back it up, deploy a cluster, or add the host to one.',
   allTaken: 'Every host belongs to a cluster',
   allTakenHint:
     'Hosts that belong to no cluster appear here. You can add them to a cluster or deploy a new one.',

@@ -66,6 +66,7 @@ function targetOf(row: VmRow, action: VmAction): Target | null {
 
 /** A paused guest can be migrated like a running one, but not while the hypervisor is working on it. */
 function isApplicable(action: VmAction, vm: Vm): boolean {
+  if (vm.protection.alone && (action === 'migrate' || action === 'start-on')) return false;
   if (action === 'migrate')
     return vm.state === 'running' || (vm.state === 'paused' && vm.pause?.reason !== 'busy');
   return actionsFor(vm).includes(action === 'start-on' ? 'start' : action);

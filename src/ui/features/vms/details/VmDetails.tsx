@@ -9,7 +9,7 @@ import { ActionButtons } from '../actions/ActionButtons.tsx';
 import { VmHardware } from '../hardware/VmHardware.tsx';
 import { texts } from '../texts/page.ts';
 import { texts as states } from '../texts/states.ts';
-import { protectionStatus, startsBy, syncTone } from '../vmWords.ts';
+import { isOnSingleHost, protectionStatus, startsBy, syncTone } from '../vmWords.ts';
 import { VmBackups } from './VmBackups.tsx';
 import { VmTrials } from './VmTrials.tsx';
 
@@ -33,7 +33,9 @@ export function VmDetails({ row, withoutTrials = false }: VmDetailsProps) {
     <div className="mm-vm-details">
       <ActionButtons row={row} />
       {row.findings.length === 0 ? (
-        <Status tone={protectionStatus(row).tone}>{words.portable}</Status>
+        <Status tone={protectionStatus(row).tone}>
+          {isOnSingleHost(row) ? states.alone : words.portable}
+        </Status>
       ) : (
         <FindingList findings={row.findings} />
       )}
@@ -47,15 +49,19 @@ export function VmDetails({ row, withoutTrials = false }: VmDetailsProps) {
           </>
         )}
         <VmBackups row={row} />
-        <dt>{words.definition}</dt>
-        <dd>
-          <Status tone={syncTone[row.sync]}>{states.definitionMeanings[row.sync]}</Status>
-          {row.savedAt === null ? null : (
-            <div className="mm-dim">
-              <Age at={row.savedAt} prefix={words.saved} />
-            </div>
-          )}
-        </dd>
+        {isOnSingleHost(row) ? null : (
+          <>
+            <dt>{words.definition}</dt>
+            <dd>
+              <Status tone={syncTone[row.sync]}>{states.definitionMeanings[row.sync]}</Status>
+              {row.savedAt === null ? null : (
+                <div className="mm-dim">
+                  <Age at={row.savedAt} prefix={words.saved} />
+                </div>
+              )}
+            </dd>
+          </>
+        )}
         <dt>{words.disks}</dt>
         <dd>
           {vm.disks.length === 0 ? words.noDisks : null}

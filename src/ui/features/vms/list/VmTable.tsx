@@ -6,6 +6,7 @@ import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
 import { VmMenu } from '../actions/VmMenu.tsx';
 import { texts, vmColumns } from '../texts/list.ts';
+import { isOnSingleHost } from '../vmWords.ts';
 import { assignSlots } from './rowSlots.ts';
 import type { Chosen } from './useChosen.ts';
 import { useHiddenColumns } from './VmColumns.tsx';
@@ -26,7 +27,11 @@ interface VmTableProps {
 /** Thousands of rows. Only those in view are in the page. */
 export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
   const hasBackups = useConsole((state) => selectLastBackups(state).size > 0);
-  const hidden = [...useHiddenColumns(), ...(hasBackups ? [] : ['backup'])];
+  const hidden = [
+    ...useHiddenColumns(),
+    ...(hasBackups ? [] : ['backup']),
+    ...(rows.slice(0, 1).some(isOnSingleHost) ? ['home', 'host', 'sync'] : []),
+  ];
   const scroller = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
   /** The height of each row element as the browser last reported it. */

@@ -67,6 +67,7 @@ export const texts = {
   byRule: 'left down by its rule',
   unprotected: 'unprotected',
   protected: 'protected',
+  alone: 'Restarts after a crash',
   wasProtected: 'was protected',
   protectionUnknown: 'unknown',
   protectedOlder: 'protected (older definition)',

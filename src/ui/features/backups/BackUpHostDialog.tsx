@@ -1,0 +1,100 @@
+import { useMemo, useState } from 'react';
+import { noBackups } from '../../../contract/backups/backup.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { navigate } from '../../routes/useRoute.ts';
+import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
+import { selectBackups } from '../../store/selectors/backups.ts';
+import { selectClusters } from '../../store/selectors/clusters.ts';
+import type { HostIdentity } from '../../store/selectors/hosts.ts';
+import { selectMembershipDoubts } from '../../store/selectors/membership.ts';
+import type { ConsoleState } from '../../store/state.ts';
+import { useClusterVms } from '../../store/useClusterVms.ts';
+import { RepositoryDialog } from './RepositoryDialog.tsx';
+import { texts } from './texts/index.ts';
+
+const words = texts.singleHost;
+/** From the end of the installation until the host reports through its new program. */
+const reportsMs = 60_000;
+
+const clusterOf = (state: ConsoleState, hostId: string) =>
+  selectClusters(state).find(({ view, viewFrom }) => view.alone === true && viewFrom.id === hostId);
+
+/** The ID under which a single host can be given backup settings. Undefined until then. */
+function readyId(state: ConsoleState, hostId: string): string | undefined {
+  const { key = '', id } = clusterOf(state, hostId) ?? {};
+  const isReady =
+    selectBackups(state)[key]?.live === true && (selectMembershipDoubts(state)[key] ?? []).length === 0;
+  return isReady ? (id ?? undefined) : undefined;
+}
+
+/** From a bare host to its first backup in one dialog. `isRecovery`: its VMs are to come from a repository, with their jobs. */
+export function BackUpHostDialog({
+  host,
+  isRecovery,
+  close,
+}: {
+  host: HostIdentity;
+  isRecovery: boolean;
+  close: () => void;
+}) {
+  const { store, call } = useConsoleClient();
+  const [operationId, setOperationId] = useState<string | null>(null);
+  const step = useConsole(
+    ({ operations }) =>
+      operations.find(({ id }) => id === operationId)?.steps.find(({ state }) => state === 'running')?.title,
+  );
+  const key = useConsole((state) => clusterOf(state, host.id)?.key ?? '');
+  const vms = useClusterVms(useMemo(() => ({ key }), [key]));
+  const known = useConsole((state) => selectBackups(state)[key]);
+  const until = <T,>(found: (state: ConsoleState) => T | undefined, limitMs?: number): Promise<T> =>
+    new Promise((resolve, reject) => {
+      const silent = new MinimeError({
+        kind: 'timeout',
+        message: words.silent(host.name),
+        remedy: words.silentRemedy,
+      });
+      const timer = limitMs === undefined ? undefined : setTimeout(() => end(() => reject(silent)), limitMs);
+      const look = (): void => {
+        const value = found(store.getState());
+        if (value !== undefined) end(() => resolve(value));
+      };
+      const stop = store.subscribe(look);
+      function end(settle: () => void): void {
+        clearTimeout(timer);
+        stop();
+        settle();
+      }
+      look();
+    });
+  const install = async (): Promise<string> => {
+    if (readyId(store.getState(), host.id) === undefined) {
+      const { operationId: id } = await call('deploy.alone', { hostId: host.id });
+      setOperationId(id);
+      const ended = await until(({ operations }) =>
+        operations.find((one) => one.id === id && one.endedAt !== undefined),
+      );
+      if (ended.state !== 'done')
+        throw new MinimeError(ended.error ?? { kind: 'cancelled', message: words.cancelled });
+    }
+    return await until((state) => readyId(state, host.id), reportsMs);
+  };
+  return (
+    <RepositoryDialog
+      clusterId={key}
+      backups={known ?? { settings: noBackups, revision: 0 }}
+      hosts={[]}
+      isEmbedded={false}
+      isAlone
+      isRecovery={isRecovery}
+      vms={vms}
+      install={{
+        title: isRecovery ? words.restore : words.backUp,
+        what: words.installs(host.name),
+        step,
+        run: install,
+        done: (id) => navigate({ screen: 'cluster', key: id, tab: 'backups' }),
+      }}
+      close={close}
+    />
+  );
+}
