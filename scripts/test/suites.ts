@@ -156,6 +156,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [...deploying, 'test/lab/deployment'],
   },
   {
+    name: 'single-host',
+    needs: ['lab', 'chromium'],
+    runs: [e2e('single-host')],
+    minutes: 9,
+    guards: ['src/host/linux/alone', 'electron/console/deploy/alone'],
+  },
+  {
     name: 'console',
     needs: ['lab', 'chromium'],
     runs: [e2e('console')],

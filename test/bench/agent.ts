@@ -56,14 +56,53 @@ async function agentOf(lab: Lab, unit = 'minime-agent'): Promise<{ agent: Proces
 const sum = (all: readonly Process[], what: 'cpuS' | 'memoryMb'): number =>
   all.reduce((total, each) => total + each[what], 0);
 
-/** CPU and memory that the agent needs on an idle host with 20 running VMs and three open consoles. */
+async function addVms(lab: Lab): Promise<void> {
+  for (let index = 1; index <= vmCount; index++) {
+    const name = `vm${String(index).padStart(2, '0')}`;
+    await lab.addVm(host, { name });
+    await lab.startVm(host, name);
+  }
+}
+
+async function measure(lab: Lab, unit?: string) {
+  const before = await agentOf(lab, unit);
+  await sleep(measuredS * 1000);
+  const after = await agentOf(lab, unit);
+  return { after, percent: (100 * (sum(after.all, 'cpuS') - sum(before.all, 'cpuS'))) / measuredS };
+}
+
+/** CPU and memory on an idle host with 20 running VMs: in a cluster, then as a single host. `BENCH_ONLY=single` skips the first. */
 export async function agentBench(): Promise<object> {
+  return {
+    bench: 'agent',
+    ...(process.env.BENCH_ONLY === 'single' ? {} : await inCluster()),
+    ...(await alone()),
+  };
+}
+
+/** With one open console. The agent and its children are all that Minime runs there. */
+async function alone(): Promise<object> {
+  return await withLabConsole({ name: 'bagent', hosts: 1, deployed: false }, async (console_, lab) => {
+    const start = performance.now();
+    const { operationId } = await console_.call('deploy.alone', { hostId: console_.hostIds.get(host) ?? '' });
+    const { state, error } = await console_.finished(operationId);
+    if (state !== 'done') throw new Error(`Minime was not installed: ${error?.message}`);
+    const installS = Math.round((performance.now() - start) / 1000);
+    await addVms(lab);
+    await sleep(60_000);
+    const { after, percent } = await measure(lab);
+    return {
+      single_host_install_s: installS,
+      single_host_mb: Math.round(sum(after.all, 'memoryMb')),
+      single_host_cpu_percent: Math.round(percent * 100) / 100,
+    };
+  });
+}
+
+/** With three open consoles. */
+async function inCluster(): Promise<object> {
   return await withLabConsole({ name: 'bagent', hosts, deployed: true }, async (console_, lab) => {
-    for (let index = 1; index <= vmCount; index++) {
-      const name = `vm${String(index).padStart(2, '0')}`;
-      await lab.addVm(host, { name });
-      await lab.startVm(host, name);
-    }
+    await addVms(lab);
     const consoles = [console_];
     try {
       while (consoles.length < consoleCount) {
@@ -73,15 +112,11 @@ export async function agentBench(): Promise<object> {
       }
       await console_.until('all is quiet', (snapshot) => isHealthy(snapshot, hosts), 400_000);
       await sleep(60_000);
-      const measure = async (unit?: string) => {
-        const before = await agentOf(lab, unit);
-        await sleep(measuredS * 1000);
-        const after = await agentOf(lab, unit);
-        return { after, percent: (100 * (sum(after.all, 'cpuS') - sum(before.all, 'cpuS'))) / measuredS };
-      };
-      const [{ after, percent }, heartbeat] = await Promise.all([measure(), measure('minime-heartbeat')]);
+      const [{ after, percent }, heartbeat] = await Promise.all([
+        measure(lab),
+        measure(lab, 'minime-heartbeat'),
+      ]);
       return {
-        bench: 'agent',
         rss_mb: Math.round(after.agent.memoryMb),
         with_children_mb: Math.round(sum(after.all, 'memoryMb')),
         cpu_percent: Math.round(percent * 10) / 10,
