@@ -38,7 +38,7 @@ export async function formatPages(): Promise<Record<string, string>> {
     ),
     'webhook.md': page(
       'Webhook',
-      'Hosts post each [notification](../history.md#notifications) as one JSON object.',
+      'Unless you choose [another service](../guide/notifications.md#webhook), hosts post each [notification](../history.md#notifications) as one JSON object.',
       notation,
       fields(formats.webhook),
       '## Kinds',

@@ -48,7 +48,8 @@ export const limits = {
     32 * MiB,
     'Answers that a read-only account has not read. With more, its connection is closed.',
   ),
-  webhookReason: bytes(300, 'The part of the answer that is shown when a server refuses a webhook.'),
+  webhookReason: bytes(300, 'The part of the answer that is shown when a server refuses a notification.'),
+  smtpAnswer: bytes(64 * KiB, 'One answer of a mail server. A larger one closes the connection.'),
   sshConfig: bytes(
     4 * MiB,
     'An SSH configuration (`~/.ssh/config`, or that of the system) with all that it includes. More is refused.',

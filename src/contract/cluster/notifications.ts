@@ -4,7 +4,7 @@ import { failoverSummarySchema } from './failover.ts';
 /**
  * How hosts notify admins of failovers while no console is open. The settings belong to the cluster. A
  * webhook URL is a secret, since anyone who has it can post: it is never sent back to a console, and is
- * stored in the CIB encrypted with the cluster key.
+ * stored in the CIB encrypted with the cluster key. So are the ping URL and the password of the mail server.
  */
 
 const mailAddress = z
@@ -31,10 +31,75 @@ export const emailSettingsSchema = z.object({
   from: mailAddress.optional(),
 });
 
-/** The settings as an admin submits them. `keep` leaves the webhook unchanged. */
+const portRange = 'Enter a port from 1 to 65535.';
+const oneLine = /^\P{Cc}*$/u;
+
+export const smtpSecurities = ['starttls', 'tls', 'none'] as const;
+export type SmtpSecurity = (typeof smtpSecurities)[number];
+
+const smtpServerSchema = z.object({
+  /** Name or IP address of the mail server. */
+  host: z
+    .string()
+    .trim()
+    .max(253)
+    .regex(
+      /^(?:[A-Za-z0-9][A-Za-z0-9.-]*|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$/,
+      'Enter the name or address of the server, e.g. smtp.example.net.',
+    ),
+  /** Its TCP port. */
+  port: z.int(portRange).min(1, portRange).max(65_535, portRange),
+  /** `starttls` and `tls` send nothing unless the connection is encrypted and the certificate is valid. */
+  security: z.enum(smtpSecurities),
+  /** The user to log in as. Absent if the server takes mail without a login. */
+  user: z.string().trim().min(1).max(254).regex(oneLine, 'Enter the user in one line.').optional(),
+  /** In PEM: the server's own certificate or that of its CA, trusted in place of the public CAs. */
+  certificate: z
+    .string()
+    .trim()
+    .max(8000, 'Enter at most 8000 characters.')
+    .regex(
+      /^(?:-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+$/,
+      'Enter only the lines from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----.',
+    )
+    .optional(),
+});
+type SmtpServer = z.infer<typeof smtpServerSchema>;
+
+/** Without `password`, a host keeps the one that it has, if `isSameLogin`. */
+export const smtpSettingsSchema = smtpServerSchema
+  .extend({
+    password: z.string().min(1).max(1000).regex(oneLine, 'Enter the password in one line.').optional(),
+  })
+  .refine(({ user, security }) => user === undefined || security !== 'none', {
+    path: ['user'],
+    error: 'A login needs STARTTLS or TLS: the password would be sent in the clear.',
+  });
+export type SmtpSettings = z.infer<typeof smtpSettingsSchema>;
+
+/** A stored password goes only to the server that it was entered for. Otherwise an edit could reveal it. */
+export const isSameLogin = (one: SmtpServer, other: SmtpServer | null | undefined): boolean =>
+  (['host', 'port', 'user', 'certificate'] as const).every((field) => one[field] === other?.[field]);
+
+/** `json` is `webhookBodySchema`. The others are what these services expect. */
+export const webhookForms = ['json', 'slack', 'discord', 'teams', 'ntfy', 'gotify'] as const;
+export type WebhookForm = (typeof webhookForms)[number];
+
+export const summaryTimeSchema = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'Enter a time like 08:00.');
+
+const secretUrlSchema = z.union([z.object({ url: webhookUrlSchema }), z.literal('keep')]).nullable();
+
+/**
+ * The settings as an admin submits them. `keep` leaves an address unchanged. So does an absent field, which an earlier
+ * console does not know.
+ */
 export const notificationSettingsSchema = z.object({
   email: emailSettingsSchema.nullable(),
-  webhook: z.union([z.object({ url: webhookUrlSchema }), z.literal('keep')]).nullable(),
+  smtp: smtpSettingsSchema.nullable().optional(),
+  webhook: secretUrlSchema,
+  webhookForm: z.enum(webhookForms).optional(),
+  ping: secretUrlSchema.optional(),
+  summaryAt: summaryTimeSchema.nullable().optional(),
 });
 export type NotificationSettings = z.infer<typeof notificationSettingsSchema>;
 
@@ -46,6 +111,14 @@ export const notificationViewSchema = z.object({
   email: emailSettingsSchema.nullable(),
   /** `server`: scheme and host name of the webhook. The rest of the URL is not shown. */
   webhook: z.object({ server: z.string() }).nullable(),
+  /** The mail server, without its password. Null: each host's `sendmail`. Absent from hosts before 0.3.0. */
+  smtp: smtpServerSchema.nullable().optional(),
+  /** The form in which messages are posted to the webhook. */
+  webhookForm: z.enum(webhookForms).optional(),
+  /** `server`: scheme and host name of the address that is called while all is well. Null if there is none. */
+  ping: z.object({ server: z.string() }).nullable().optional(),
+  /** Time of day, on the hosts, of the summary of backups. Null if none is sent. */
+  summaryAt: summaryTimeSchema.nullable().optional(),
   /** When the settings were last edited. */
   editedAt: z.number().optional(),
   /** The admin who edited them. */
@@ -78,6 +151,8 @@ export const notificationKinds = [
   'backups-failing',
   /** All VMs are backed up as scheduled again. */
   'backups-good-again',
+  /** The daily summary of backups, if it is turned on. */
+  'backup-summary',
   /** An admin chose "Send test". */
   'test',
 ] as const;
@@ -110,5 +185,10 @@ export const deliverySchema = z.discriminatedUnion('state', [
 ]);
 export type Delivery = z.infer<typeof deliverySchema>;
 
-export const deliveriesSchema = z.object({ email: deliverySchema, webhook: deliverySchema });
+export const deliveriesSchema = z.object({
+  email: deliverySchema,
+  webhook: deliverySchema,
+  /** Only of a test, and only if there is an address to call. */
+  ping: deliverySchema.optional(),
+});
 export type Deliveries = z.infer<typeof deliveriesSchema>;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { backupsSectionSchema } from '../backups/backup.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { errorInfoSchema } from '../errors.ts';
@@ -210,6 +211,11 @@ export const dispatchCalls = {
     result: nothing,
   },
   'events.list': { params: nothing, result: z.object({ events: z.array(clusterEventSchema) }) },
+  /** The backups that this host makes. No `status` if its agent has not looked at them since it booted. */
+  'backup.status': {
+    params: nothing,
+    result: z.object({ status: backupsSectionSchema.pick({ vms: true, repositories: true }).optional() }),
+  },
 } as const;
 
 /** Output of `vmcl peers --json`: for every other host, whether it answers this one, and how long it took. */

@@ -1,6 +1,7 @@
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
+import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
 
@@ -32,6 +33,7 @@ export function beginWatches(
   const unattended = new UnattendedNotifier(host, self);
   const twice = new RunsTwiceWatch(host, self);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
+  const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
   };
@@ -43,5 +45,6 @@ export function beginWatches(
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
+    every(120_000, 'send the ping or the summary of backups', () => reports.look()),
   ];
 }

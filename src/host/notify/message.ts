@@ -161,6 +161,12 @@ export const backupsGoodMessage = (host: string): Message => ({
   lines: [],
 });
 
+export const backupSummaryMessage = (title: string, lines: string[]): Message => ({
+  kind: 'backup-summary',
+  title,
+  lines,
+});
+
 export const testMessage = (host: string): Message => ({
   kind: 'test',
   title: `Test: ${host} can reach you.`,
@@ -187,7 +193,7 @@ const chatEscapes: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;
  * A name must not call a whole channel, or become a link that hides its target. Slack has both in angle brackets.
  * Mattermost also has `@channel` and Markdown's `[label](target)`, which a space without width breaks up.
  */
-const chatLine = (line: string): string =>
+export const chatLine = (line: string): string =>
   printable(line.replace(/[\r\n]+/g, ' '))
     .replace(/[&<>]/g, (character) => chatEscapes[character] ?? character)
     .replace(/(?<![a-z\d])@|@(?=channel|all|here|everyone)|\](?=[(:])/gi, '$&\u200b');

@@ -87,6 +87,24 @@ describe('a notification', () => {
     expect(await failures()).toEqual([]);
   });
 
+  it('is not retried after a wrong login', async () => {
+    let tries = 0;
+    fake.onMail = () => {
+      tries += 1;
+      return Promise.reject(new MinimeError({ kind: 'auth-failed', message: 'no' }));
+    };
+    await notify(fake.host, fencingFailedMessage('n2'));
+    expect(tries).toBe(1);
+  });
+
+  it('has the chosen form, and a test also pings', async () => {
+    const ping = { url: 'https://monitor.example.net/x' };
+    const settings = { email: null, webhook: 'keep', webhookForm: 'ntfy', ping } as const;
+    await setNotifications(fake.host, settings, { revision: 1, by: 'anna@desk' });
+    expect(await sendTest(fake.host)).toMatchObject({ webhook: { state: 'sent' }, ping: { state: 'sent' } });
+    expect([fake.posts, fake.pings]).toEqual([[expect.stringMatching(/^Nothing has happened/)], [ping.url]]);
+  });
+
   it('is not sent if no channel is configured', async () => {
     await setNotifications(fake.host, { email: null, webhook: null }, { revision: 1, by: 'anna@desk' });
     expect(await sendTest(fake.host)).toEqual({ email: { state: 'off' }, webhook: { state: 'off' } });

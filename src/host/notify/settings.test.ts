@@ -55,3 +55,37 @@ describe('notification settings', () => {
     expect(view.revision).toBe(1);
   });
 });
+
+describe('a mail server, a ping and a summary', () => {
+  const server = { host: 'smtp.example.net', port: 587, security: 'starttls', user: 'anna' } as const;
+  const smtp = { ...server, password: 'very-secret' };
+  const more = { webhookForm: 'slack', ping: { url }, summaryAt: '08:00' } as const;
+  beforeEach(() => set(0, { email, smtp, webhook: { url }, ...more }));
+
+  it('keep their secrets in what the cluster stores, shows and records', async () => {
+    const { view } = await viewNotifications(fake.host);
+    const { events } = await readJournal(fake.host);
+    expect(JSON.stringify([[...fake.documents.values()], view, events])).not.toContain('very-secret');
+    expect(view).toMatchObject({ smtp: server, ping: { server: 'https://hooks.example.net' } });
+  });
+
+  it('survive an edit by a console that does not know them', async () => {
+    await set(1, { email: { to: ['ben@example.net'] }, webhook: 'keep' });
+    expect(await readChannels(fake.host)).toMatchObject({ smtp, ...more });
+  });
+
+  it('can be removed', async () => {
+    await set(1, { email, smtp: null, webhook: { url }, ping: null, summaryAt: null });
+    const { view } = await viewNotifications(fake.host);
+    expect(view).toMatchObject({ smtp: null, webhookForm: 'json', ping: null, summaryAt: null });
+  });
+
+  it('keep the password only for the same login', async () => {
+    await set(1, { email, smtp: server, webhook: null });
+    expect((await readChannels(fake.host)).smtp).toEqual(smtp);
+    for (const other of [{ host: 'other.example.net' }, { port: 2525 }, { user: 'ben' }]) {
+      const edit = set(2, { email, smtp: { ...server, ...other }, webhook: null });
+      await expect(edit).rejects.toMatchObject({ kind: 'invalid-input' });
+    }
+  });
+});

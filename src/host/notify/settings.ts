@@ -2,8 +2,13 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import {
   emailSettingsSchema,
+  isSameLogin,
   type NotificationSettings,
   type NotificationView,
+  type SmtpSettings,
+  smtpSettingsSchema,
+  summaryTimeSchema,
+  webhookForms,
   webhookUrlSchema,
 } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
@@ -25,12 +30,17 @@ const what = 'The document with the notification settings';
 const keptSchema = z.object({
   email: emailSettingsSchema.nullable(),
   webhook: z.object({ url: webhookUrlSchema }).nullable(),
+  // Earlier releases ignore these four: they use sendmail, and post JSON.
+  smtp: smtpSettingsSchema.optional(),
+  webhookForm: z.enum(webhookForms).optional(),
+  ping: z.object({ url: webhookUrlSchema }).optional(),
+  summaryAt: summaryTimeSchema.optional(),
   editedAt: z.number(),
   editedBy: z.string(),
 });
 type Kept = z.infer<typeof keptSchema>;
 
-export type Channels = Pick<Kept, 'email' | 'webhook'>;
+export type Channels = Omit<Kept, 'editedAt' | 'editedBy'> & { editedAt?: number };
 const noChannels = { email: null, webhook: null } satisfies Channels;
 
 interface InForce {
@@ -82,20 +92,31 @@ export async function viewNotifications(
     const newer = newerText(text, keptSchema, what);
     const problem =
       newer === undefined ? unreadable : { ...unreadable, cause: newer.message, remedy: newerRemedy };
-    return { view: { revision, ...noChannels }, problems: revision === 0 ? [] : [problem] };
+    return { view: { revision, ...shown(noChannels) }, problems: revision === 0 ? [] : [problem] };
   }
-  const { email, webhook, editedAt, editedBy } = kept;
+  const { editedAt, editedBy } = kept;
+  return { view: { revision, ...shown(kept), editedAt, editedBy }, problems: [] };
+}
+
+function shown({
+  email,
+  smtp,
+  webhook,
+  webhookForm,
+  ping,
+  summaryAt,
+}: Channels): Omit<NotificationView, 'revision'> {
   return {
-    view: {
-      revision,
-      email,
-      webhook: webhook === null ? null : { server: serverOf(webhook.url) },
-      editedAt,
-      editedBy,
-    },
-    problems: [],
+    email,
+    smtp: smtp === undefined ? null : withoutPassword(smtp),
+    webhook: webhook === null ? null : { server: serverOf(webhook.url) },
+    webhookForm: webhookForm ?? 'json',
+    ping: ping === undefined ? null : { server: serverOf(ping.url) },
+    summaryAt: summaryAt ?? null,
   };
 }
+
+const withoutPassword = ({ password: _, ...server }: SmtpSettings): Omit<SmtpSettings, 'password'> => server;
 
 /** The part of a URL that is not secret. */
 export const serverOf = (url: string): string => new URL(url).origin;
@@ -108,8 +129,11 @@ export async function setNotifications(
 ): Promise<number> {
   const before = await readInForce(host);
   if (before.revision !== revision) throw overtaken(before.kept?.editedBy);
-  const webhook = settings.webhook === 'keep' ? (before.kept?.webhook ?? null) : settings.webhook;
-  const kept: Kept = { email: settings.email, webhook, editedAt: host.clock.now(), editedBy: by };
+  const kept: Kept = {
+    ...edited(before.kept ?? noChannels, settings),
+    editedAt: host.clock.now(),
+    editedBy: by,
+  };
   const text = seal(nextText(before.text, keptSchema, kept, what), await host.clusterKey());
   const next = await revisions.replace(host.engine, revision, text);
   if (next === undefined) throw overtaken(undefined);
@@ -122,10 +146,37 @@ export async function setNotifications(
   return next;
 }
 
-function wordsOf({ email, webhook }: Channels): string {
+function edited(before: Channels, settings: NotificationSettings): Channels {
+  const { email, webhook, ping = 'keep', smtp = before.smtp, summaryAt = before.summaryAt } = settings;
+  return {
+    email,
+    smtp: email === null || smtp === null || smtp === undefined ? undefined : withPassword(smtp, before.smtp),
+    webhook: webhook === 'keep' ? before.webhook : webhook,
+    webhookForm: settings.webhookForm ?? (webhook === 'keep' ? before.webhookForm : undefined),
+    ping: ping === 'keep' ? before.ping : (ping ?? undefined),
+    summaryAt: summaryAt ?? undefined,
+  };
+}
+
+function withPassword(smtp: SmtpSettings, before: SmtpSettings | undefined): SmtpSettings {
+  if (smtp.user === undefined) return withoutPassword(smtp);
+  const password = smtp.password ?? (isSameLogin(smtp, before) ? before?.password : undefined);
+  if (password !== undefined) return { ...smtp, password };
+  throw new MinimeError({
+    kind: 'invalid-input',
+    message: `The password of ${smtp.user} at ${smtp.host} is missing.`,
+    cause: 'A stored password is kept only while server, port, user and certificate stay the same.',
+    remedy: 'Enter the password.',
+  });
+}
+
+function wordsOf({ email, smtp, webhook, ping, summaryAt }: Channels): string {
+  const through = smtp === undefined ? '' : ` through ${smtp.host}`;
   const ways = [
-    ...(email === null ? [] : [`e-mail to ${email.to.join(', ')}`]),
+    ...(email === null ? [] : [`e-mail to ${email.to.join(', ')}${through}`]),
     ...(webhook === null ? [] : [`webhook at ${serverOf(webhook.url)}`]),
+    ...(ping === undefined ? [] : [`ping at ${serverOf(ping.url)}`]),
+    ...(summaryAt === undefined ? [] : [`summary of backups at ${summaryAt}`]),
   ];
   return ways.length === 0 ? 'none are sent' : ways.join('; ');
 }

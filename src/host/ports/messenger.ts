@@ -1,4 +1,4 @@
-import type { WebhookBody } from '../../contract/cluster/notifications.ts';
+import type { SmtpSettings } from '../../contract/cluster/notifications.ts';
 
 export interface Mail {
   to: readonly string[];
@@ -7,18 +7,24 @@ export interface Mail {
   text: string;
 }
 
+/** An object is sent as JSON, a string as plain text. */
+export type PostBody = object | string;
+
 /**
- * Sends messages from this host to admins. Error messages never contain more of an address than its server.
+ * Sends messages from this host to admins. Error messages never contain a password, or more of an address than its
+ * server.
  */
 export interface Messenger {
   /**
-   * Resolves when this host's mail system has accepted the mail. Rejects with `unsupported` if there is none,
-   * or with `tool-failed`.
+   * Resolves when the mail server, or without one this host's mail system, has accepted the mail. Rejects with
+   * `unsupported`, `auth-failed` or `invalid-input` if another attempt would not help.
    */
-  mail(mail: Mail): Promise<void>;
+  mail(mail: Mail, server?: SmtpSettings): Promise<void>;
   /**
    * Resolves when the server has accepted the message. Rejects with `unreachable`, `timeout`, or
    * `tool-failed` and the HTTP status.
    */
-  post(url: string, body: WebhookBody): Promise<void>;
+  post(url: string, body: PostBody): Promise<void>;
+  /** Calls the address of a monitor that expects to hear from us. Rejects like `post`. */
+  ping(url: string): Promise<void>;
 }

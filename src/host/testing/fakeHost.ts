@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { BackupWorkName } from '../../contract/backups/backupWork.ts';
 import type { Heard } from '../../contract/cluster/heartbeats.ts';
-import type { WebhookBody } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
 import type { HostConfig } from '../../contract/host-api/manifest.ts';
@@ -10,7 +9,7 @@ import type { Host } from '../host.ts';
 import { noEngine } from '../linux/pacemaker/compose.ts';
 import type { EngineEvent, EngineState } from '../ports/clusterEngine.ts';
 import type { Mount, ThinPool } from '../ports/machine.ts';
-import type { Mail } from '../ports/messenger.ts';
+import type { Mail, PostBody } from '../ports/messenger.ts';
 import type { MountedDisk } from '../ports/quorumDisks.ts';
 import { mountOf } from '../util/proc.ts';
 import { FakeHypervisor } from './fakeHypervisor.ts';
@@ -26,7 +25,8 @@ export class FakeHost extends FakeHypervisor {
   readonly confirmed: string[] = [];
   happenings: EngineEvent[] = [];
   readonly mails: Mail[] = [];
-  readonly posts: WebhookBody[] = [];
+  readonly posts: PostBody[] = [];
+  readonly pings: string[] = [];
   /** Called before a message is sent. Does nothing by default. */
   onMail: (mail: Mail) => Promise<void> = () => Promise.resolve();
   onPost: (url: string) => Promise<void> = () => Promise.resolve();
@@ -178,6 +178,10 @@ export class FakeHost extends FakeHypervisor {
         post: async (url, body) => {
           await this.onPost(url);
           this.posts.push(body);
+        },
+        ping: async (url) => {
+          await this.onPost(url);
+          this.pings.push(url);
         },
       },
       backupWork: { do: (name, params) => this.backupWork(name, params) as never },

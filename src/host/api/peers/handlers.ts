@@ -18,6 +18,7 @@ import { noteMoved } from '../../migration/noteMoved.ts';
 import { mustHaveFilesOf } from '../../protection/portability/sameFile.ts';
 import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
+import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { expectVm } from '../../run-files/expectedVms.ts';
 import { forgetVm } from '../../stale-copies/forgetVm.ts';
 import { surveyHost } from '../../survey/ownSurvey.ts';
@@ -91,6 +92,10 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       return {};
     },
     'events.list': async () => ({ events: (await readJournal(host)).events }),
+    'backup.status': async () => {
+      const status = await readBackupStatus(host);
+      return status === undefined ? {} : { status: { vms: status.vms, repositories: status.repositories } };
+    },
   };
 }
 

@@ -6,18 +6,20 @@ const longestLine = 900;
 /** RFC 2047 allows 76 characters in a line with an encoded word. In base64, this many bytes fit after `Subject: `. */
 const wordBytes = 39;
 
-/** The message as `sendmail` takes it. */
-export function formatMail({ to, from, subject, text }: Mail): string {
+/** The message as `sendmail` takes it. `sevenBit`: for a server that may take nothing but ASCII. */
+export function formatMail({ to, from, subject, text }: Mail, { sevenBit = false } = {}): string {
   const recipients = to.join(', ');
   const body = printable(text);
-  const fits = body.split('\n').every((line) => Buffer.byteLength(line) <= longestLine);
+  const fits =
+    body.split('\n').every((line) => Buffer.byteLength(line) <= longestLine) &&
+    !(sevenBit && /\P{ASCII}/u.test(body));
   return [
     ...(from === undefined ? [] : [`From: ${from}`]),
     `To: ${recipients.length <= longestLine ? recipients : to.join(',\n ')}`,
     `Subject: ${headerText(subject)}`,
     'MIME-Version: 1.0',
     'Content-Type: text/plain; charset=utf-8',
-    `Content-Transfer-Encoding: ${fits ? '8bit' : 'base64'}`,
+    `Content-Transfer-Encoding: ${fits ? (sevenBit ? '7bit' : '8bit') : 'base64'}`,
     'Auto-Submitted: auto-generated',
     '',
     fits ? body : base64(body.replaceAll('\n', '\r\n')).replace(/.{1,76}/g, '$&\n'),

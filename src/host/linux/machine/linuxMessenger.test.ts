@@ -35,9 +35,12 @@ beforeEach(async () => {
       text += chunk.toString();
     });
     request.on('end', () => {
-      got.push({ path: request.url, type: request.headers['content-type'], body: JSON.parse(text) });
+      const type = request.headers['content-type'];
+      got.push({ path: request.url, type, body: type === 'application/json' ? JSON.parse(text) : text });
       if (request.url === '/moved') response.writeHead(302, { location: '/taken' }).end();
       else if (request.url === '/taken') response.writeHead(204).end();
+      else if (request.url === '/check') response.end(request.method === 'GET' ? 'OK' : 'OK (not found)');
+      else if (request.url === '/deleted-check') response.end('OK (not found)');
       // Never ends.
       else if (request.url === '/endless') response.writeHead(500).write('ü'.repeat(100_000));
       else response.writeHead(404).end(`no_service:\n\u001b[2J ${request.url}`);
@@ -55,6 +58,11 @@ describe('a webhook', () => {
   it('receives JSON', async () => {
     await messenger.post(`${base}/taken`, body);
     expect(got).toEqual([{ path: '/taken', type: 'application/json', body }]);
+  });
+
+  it('receives a string as plain text', async () => {
+    await messenger.post(`${base}/taken`, 'größer');
+    expect(got).toEqual([{ path: '/taken', type: 'text/plain; charset=utf-8', body: 'größer' }]);
   });
 
   it.each([
@@ -85,6 +93,22 @@ describe('a webhook', () => {
       info: { kind: 'unreachable', cause: 'ECONNREFUSED' },
     });
     await new Promise<void>((resolve) => server.listen(0, resolve));
+  });
+});
+
+describe('a ping', () => {
+  it('is a GET', async () => {
+    await messenger.ping(`${base}/check`);
+    expect(got).toEqual([{ path: '/check', type: undefined, body: '' }]);
+  });
+
+  it.each([
+    ['/deleted-check', 'OK (not found)'],
+    ['/api/push/secret-token', String.raw`no_service: \u001b[2J …`],
+  ])('fails if the monitor does not know %s', async (path, reason) => {
+    await expect(messenger.ping(`${base}${path}`)).rejects.toMatchObject({
+      info: { cause: `It answered: ${reason}` },
+    });
   });
 });
 

@@ -1,21 +1,25 @@
 import { unescape } from 'node:querystring';
 import { MinimeError } from '../../../contract/errors.ts';
-import { limits } from '../../../contract/limits.ts';
-import { printable } from '../../../contract/printable.ts';
 import { timeLimit } from '../../../util/time.ts';
 import type { Messenger } from '../../ports/messenger.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { formatMail } from './formatMail.ts';
+import { serverReason } from './serverReason.ts';
 
 const mailTimeoutMs = 20_000;
 const postTimeoutMs = 10_000;
 
 /**
- * Sends e-mail through the host's `sendmail`, which all mail systems provide, and webhooks through Node's
- * `fetch`.
+ * Sends e-mail through an SMTP server or the host's `sendmail`, which all mail systems provide, and webhooks through
+ * Node's `fetch`.
  */
 export const linuxMessenger = (runner: Runner): Messenger => ({
-  async mail(mail) {
+  async mail(mail, server) {
+    if (server !== undefined) {
+      // Most processes never send a mail, and should not pay for loading the client.
+      const { sendBySmtp } = await import('./smtp.ts');
+      return await sendBySmtp(mail, server, mailTimeoutMs);
+    }
     const from = mail.from === undefined ? [] : ['-f', mail.from];
     await runner.must(['sendmail', '-i', ...from, '--', ...mail.to], {
       timeoutMs: mailTimeoutMs,
@@ -23,35 +27,52 @@ export const linuxMessenger = (runner: Runner): Messenger => ({
     });
   },
   async post(url, body) {
-    const { host } = new URL(url);
-    const late = new AbortController();
-    const limit = timeLimit(postTimeoutMs, () => late.abort(tooLate(host)));
-    let answer: Response;
-    let reason = '';
-    try {
-      answer = await fetch(url, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(body),
-        redirect: 'manual',
-        signal: late.signal,
-      });
-      if (answer.ok) await answer.body?.cancel();
-      else reason = await refusalReason(answer, url);
-    } catch (error) {
-      throw late.signal.aborted ? late.signal.reason : unreachable(host, error);
-    } finally {
-      limit.cancel();
-    }
-    if (!answer.ok) {
-      throw new MinimeError({
-        kind: 'tool-failed',
-        message: `${host} did not take the notification: HTTP status ${answer.status}.`,
-        ...(reason === '' ? {} : { cause: `It answered: ${reason}` }),
-      });
-    }
+    const isText = typeof body === 'string';
+    const { ok, status, said } = await request(url, {
+      method: 'POST',
+      headers: { 'content-type': isText ? 'text/plain; charset=utf-8' : 'application/json' },
+      body: isText ? body : JSON.stringify(body),
+    });
+    if (!ok) throw refused(url, `the notification: HTTP status ${status}`, said);
+  },
+  async ping(url) {
+    const { ok, status, said } = await request(url, { method: 'GET' });
+    if (!ok) throw refused(url, `the ping: HTTP status ${status}`, said);
+    // Healthchecks answers with status 200 even then.
+    if (/^OK \((?:not found|rate limited)\)/.test(said)) throw refused(url, 'the ping', said);
   },
 });
+
+interface Answer {
+  ok: boolean;
+  status: number;
+  /** Empty if the server says nothing, breaks off, or has accepted a POST. */
+  said: string;
+}
+
+async function request(url: string, init: RequestInit): Promise<Answer> {
+  const { host } = new URL(url);
+  const late = new AbortController();
+  const limit = timeLimit(postTimeoutMs, () => late.abort(tooLate(host)));
+  try {
+    const answer = await fetch(url, { ...init, redirect: 'manual', signal: late.signal });
+    const { ok, status } = answer;
+    if (!ok || init.method === 'GET') return { ok, status, said: await reasonIn(answer, url) };
+    await answer.body?.cancel();
+    return { ok, status, said: '' };
+  } catch (error) {
+    throw late.signal.aborted ? late.signal.reason : unreachable(host, error);
+  } finally {
+    limit.cancel();
+  }
+}
+
+const refused = (url: string, what: string, said: string): MinimeError =>
+  new MinimeError({
+    kind: 'tool-failed',
+    message: `${new URL(url).host} did not take ${what}.`,
+    ...(said === '' ? {} : { cause: `It answered: ${said}` }),
+  });
 
 const tooLate = (host: string): MinimeError =>
   new MinimeError({
@@ -74,17 +95,10 @@ const readBytes = 16 * 1024;
 /** Shorter parts of an address are words such as `hooks`, and no token. */
 const shortestSecret = 6;
 
-/**
- * What a server says about a webhook that it refuses, as one short line. Empty if it says nothing, or breaks off. The
- * history shows it to every account, so it is without the secret parts of `url`, which many servers repeat.
- */
-async function refusalReason(answer: Response, url: string): Promise<string> {
-  let text = await beginningOf(answer).catch(() => '');
-  if (answer.headers.get('content-type')?.includes('html') === true) text = text.replace(/<[^<>]*>/g, ' ');
-  for (const secret of secretsIn(url)) text = text.replaceAll(secret, '…');
-  const line = Buffer.from(printable(text.replace(/\s+/g, ' ').trim()));
-  const { value: most } = limits.webhookReason;
-  return line.length <= most ? line.toString() : `${line.toString('utf8', 0, most).replace(/\uFFFD$/, '')}…`;
+async function reasonIn(answer: Response, url: string): Promise<string> {
+  const text = await beginningOf(answer).catch(() => '');
+  const isPage = answer.headers.get('content-type')?.includes('html') === true;
+  return serverReason(isPage ? text.replace(/<[^<>]*>/g, ' ') : text, secretsIn(url));
 }
 
 async function beginningOf({ body }: Response): Promise<string> {
@@ -99,12 +113,10 @@ async function beginningOf({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString('utf8', 0, readBytes);
 }
 
-/** The longest first. */
 function secretsIn(url: string): string[] {
   const { pathname, search } = new URL(url);
   const parts = `${pathname}${search}`.split(/[/?&=]/).filter((part) => part.length >= shortestSecret);
   return [`${pathname}${search}`, pathname, ...parts]
     .filter((part) => part !== '/')
-    .flatMap((part) => [part, unescape(part)])
-    .sort((one, other) => other.length - one.length);
+    .flatMap((part) => [part, unescape(part)]);
 }

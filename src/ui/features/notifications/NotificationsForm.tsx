@@ -1,21 +1,15 @@
-import { Alert, Button, Checkbox, Form } from '@patternfly/react-core';
+import { Button, Form } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
-import { TextField } from '../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-import { Panel } from '../../components/layout/Panel.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import {
-  type FormProblems,
-  formOf,
-  isEdited,
-  isUnencrypted,
-  type NotificationForm,
-  parseForm,
-} from './form.ts';
+import { EmailPanel } from './EmailPanel.tsx';
+import { type FormProblems, formOf, isBasic, isEdited, type NotificationForm, parseForm } from './form.ts';
+import { RoutinePanel } from './RoutinePanel.tsx';
 import { TestPanel } from './TestPanel.tsx';
 import { texts } from './texts.ts';
+import { WebhookPanel } from './WebhookPanel.tsx';
 
 const words = texts.form;
 
@@ -54,6 +48,7 @@ export function NotificationsForm({ clusterId, view: told, live }: Notifications
     // What was typed since it was saved stays.
     if (!isOwn || form === saved.form) setForm(formOf(now));
   }
+  const fields = { form, view, problems, live, set };
   return (
     <>
       <p>{words.intro}</p>
@@ -64,64 +59,9 @@ export function NotificationsForm({ clusterId, view: told, live }: Notifications
           void run();
         }}
       >
-        <Panel title={words.email}>
-          <div className="mm-stack">
-            <Checkbox
-              id="notify-email"
-              label={words.sendEmail}
-              description={words.sendEmailHint}
-              isChecked={form.emailOn}
-              isDisabled={!live}
-              onChange={(_event, emailOn) => set({ emailOn })}
-            />
-            {form.emailOn ? (
-              <>
-                <TextField
-                  label={words.to}
-                  value={form.to}
-                  problem={problems.to}
-                  help={words.toHelp}
-                  isRequired
-                  onChange={(to) => set({ to })}
-                />
-                <TextField
-                  label={words.from}
-                  value={form.from}
-                  problem={problems.from}
-                  help={words.fromHelp}
-                  onChange={(from) => set({ from })}
-                />
-              </>
-            ) : null}
-          </div>
-        </Panel>
-        <Panel title={words.webhook}>
-          <div className="mm-stack">
-            <Checkbox
-              id="notify-webhook"
-              label={words.post}
-              description={words.postHint}
-              isChecked={form.webhookOn}
-              isDisabled={!live}
-              onChange={(_event, webhookOn) => set({ webhookOn })}
-            />
-            {form.webhookOn ? (
-              <TextField
-                label={view.webhook === null ? words.url : words.newUrl(view.webhook.server)}
-                value={form.url}
-                problem={problems.url}
-                help={view.webhook === null ? words.urlHelp : words.newUrlHelp}
-                isRequired={view.webhook === null}
-                onChange={(url) => set({ url })}
-              />
-            ) : null}
-            {isUnencrypted(form, view) ? (
-              <Alert variant="warning" isInline component="p" title={words.unencrypted}>
-                {words.unencryptedHint}
-              </Alert>
-            ) : null}
-          </div>
-        </Panel>
+        <EmailPanel {...fields} />
+        <WebhookPanel {...fields} />
+        {isBasic(view) ? <p className="mm-dim">{words.basic}</p> : <RoutinePanel {...fields} />}
         {error === null ? null : <ErrorNotice error={error} />}
         <div className="mm-bar">
           <Button type="submit" isDisabled={!live || !edited || pending} isLoading={pending}>
@@ -150,7 +90,7 @@ export function NotificationsForm({ clusterId, view: told, live }: Notifications
             ? texts.test.notConnected
             : edited
               ? texts.test.saveFirst
-              : now.email === null && now.webhook === null
+              : now.email === null && now.webhook === null && !now.ping
                 ? texts.test.nothingSet
                 : null
         }

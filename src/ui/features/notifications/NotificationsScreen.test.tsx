@@ -12,6 +12,8 @@ import { NotificationsScreen } from './NotificationsScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
+const from = 'minime@example.net';
+
 function Shown() {
   const [cluster] = useConsole(selectClusters);
   return cluster === undefined ? null : <NotificationsScreen cluster={cluster} />;
@@ -40,7 +42,7 @@ const open = async () => {
 it('keeps what was typed if another admin saves meanwhile, and overwrites nothing unknowingly', async () => {
   const { bridge, to, type, save, report } = await open();
   type('night@example.net');
-  await report({ revision: 3, email: { to: ['ben@example.net'] } });
+  await report({ revision: 3, email: { to: ['ben@example.net'], from } });
   expect(to().value).toBe('night@example.net');
   await save();
   // The host refuses a change of settings that are no longer the latest.
@@ -49,10 +51,20 @@ it('keeps what was typed if another admin saves meanwhile, and overwrites nothin
 
 it('follows another admin while nothing is typed, and its own change once it is saved', async () => {
   const { to, type, save, report } = await open();
-  await report({ revision: 3, email: { to: ['ben@example.net'] } });
+  await report({ revision: 3, email: { to: ['ben@example.net'], from } });
   expect(to().value).toBe('ben@example.net');
   type('night@example.net');
   await save();
-  await report({ revision: 4, email: { to: ['night@example.net'] } });
+  await report({ revision: 4, email: { to: ['night@example.net'], from } });
   expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Save' }).disabled).toBe(true);
+});
+
+it('sends a new password once, and then forgets it', async () => {
+  const { bridge, save, report } = await open();
+  const password = () => screen.getByLabelText<HTMLInputElement>('Password');
+  fireEvent.change(password(), { target: { value: 'new secret' } });
+  await save();
+  expect(bridge.calls.at(-1)?.input).toMatchObject({ settings: { smtp: { password: 'new secret' } } });
+  await report({ revision: 3 });
+  expect(password().value).toBe('');
 });

@@ -49,6 +49,7 @@ const Results = ({ hosts }: { hosts: TestDelivery[] }) => (
         <Th>{columns.host}</Th>
         <Th>{columns.email}</Th>
         <Th>{columns.webhook}</Th>
+        <Th>{columns.ping}</Th>
       </Tr>
     </Thead>
     <Tbody>
@@ -56,7 +57,7 @@ const Results = ({ hosts }: { hosts: TestDelivery[] }) => (
         <Tr key={host}>
           <Td dataLabel={columns.host}>{host}</Td>
           {deliveries === undefined ? (
-            <Td colSpan={2}>
+            <Td colSpan={3}>
               <Status tone="error">{error?.message ?? words.noResponse}</Status>
             </Td>
           ) : (
@@ -66,6 +67,9 @@ const Results = ({ hosts }: { hosts: TestDelivery[] }) => (
               </Td>
               <Td dataLabel={columns.webhook}>
                 <Outcome delivery={deliveries.webhook} sent={words.accepted} />
+              </Td>
+              <Td dataLabel={columns.ping}>
+                <Outcome delivery={deliveries.ping ?? { state: 'off' }} sent={words.accepted} />
               </Td>
             </>
           )}

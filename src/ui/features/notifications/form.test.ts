@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
-import { formOf, isEdited, isUnencrypted, type NotificationForm, parseForm } from './form.ts';
+import { formOf, isEdited, isUnencrypted, type NotificationForm, parseForm, serviceAt } from './form.ts';
+import type { SmtpForm } from './smtpForm.ts';
 
 const none: NotificationView = { revision: 0, email: null, webhook: null };
 const set: NotificationView = {
@@ -55,4 +56,63 @@ it('warns of a webhook without encryption, whether it is typed or saved', () => 
   expect(isUnencrypted(formOf(plain), plain)).toBe(true);
   expect(isUnencrypted({ ...formOf(plain), url: 'https://a.example/x' }, plain)).toBe(false);
   expect(isUnencrypted({ ...formOf(plain), webhookOn: false }, plain)).toBe(false);
+});
+
+describe('with hosts that know mail servers', () => {
+  const smtp = { host: 'smtp.example.net', port: 587, security: 'starttls', user: 'anna' } as const;
+  const ping = { server: 'https://hc-ping.com' };
+  const full: NotificationView = { ...set, smtp, webhookForm: 'ntfy', ping, summaryAt: '07:30' };
+  const server = (part: Partial<SmtpForm>) => typed({ smtp: { ...formOf(full).smtp, ...part } }, full);
+
+  it('keeps the secrets that the console does not know', () => {
+    expect(typed({}, full)).toEqual({
+      settings: {
+        email: set.email,
+        smtp,
+        webhook: 'keep',
+        webhookForm: 'ntfy',
+        ping: 'keep',
+        summaryAt: '07:30',
+      },
+    });
+  });
+
+  it.each<[string, object]>([
+    [' mail.example.net:2525 ', { host: 'mail.example.net', port: 2525, security: 'starttls' }],
+    ['smtps://mail.example.net/', { host: 'mail.example.net', port: 465, security: 'tls' }],
+    ['[2001:db8::1]:465', { host: '2001:db8::1', port: 465, security: 'tls' }],
+    ['2001:db8::1', { host: '2001:db8::1', port: 587 }],
+  ])('takes the server %s', (host, expected) => {
+    expect(server({ host, password: 'p' })).toMatchObject({ settings: { smtp: expected } });
+  });
+
+  it.each<[Partial<SmtpForm>, keyof SmtpForm, RegExp]>([
+    [{ host: 'other.example.net' }, 'password', /password again/],
+    [{ host: 'anna@example.net' }, 'host', /name or address/],
+    [{ port: '70000' }, 'port', /1 to 65535/],
+    [{ port: 'smtp' }, 'port', /1 to 65535/],
+    [{ security: 'none' }, 'user', /in the clear/],
+    [{ user: '', password: 'p' }, 'user', /Enter the user/],
+    [{ certificate: '/etc/ssl/ca.pem' }, 'certificate', /BEGIN CERTIFICATE/],
+  ])('refuses %o', (part, field, message) => {
+    expect(server(part)).toEqual({ problems: { smtp: { [field]: expect.stringMatching(message) } } });
+  });
+
+  it('needs a time and a channel for the summary', () => {
+    expect(typed({ summaryAt: '8:00' }, full)).toMatchObject({ settings: { summaryAt: '08:00' } });
+    for (const part of [{ summaryAt: '25:00' }, { emailOn: false, webhookOn: false }])
+      expect(typed(part, full)).toEqual({ problems: { summaryAt: expect.any(String) } });
+  });
+});
+
+it.each([
+  ['https://hooks.slack.com/services/T0/B0/x', 'slack'],
+  ['https://discord.com/api/webhooks/1/x', 'discord'],
+  ['https://discord.com/api/webhooks/1/x/slack', undefined],
+  ['https://prod-1.westeurope.logic.azure.com:443/workflows/x', 'teams'],
+  ['https://ntfy.sh/x', 'ntfy'],
+  ['http://push.lan/message?token=x', 'gotify'],
+  ['https://chat.example.net/hooks/x', undefined],
+])('knows the service at %s', (url, service) => {
+  expect(serviceAt(url)).toBe(service);
 });

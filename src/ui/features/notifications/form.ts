@@ -2,8 +2,11 @@ import {
   emailSettingsSchema,
   type NotificationSettings,
   type NotificationView,
+  summaryTimeSchema,
+  type WebhookForm,
   webhookUrlSchema,
 } from '../../../contract/cluster/notifications.ts';
+import { parseSmtp, type SmtpForm, type SmtpProblems, smtpFormOf } from './smtpForm.ts';
 import { texts } from './texts.ts';
 
 const words = texts.form;
@@ -13,23 +16,61 @@ export interface NotificationForm {
   emailOn: boolean;
   to: string;
   from: string;
+  smtpOn: boolean;
+  smtp: SmtpForm;
   webhookOn: boolean;
   /** Empty to keep the current webhook, if there is one. The console does not know its address. */
   url: string;
+  webhookForm: WebhookForm;
+  pingOn: boolean;
+  /** Like `url`. */
+  pingUrl: string;
+  summaryOn: boolean;
+  summaryAt: string;
 }
 
 export interface FormProblems {
   to?: string;
   from?: string;
+  smtp?: SmtpProblems;
   url?: string;
+  pingUrl?: string;
+  summaryAt?: string;
 }
 
-export const formOf = ({ email, webhook }: NotificationView): NotificationForm => ({
+/** What each panel of the form gets. */
+export interface FieldsProps {
+  form: NotificationForm;
+  view: NotificationView;
+  problems: FormProblems;
+  live: boolean;
+  set: (part: Partial<NotificationForm>) => void;
+}
+
+/** True for hosts that know only sendmail and JSON. They would drop the other settings without a word. */
+export const isBasic = ({ smtp }: NotificationView): boolean => smtp === undefined;
+
+export const formOf = ({
+  email,
+  smtp,
+  webhook,
+  webhookForm,
+  ping,
+  summaryAt,
+}: NotificationView): NotificationForm => ({
   emailOn: email !== null,
   to: email?.to.join(', ') ?? '',
   from: email?.from ?? '',
+  // Few hosts have a working sendmail, so a new e-mail setup begins with a server.
+  smtpOn: smtp !== undefined && (smtp !== null || email === null),
+  smtp: smtpFormOf(smtp),
   webhookOn: webhook !== null,
   url: '',
+  webhookForm: webhookForm ?? 'json',
+  pingOn: Boolean(ping),
+  pingUrl: '',
+  summaryOn: Boolean(summaryAt),
+  summaryAt: summaryAt ?? '08:00',
 });
 
 /** The settings described by the form, or what is wrong with which field. Pure. */
@@ -47,17 +88,48 @@ export function parseForm(
       else problems.to = to.length === 0 ? words.noAddress : wrongAddress(to, path[1]);
     }
   }
-  const keep = form.url.trim() === '' && view.webhook !== null;
-  const url = webhookUrlSchema.safeParse(form.url);
-  if (form.webhookOn && !keep && !url.success) problems.url = url.error.issues[0]?.message ?? '';
-  if (Object.keys(problems).length > 0) return { problems };
+  const server = form.emailOn && form.smtpOn ? parseSmtp(form.smtp, view.smtp) : { smtp: null };
+  if ('problems' in server) problems.smtp = server.problems;
+  if (form.emailOn && form.smtpOn && from === '') problems.from = words.noSender;
+  const webhook = parseAddress(form.webhookOn, form.url, view.webhook !== null);
+  if ('problem' in webhook) problems.url = webhook.problem;
+  const ping = parseAddress(form.pingOn, form.pingUrl, Boolean(view.ping));
+  if ('problem' in ping) problems.pingUrl = ping.problem;
+  const time = summaryTimeSchema.safeParse(form.summaryAt.trim().replace(/^\d:/, '0$&'));
+  if (form.summaryOn && !time.success) problems.summaryAt = time.error.issues[0]?.message ?? '';
+  else if (form.summaryOn && !form.emailOn && !form.webhookOn) problems.summaryAt = texts.summary.noChannel;
+  if ('problems' in server || 'problem' in webhook || 'problem' in ping || Object.keys(problems).length > 0)
+    return { problems };
+  const basic = { email: form.emailOn && email.success ? email.data : null, webhook: webhook.address };
+  if (isBasic(view)) return { settings: basic };
+  const summaryAt = form.summaryOn && time.success ? time.data : null;
   return {
-    settings: {
-      email: form.emailOn && email.success ? email.data : null,
-      webhook: !form.webhookOn ? null : url.success && !keep ? { url: url.data } : 'keep',
-    },
+    settings: { ...basic, smtp: server.smtp, webhookForm: form.webhookForm, ping: ping.address, summaryAt },
   };
 }
+
+function parseAddress(
+  isOn: boolean,
+  typed: string,
+  hasOne: boolean,
+): { address: NotificationSettings['webhook'] } | { problem: string } {
+  if (!isOn) return { address: null };
+  if (typed.trim() === '' && hasOne) return { address: 'keep' };
+  const url = webhookUrlSchema.safeParse(typed);
+  return url.success ? { address: { url: url.data } } : { problem: url.error.issues[0]?.message ?? '' };
+}
+
+const knownAddresses: readonly (readonly [WebhookForm, RegExp])[] = [
+  ['slack', /^https:\/\/hooks\.slack\.com\/services\//],
+  ['discord', /^https:\/\/(?:\w+\.)?discord(?:app)?\.com\/api\/(?:v\d+\/)?webhooks\/[^/]+\/[^/]+$/],
+  ['teams', /^https:\/\/[^/]+\.(?:logic\.azure|api\.powerplatform|webhook\.office)\.com[:/]/],
+  ['ntfy', /^https?:\/\/ntfy\./],
+  ['gotify', /\/message\?token=/],
+];
+
+/** The service that an address belongs to, if the address shows that. */
+export const serviceAt = (url: string): WebhookForm | undefined =>
+  knownAddresses.find(([, pattern]) => pattern.test(url.trim()))?.[0];
 
 function wrongAddress(addresses: readonly string[], index: PropertyKey | undefined): string {
   const address = typeof index === 'number' ? addresses[index] : undefined;

@@ -1,3 +1,4 @@
+import type { SmtpSecurity, WebhookForm } from '../../../contract/cluster/notifications.ts';
 import { listed } from '../../../contract/listed.ts';
 import type { UnfencedHost } from '../../store/selectors/failovers.ts';
 
@@ -18,15 +19,34 @@ export const texts = {
       'The hosts send these themselves, even when Minime is closed: when a failover begins, waits for you or ends, when fencing fails, and when VMs have no recent backup. A failover never waits for a notification.',
     email: 'E-mail',
     sendEmail: 'Send e-mail',
-    sendEmailHint: 'Through the mail system of each host (sendmail).',
     to: 'To',
     toHelp: 'Several addresses are separated by commas.',
     from: 'From',
     fromHelp: "Leave empty to use the default of the host's mail system.",
+    senderHelp: 'An address that the server lets you send from.',
+    noSender: 'Enter the address of the sender.',
     webhook: 'Webhook',
     post: 'Post to a webhook',
-    postHint:
-      'JSON for an incoming webhook of Slack or Mattermost, or for a program of your own. Retried if delivery fails.',
+    postHint: 'To a chat, a push service or a program of your own. Retried if delivery fails.',
+    service: 'Service',
+    services: {
+      json: 'JSON, for Mattermost or your own program',
+      slack: 'Slack',
+      discord: 'Discord',
+      teams: 'Microsoft Teams',
+      ntfy: 'ntfy',
+      gotify: 'Gotify',
+    } satisfies Record<WebhookForm, string>,
+    addresses: {
+      json: 'Any address that takes a POST.',
+      slack: 'The URL of an incoming webhook.',
+      discord: 'The webhook URL of a channel.',
+      teams: 'The URL of a workflow that posts webhook alerts to a channel.',
+      ntfy: 'The URL of the topic, e.g. https://ntfy.sh/TOPIC.',
+      gotify: 'With the token of an application: https://SERVER/message?token=TOKEN.',
+    } satisfies Record<WebhookForm, string>,
+    basic:
+      'For an SMTP server, more services, a ping and a daily summary, update the host program on the Hosts page.',
     unencrypted: 'This address is not encrypted',
     unencryptedHint:
       'Anyone on the network path can read the messages, and the address, which is all they need to post. Use https:// if the server offers it.',
@@ -40,6 +60,42 @@ export const texts = {
     wrongAddress: (address: string) => `${address} is not an e-mail address.`,
     tooManyAddresses: 'Enter at most 20 addresses.',
   },
+  smtp: {
+    useServer: 'Send through an SMTP server',
+    useServerHint: 'Otherwise each host needs a working mail system of its own (sendmail).',
+    host: 'Server',
+    security: 'Encryption',
+    securities: { starttls: 'STARTTLS', tls: 'TLS', none: 'None' } satisfies Record<SmtpSecurity, string>,
+    port: 'Port',
+    portHelp: (usual: number) => `Leave empty to use ${usual}.`,
+    user: 'User',
+    userHelp: 'Leave empty if the server needs no login.',
+    noUser: 'Enter the user that this password belongs to.',
+    password: 'Password',
+    keepPassword: 'Leave empty to keep the current one.',
+    noPassword: 'Enter the password.',
+    passwordAgain: 'Enter the password again: server, port, user or certificate has changed.',
+    certificate: 'Certificate',
+    certificateHelp:
+      "Only if no public CA signed the server's certificate: paste it, or that of your CA, as PEM.",
+  },
+  routine: 'Signs of life',
+  ping: {
+    call: 'Ping a monitor while all is well',
+    callHint:
+      'A dead host sends nothing. Healthchecks or Uptime Kuma alerts you when the pings stop: if a host is gone, VMs stay down or backups are missing.',
+    url: 'Ping address',
+    newUrl: (server: string) => `New ping address, in place of the one at ${server}`,
+    period: 'Called every 2 minutes: have the monitor expect it every 5.',
+    keep: 'Leave empty to keep the current one.',
+  },
+  summary: {
+    send: 'Send a daily summary of backups',
+    sendHint: 'One message for all hosts, by e-mail and webhook.',
+    time: 'Time',
+    timeHelp: 'Local time of the hosts, e.g. 08:00.',
+    noChannel: 'Turn on e-mail or a webhook: the summary is sent through them.',
+  },
   test: {
     title: 'Test',
     summary: 'Each connected host sends one message, since any of them may have to notify you.',
@@ -49,7 +105,7 @@ export const texts = {
     saveFirst: 'Save first: the test uses the saved settings.',
     nothingSet: 'Nothing is configured.',
     results: 'Test results',
-    columns: { host: 'Host', email: 'E-mail', webhook: 'Webhook' },
+    columns: { host: 'Host', email: 'E-mail', webhook: 'Webhook', ping: 'Ping' },
     noResponse: 'No response.',
     mailAccepted: 'Accepted by the mail system',
     accepted: 'Accepted',

@@ -71,12 +71,19 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
     'notifications.set': ({ revision }) => ({ revision: revision + 1 }),
     'notifications.test': () => ({
       hosts: [
-        { host: 'kvm1', deliveries: { email: { state: 'sent' }, webhook: { state: 'sent' } } },
+        {
+          host: 'kvm1',
+          deliveries: { email: { state: 'sent' }, webhook: { state: 'sent' }, ping: { state: 'sent' } },
+        },
         {
           host: 'kvm2',
           deliveries: {
-            email: { state: 'failed', reason: 'sendmail is not installed on this host.' },
+            email: {
+              state: 'failed',
+              reason: 'The mail server smtp.example.net, port 587, did not answer within 20 s.',
+            },
             webhook: { state: 'sent' },
+            ping: { state: 'sent' },
           },
         },
       ],

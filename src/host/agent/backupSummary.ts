@@ -1,0 +1,86 @@
+import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backup.ts';
+import { dayMs, hourMs } from '../../util/units.ts';
+import { count, formatBytes } from '../../util/words.ts';
+import { concernsOf } from '../backup/schedule/problems.ts';
+import { backupSummaryMessage, type Message } from '../notify/message.ts';
+
+/** The backups that one host makes. No `status` if the host is down or does not say. */
+export interface HostBackups {
+  host: string;
+  status?: Pick<BackupsSection, 'vms' | 'repositories'> | undefined;
+}
+
+const mostVms = 30;
+
+const concernWords: Record<ReturnType<typeof concernsOf>[number], string> = {
+  missing: 'has no recent restore point',
+  damaged: 'has a damaged restore point',
+  'does-not-boot': 'does not boot from its restore point',
+  incomplete: 'has disks that are not backed up',
+  'holds-points': 'has old restore points that wait for your decision',
+};
+
+/** The backups of the whole cluster in one message, with what is wrong first: services cut the end off. Pure. */
+export function backupSummary(hosts: readonly HostBackups[], now: number): Message {
+  const vms = hosts.flatMap(({ status }) => status?.vms ?? []);
+  const silent = hosts.filter(({ status }) => status === undefined).map(({ host }) => host);
+  const bad = vms.filter((vm) => troublesOf(vm).length > 0);
+  const recent = vms.filter(
+    ({ from, last }) => from === undefined && last !== undefined && now - last.at <= dayMs,
+  );
+  return backupSummaryMessage(titleOf(countOf(vms), countOf(bad), silent.length), [
+    ...silent.map((host) => `${host} did not report: the backups of its VMs are not known.`),
+    ...bad.slice(0, mostVms).map((vm) => vmLine(vm, now)),
+    ...(bad.length > mostVms ? [`and ${bad.length - mostVms} more.`] : []),
+    ...(vms.length === 0 ? [] : [`${count(countOf(recent), 'VM')} backed up in the last 24 hours.`]),
+    ...repositoryLines(hosts),
+  ]);
+}
+
+/** A VM may be in several jobs. */
+const countOf = (vms: readonly VmBackup[]): number => new Set(vms.map(({ uuid }) => uuid)).size;
+
+function titleOf(all: number, bad: number, silent: number): string {
+  if (bad > 0) return `Backups: ${bad} of ${count(all, 'VM')} ${bad === 1 ? 'needs' : 'need'} attention.`;
+  if (silent > 0) return `Backups: ${count(silent, 'host')} did not report.`;
+  return all === 0 ? 'Backups: no VM is in a job.' : `Backups: ${count(all, 'VM')}, no problems.`;
+}
+
+/** Also names what is too early for an alert: a summary must not call a VM without a backup fine. */
+function troublesOf(vm: VmBackup): string[] {
+  const concerns = concernsOf(vm).map((concern) => concernWords[concern]);
+  if (concerns.length > 0) return concerns;
+  if (vm.failures > 0) return [`failed ${count(vm.failures, 'time')}, and is tried again`];
+  return vm.last === undefined ? ['has no restore point yet'] : [];
+}
+
+function vmLine(vm: VmBackup, now: number): string {
+  const { name, job, last, error } = vm;
+  const hours = Math.max(0, Math.round((now - (last?.at ?? now)) / hourMs));
+  const age = hours < 48 ? count(hours, 'hour') : count(Math.round(hours / 24), 'day');
+  return [
+    `${name} (job ${job}) ${troublesOf(vm).join(', and ')}.`,
+    ...(last === undefined ? [] : [`The latest is ${age} old.`]),
+    ...(error === undefined ? [] : [error.message]),
+  ].join(' ');
+}
+
+/** One line for a repository that the hosts share, and one per host if each has its own folder. */
+function repositoryLines(hosts: readonly HostBackups[]): string[] {
+  const seen = hosts.flatMap(({ host, status }) =>
+    (status?.repositories ?? []).map((view) => ({ host, view })),
+  );
+  const lines = new Map<string, string>();
+  for (const { host, view } of seen) {
+    const isShared = seen.every((other) => other.view.name !== view.name || other.view.id === view.id);
+    const where = isShared && view.error === undefined ? view.name : `${view.name} on ${host}`;
+    lines.set(where, `Repository ${where}: ${roomOf(view)}`);
+  }
+  return [...lines.values()];
+}
+
+const roomOf = ({ error, free, size }: RepositoryView): string =>
+  error?.message ??
+  (free === undefined || size === undefined
+    ? 'its free space is not known.'
+    : `${formatBytes(free)} of ${formatBytes(size)} free.`);

@@ -1,0 +1,53 @@
+import { Checkbox } from '@patternfly/react-core';
+import { TextField } from '../../components/fields/TextField.tsx';
+import { Panel } from '../../components/layout/Panel.tsx';
+import type { FieldsProps } from './form.ts';
+import { texts } from './texts.ts';
+
+const { ping, summary } = texts;
+
+/** What the hosts send although nothing has happened. */
+export function RoutinePanel({ form, view, problems, live, set }: FieldsProps) {
+  return (
+    <Panel title={texts.routine}>
+      <div className="mm-stack">
+        <Checkbox
+          id="notify-ping"
+          label={ping.call}
+          description={ping.callHint}
+          isChecked={form.pingOn}
+          isDisabled={!live}
+          onChange={(_event, pingOn) => set({ pingOn })}
+        />
+        {form.pingOn ? (
+          <TextField
+            label={view.ping ? ping.newUrl(view.ping.server) : ping.url}
+            value={form.pingUrl}
+            problem={problems.pingUrl}
+            help={`${ping.period} ${view.ping ? ping.keep : texts.form.urlHelp}`}
+            isRequired={!view.ping}
+            onChange={(pingUrl) => set({ pingUrl })}
+          />
+        ) : null}
+        <Checkbox
+          id="notify-summary"
+          label={summary.send}
+          description={summary.sendHint}
+          isChecked={form.summaryOn}
+          isDisabled={!live}
+          onChange={(_event, summaryOn) => set({ summaryOn })}
+        />
+        {form.summaryOn ? (
+          <TextField
+            label={summary.time}
+            value={form.summaryAt}
+            problem={problems.summaryAt}
+            help={summary.timeHelp}
+            isRequired
+            onChange={(summaryAt) => set({ summaryAt })}
+          />
+        ) : null}
+      </div>
+    </Panel>
+  );
+}

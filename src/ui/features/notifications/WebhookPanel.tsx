@@ -1,0 +1,52 @@
+import { Alert, Checkbox } from '@patternfly/react-core';
+import { webhookForms } from '../../../contract/cluster/notifications.ts';
+import { TextField } from '../../components/fields/TextField.tsx';
+import { Panel } from '../../components/layout/Panel.tsx';
+import { Choice } from './Choice.tsx';
+import { type FieldsProps, isBasic, isUnencrypted, serviceAt } from './form.ts';
+import { texts } from './texts.ts';
+
+const words = texts.form;
+
+export function WebhookPanel({ form, view, problems, live, set }: FieldsProps) {
+  const setUrl = (url: string) =>
+    set({ url, webhookForm: (isBasic(view) ? undefined : serviceAt(url)) ?? form.webhookForm });
+  return (
+    <Panel title={words.webhook}>
+      <div className="mm-stack">
+        <Checkbox
+          id="notify-webhook"
+          label={words.post}
+          description={words.postHint}
+          isChecked={form.webhookOn}
+          isDisabled={!live}
+          onChange={(_event, webhookOn) => set({ webhookOn })}
+        />
+        {form.webhookOn ? (
+          <>
+            <Choice
+              label={words.service}
+              value={form.webhookForm}
+              options={isBasic(view) ? ['json'] : webhookForms}
+              names={words.services}
+              onChange={(webhookForm) => set({ webhookForm })}
+            />
+            <TextField
+              label={view.webhook === null ? words.url : words.newUrl(view.webhook.server)}
+              value={form.url}
+              problem={problems.url}
+              help={`${words.addresses[form.webhookForm]} ${view.webhook === null ? words.urlHelp : words.newUrlHelp}`}
+              isRequired={view.webhook === null}
+              onChange={setUrl}
+            />
+          </>
+        ) : null}
+        {isUnencrypted(form, view) ? (
+          <Alert variant="warning" isInline component="p" title={words.unencrypted}>
+            {words.unencryptedHint}
+          </Alert>
+        ) : null}
+      </div>
+    </Panel>
+  );
+}
