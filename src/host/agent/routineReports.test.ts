@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -38,11 +38,9 @@ const online = (...names: string[]): void => {
   }));
   fake.engine = { ...fake.engine, engine: 'running', quorate: true, members };
 };
-const backedUp = (...vms: VmBackup[]) =>
-  writeFile(
-    join(fake.host.paths.run, 'backups.json'),
-    JSON.stringify({ vms, repositories: [], tasks: [], problems: [] }),
-  );
+const backedUp = (...vms: VmBackup[]): void => {
+  Object.assign(fake.host.peers, { call: () => Promise.resolve({ status: { vms, repositories: [] } }) });
+};
 /** Both hosts look, each with a new agent. */
 const look = async (): Promise<void> => {
   await Promise.all(['n1', 'n2'].map((self) => new RoutineReports(fake.host, self).look()));
@@ -54,8 +52,7 @@ beforeEach(async () => {
   fake = new FakeHost(folder);
   fake.now = morning;
   online('n1', 'n2');
-  await mkdir(fake.host.paths.run, { recursive: true });
-  await backedUp(vm('web'));
+  backedUp(vm('web'));
   const ping = { url: 'https://monitor.example.net/x' };
   const settings = { email: { to: ['ops@example.net'] }, webhook: null, ping, summaryAt: '08:00' };
   await setNotifications(fake.host, settings, { revision: 0, by: 'anna@desk' });
@@ -79,7 +76,7 @@ describe('the ping', () => {
     ['a backup is late', () => backedUp(vm('web', { late: true }))],
     ['a backup is damaged', () => backedUp(vm('web', { damage: 'A block differs.' }))],
   ])('stops if %s', async (_case, spoil) => {
-    await spoil();
+    spoil();
     await look();
     expect(fake.pings).toEqual([]);
   });

@@ -116,7 +116,10 @@ function shown({
   };
 }
 
-const withoutPassword = ({ password: _, ...server }: SmtpSettings): Omit<SmtpSettings, 'password'> => server;
+function withoutPassword(smtp: SmtpSettings): Omit<SmtpSettings, 'password'> {
+  const { password: _, ...server } = smtp;
+  return server;
+}
 
 /** The part of a URL that is not secret. */
 export const serverOf = (url: string): string => new URL(url).origin;

@@ -1,4 +1,4 @@
-import { Button, Form } from '@patternfly/react-core';
+import { Alert, Button, Form } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -62,6 +62,10 @@ export function NotificationsForm({ clusterId, view: told, live }: Notifications
         <EmailPanel {...fields} />
         <WebhookPanel {...fields} />
         {isBasic(view) ? <p className="mm-dim">{words.basic}</p> : <RoutinePanel {...fields} />}
+        {/* The field may be out of sight. */}
+        {Object.keys(problems).length === 0 ? null : (
+          <Alert variant="danger" isInline isPlain component="p" title={words.notSaved} />
+        )}
         {error === null ? null : <ErrorNotice error={error} />}
         <div className="mm-bar">
           <Button type="submit" isDisabled={!live || !edited || pending} isLoading={pending}>

@@ -56,6 +56,7 @@ export const texts = {
     newUrlHelp: 'Leave empty to keep the current one. It is not shown, because anyone who knows it can post.',
     save: 'Save',
     undo: 'Undo',
+    notSaved: 'Not saved: correct the marked fields above.',
     noAddress: 'Enter at least one e-mail address.',
     wrongAddress: (address: string) => `${address} is not an e-mail address.`,
     tooManyAddresses: 'Enter at most 20 addresses.',
