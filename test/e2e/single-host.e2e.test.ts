@@ -55,7 +55,7 @@ const traces = (host: string) =>
 
 async function add(name: string): Promise<void> {
   await page.evaluate(() => location.assign('#/hosts'));
-  const host = lab.hosts.find((each) => each.name === name) ?? expect.unreachable();
+  const host = lab.host(name);
   await addHost(page, host, { user: 'root', identityFile: lab.sshKeyPath });
   await page
     .getByRole('region', { name: /on its own$/ })

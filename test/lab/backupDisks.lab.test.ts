@@ -23,7 +23,7 @@ const run = (vm: string, ...options: string[]) =>
 const definitionOf = (vm: string) => site.shell(`virsh dumpxml --inactive ${vm}`);
 const done = (text: string) => ({ exitCode: 0, stdout: expect.stringContaining(text) as string });
 /** Backs it up, and expects the point to hold what the guest sees. */
-const backUp = async (vm: PausedVm) => {
+const expectTruePoint = async (vm: PausedVm) => {
   const backup = await site.backUp(vm.name);
   expect(await vm.differences(site.repository, backup.name)).toEqual([]);
   return backup;
@@ -34,13 +34,13 @@ const scsi = "<controller type='scsi' model='virtio-scsi'/>";
 
 test('each kind of disk is backed up as the guest sees it, off and running', async () => {
   const vm = await PausedVm.define(site, 'every', Object.keys(diskKinds) as DiskKind[]);
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.start();
-  await backUp(vm);
+  await expectTruePoint(vm);
   for (const [target, kind] of vm.kinds) if (kind !== 'readOnly') await vm.write(target, mib, 4096, 7);
-  expect((await backUp(vm)).disks[0]?.read).toEqual({ what: 'changes' });
+  expect((await expectTruePoint(vm)).disks[0]?.read).toEqual({ what: 'changes' });
   await vm.stop();
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.remove();
 });
 
@@ -94,7 +94,7 @@ test.each([{ options: [] }, { options: ['--at-once'] }])(
       expect(await site.shell(`qemu-img info -U ${into}/${vm.name}-${target}.qcow2`)).toContain(
         'encrypted: yes',
       );
-    await backUp(vm);
+    await expectTruePoint(vm);
     await vm.remove();
   },
 );
@@ -106,7 +106,7 @@ test('a VM in a storage pool, or behind a link of root, is rolled back; relative
     cd /mnt; b='node /srv/vms/vmcl.cjs backup'
     $b init backups --on-system-disk; $b run wiki -r backups; $b verify wiki -r ./backups/
     $b restore wiki -r backups --into ../srv/vms/out; $b restore wiki -r /mnt/backups --replace --yes`);
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.remove();
 });
 
@@ -133,39 +133,39 @@ test('a VM that is off cannot start while its disks are read, raw files and devi
 test('changes that the tracking has missed are found, stored and reported', async () => {
   const vm = await PausedVm.define(site, 'missed', ['qcow2', 'qcow2']);
   await vm.start();
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.stop();
   const [vda, vdb] = [vm.pathOf('vda'), vm.pathOf('vdb')];
   await site.shell(`mv ${vda} ${vda}.x; mv ${vdb} ${vda}; mv ${vda}.x ${vdb}`);
   const [first = Buffer.alloc(0), second = first] = [...vm.sees.values()];
   vm.sees.set('vda', second).set('vdb', first);
   await vm.start();
-  expect((await backUp(vm)).warnings).toEqual(
+  expect((await expectTruePoint(vm)).warnings).toEqual(
     ['vda', 'vdb'].map(
       (disk) => expect.stringContaining(`${disk} had changes that were not tracked`) as string,
     ),
   );
-  expect((await backUp(vm)).disks.map(({ read }) => read.what)).toEqual(['changes', 'changes']);
+  expect((await expectTruePoint(vm)).disks.map(({ read }) => read.what)).toEqual(['changes', 'changes']);
   await vm.remove();
 });
 
 test('after backups a VM can be resized, also once it has crashed, be reverted to a snapshot, and be undefined', async () => {
   const vm = await PausedVm.define(site, 'usual', ['qcow2']);
   await vm.start();
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.grow('vda');
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.crash();
   await vm.start();
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.grow('vda');
   await vm.virsh('snapshot-create-as', 'before');
   const before = vm.sees.get('vda') ?? Buffer.alloc(0);
   await vm.write('vda', 0, 4096, 5);
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.virsh('snapshot-revert', 'before');
   vm.sees.set('vda', before);
-  await backUp(vm);
+  await expectTruePoint(vm);
   await vm.remove();
 });
 
@@ -214,6 +214,9 @@ test('a repository that is full, read-only, without its key or without repositor
     const copy = ['worst', '-r', folder, '--into', into, '--as', 'worst2'];
     expect((await site.vmcl('restore', ...copy)).stderr).toContain('--any-key');
     await site.mustVmcl('restore', ...copy, '--any-key');
+    // As the console does it.
+    await site.work({ name: 'trust', params: { folder } });
+    expect(await vm.differences(folder, name)).toEqual([]);
   } finally {
     await site.shell(`mv ${key}.away ${key}`);
   }

@@ -49,8 +49,13 @@ export function createBackupCalls({ sessions, editor }: { sessions: Sessions; ed
       return { hosts: await Promise.all(onlineMembers(sessions, cluster).map((each) => look(each, folder))) };
     },
     async 'backups.trust'({ clusterId, ...part }) {
-      const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));
-      return await ask(session, 'backup.trust', part);
+      const cluster = findCluster(sessions.views(), clusterId);
+      const first = quorateMember(sessions, cluster);
+      const done = await ask(first.session, 'backup.trust', part);
+      // If the repository cannot be written, each host needs signatures of its own. One that misses this lists no points.
+      const others = onlineMembers(sessions, cluster).filter(({ name }) => name !== first.name);
+      await Promise.allSettled(others.map(({ session }) => ask(session, 'backup.trust', part)));
+      return done;
     },
     'backups.stored': ({ clusterId, node, folder }) =>
       askMember(sessions, clusterId, node, 'backup.survey', { folder, recent: shownSizes }),

@@ -12,7 +12,7 @@ export { probeOf } from './facts/probe.ts';
 export { fenceAgentForm } from './fence-agents/metadata.ts';
 export { requireUnlocked, whileLocked } from './host-lock/hostLock.ts';
 export { type HostResources, readHostResources } from './hostFiles.ts';
-export { installFenceAgent, installLibguestfs } from './installPackages.ts';
+export { installFenceAgent } from './installPackages.ts';
 export { addHost } from './membership/addHost.ts';
 export { removeHost } from './membership/removeHost.ts';
 export { reviewUpdate, updateHostProgram } from './membership/updateHostProgram.ts';

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DiskKind, diskBytes, diskKinds, PausedVm } from './pausedVm.ts';
@@ -93,9 +94,9 @@ class Sequence {
 
   async #backUp(): Promise<void> {
     const { name, leftOut, warnings = [] } = await this.#site.backUp(this.#vm.name, '-r', this.#repository);
-    expect(leftOut).toEqual([]);
+    assert.deepEqual(leftOut, []);
     // Else the comparison of samples would have made up for a fault.
-    expect(warnings.join()).not.toContain('not tracked');
+    assert.doesNotMatch(warnings.join(), /not tracked/);
     this.#hasCrashed &&= !this.#vm.isOn;
     this.#saw.set(name, new Map(this.#vm.sees));
   }
@@ -104,9 +105,9 @@ class Sequence {
     await this.#backUp();
     const listed = await this.#site.mustVmcl('list', this.#vm.name, '-r', this.#repository, '--json');
     const { points } = JSON.parse(listed) as { points: { name: string }[] };
-    expect(points.length).toBeGreaterThanOrEqual(Math.min(2, this.#saw.size));
+    assert(points.length >= Math.min(2, this.#saw.size));
     for (const { name } of points)
-      expect(await this.#vm.differences(this.#repository, name, this.#saw.get(name))).toEqual([]);
+      assert.deepEqual(await this.#vm.differences(this.#repository, name, this.#saw.get(name)), []);
   }
 }
 
@@ -129,6 +130,8 @@ export function sequenceTests(lab: () => BackupSite, repositories: readonly stri
         await vm.remove();
       },
     );
-    await fc.assert(holds, { numRuns: Number(process.env.MINIME_SEQUENCES ?? 8), endOnFailure: true });
+    await expect(
+      fc.assert(holds, { numRuns: Number(process.env.MINIME_SEQUENCES ?? 8), endOnFailure: true }),
+    ).resolves.toBeUndefined();
   });
 }

@@ -9,7 +9,7 @@ import { findPoint } from '../../api/cli/backup/findPoints.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import type { BackupSource } from '../sources/source.ts';
 import { signingKeys } from '../targets/repository/key.ts';
-import { restorable } from '../targets/repository/points/points.ts';
+import { type Point, restorable } from '../targets/repository/points/points.ts';
 import { MemoryDisk } from '../testing/memoryDisk.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import type { Platform } from '../worker/platform.ts';
@@ -39,7 +39,7 @@ const source: BackupSource = {
       const bad = () => Promise.reject(new MinimeError({ kind: 'storage', message: 'Input/output error' }));
       return {
         ...view,
-        read: target === broken ? bad : view.read,
+        ...(target === broken ? { read: bad } : {}),
         close: async () => undefined,
         destroy: () => undefined,
       };
@@ -68,7 +68,7 @@ async function backUp(params: object = {}) {
     { folder: site.folder, vm: uuid, limit: 0, ...params },
     { signal, onProgress: () => undefined },
   );
-  const point = (await site.points()).good.at(-1) ?? expect.unreachable();
+  const point = (await site.points()).good.at(-1) as Point;
   return { ...done, point, manifest: point.manifest };
 }
 

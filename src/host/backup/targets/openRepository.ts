@@ -10,6 +10,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import type { Images } from '../images/images.ts';
 import { holdsBackupDisk } from './cluster-disk/holdsDisk.ts';
+import { withOwnSignatures } from './ownSignatures.ts';
 import { openFolder } from './repository/folder/folderRepository.ts';
 import type { Repository } from './repository/repository.ts';
 
@@ -28,6 +29,16 @@ export interface Storage {
  * there is no repository.
  */
 export async function openRepository(
+  storage: Omit<Storage, 'host'> & Partial<Storage>,
+  place: string,
+): Promise<Repository> {
+  const repository = await openPlace(storage, place);
+  return storage.host === undefined
+    ? repository
+    : await withOwnSignatures(repository, storage.host.paths.state);
+}
+
+async function openPlace(
   { images, reach, openDisk }: Omit<Storage, 'host'>,
   place: string,
 ): Promise<Repository> {

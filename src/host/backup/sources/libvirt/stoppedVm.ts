@@ -41,7 +41,7 @@ export async function readStopped(
   const { disks, leftOut } = chooseDisks(disksIn(await virsh.run(['dumpxml', uuid, '--inactive'])), excluded);
   const own = disks.filter(({ isShareable }) => !isShareable);
   const sources = await Promise.all(
-    own.map(({ source }) => (source?.kind === 'volume' ? findVolume(virsh, source) : source)),
+    own.map(async ({ source }) => (source?.kind === 'volume' ? await findVolume(virsh, source) : source)),
   );
   const files = sources.flatMap((source) => (source?.kind === 'file' ? source.path : []));
   const stamps = async (): Promise<string> => (await Promise.all(files.map(stampOf))).join();

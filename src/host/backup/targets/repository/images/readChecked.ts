@@ -151,7 +151,7 @@ export async function verifyDisk(
     progress(disk.size);
   } finally {
     await allocation?.then(
-      ({ close }) => close(),
+      (open) => open.close(),
       () => undefined,
     );
   }
