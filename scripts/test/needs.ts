@@ -8,7 +8,7 @@ import type { Need } from './suites.ts';
 
 const systemPackages = [
   ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
-  ...['openssh-client', 'procps', 'systemd', 'mount', 'python3'],
+  ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
 ];
 
 const findMissing: Record<Need, () => Promise<string[]>> = {

@@ -71,7 +71,8 @@ const isUnit = ['agent', 'shutdown', 'backup serve-vm'].some((command) =>
 const log = pino(
   {
     base: null,
-    level: process.env.VMCL_LOG ?? 'info',
+    // Some monitoring systems take standard error for a part of a plugin's one line.
+    level: process.env.VMCL_LOG ?? (process.argv[2] === 'check' ? 'silent' : 'info'),
     hooks: { streamWrite: printable },
     serializers: { error: (error: unknown) => toErrorInfo(error) },
   },

@@ -5,6 +5,7 @@ import { carryOut, listen } from '../linux/machine/agentSocket.ts';
 import { allSent } from '../notify/send.ts';
 import { serve } from './consoles/consoleServer.ts';
 import { SharedSections } from './consoles/sharedSections.ts';
+import { keepTextfile } from './monitoring/textfile.ts';
 import { mounterFor } from './mountForEngine.ts';
 import { dispatch } from './peers/peerServer.ts';
 
@@ -56,7 +57,9 @@ export async function runAgent(
     },
   });
   await agent.begin();
+  const metrics = keepTextfile(shown);
   await aborted(signal);
+  metrics.stop();
   // What was noted is not sent again, but the VMs wait for the next agent.
   const sent = pause(host.clock, sendingMs, { woken: allSent() });
   await Promise.all([door.close(), agent.end(), sent]);

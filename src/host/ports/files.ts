@@ -9,6 +9,8 @@ export interface OpenFile {
   readFile(encoding: 'utf8'): Promise<string>;
   /** Only files of the operating system have it. */
   read?(into: Buffer, offset: number, length: number, position: number): Promise<{ bytesRead: number }>;
+  /** Only files of the operating system have it. */
+  chmod?(mode: number): Promise<void>;
   writeFile(data: string | Uint8Array): Promise<void>;
   appendFile(data: string | Uint8Array): Promise<void>;
   write(bytes: Uint8Array, offset: number, length: number, position: number | null): Promise<unknown>;

@@ -19,6 +19,7 @@ import { readStatus } from '../status.ts';
 import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
+import { addCheck, addMetrics } from './monitoring.ts';
 import { emptyProgram } from './runProgram.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
@@ -51,6 +52,9 @@ export function vmclProgram(
       print(json === true ? JSON.stringify(status) : statusText(status));
       finish(status.errors.length === 0 ? exitCodes.done : exitCodes.partly);
     });
+
+  addMetrics(program, host, finish, terminal);
+  addCheck(program, host, finish, terminal);
 
   program
     .command('serve')

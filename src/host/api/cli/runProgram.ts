@@ -3,6 +3,7 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
 import type { Host } from '../../host.ts';
 import { explained } from '../../linux/libvirt/explained.ts';
+import { pluginCodes } from '../monitoring/pluginCodes.ts';
 import type { Terminal } from './context.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
 
@@ -45,7 +46,9 @@ export async function runProgram(
     await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {
-      finish(error.exitCode === 0 ? exitCodes.done : exitCodes.usage);
+      // Nagios would take 0 for OK and 2 for CRITICAL, although nothing was checked.
+      if (argv[0] === 'check') finish(pluginCodes.UNKNOWN);
+      else finish(error.exitCode === 0 ? exitCodes.done : exitCodes.usage);
       return;
     }
     const info = toErrorInfo(argv[0] === 'backup' ? explained(error) : error);

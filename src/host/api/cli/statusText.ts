@@ -1,14 +1,5 @@
-import type { Finding } from '../../../contract/finding.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
-
-/** Of every section that has any, so that a new section cannot be forgotten here. */
-const problemsOf = ({ sections, errors }: HostStatus): Finding[] => [
-  ...errors,
-  ...Object.values(sections).flatMap((section) =>
-    section !== undefined && 'problems' in section ? section.problems : [],
-  ),
-  ...(sections.quorumDisks?.disks ?? []).flatMap((disk) => disk.problems),
-];
+import { problemsOf } from '../status.ts';
 
 /** A short summary for people. Programs use --json. */
 export function statusText(status: HostStatus): string {

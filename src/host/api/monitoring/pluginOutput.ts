@@ -1,0 +1,88 @@
+import type { HostStatus } from '../../../contract/host-api/hostState.ts';
+import { printable } from '../../../contract/printable.ts';
+import { count } from '../../../util/words.ts';
+import { hasOtherHosts, observedVms, openProblems, vmsToProtect } from './observed.ts';
+import type { pluginCodes } from './pluginCodes.ts';
+
+export interface Verdict {
+  state: keyof typeof pluginCodes;
+  text: string;
+  /** Each as `label=value[unit];warn;crit;min;max`. */
+  performance?: readonly string[];
+}
+
+/** With the performance data, a line of ASCII then fits into the 1024 bytes of older versions of NRPE. */
+const longestText = 500;
+
+/** A `|` in a name would begin the performance data, and a line break the long output. Pure. */
+export function pluginLine({ state, text, performance = [] }: Verdict): string {
+  const plain = printable(text.replace(/\s+/g, ' ').trim()).replaceAll('|', '/');
+  const shown = plain.length > longestText ? `${plain.slice(0, longestText)}...` : plain;
+  return `MINIME ${state} - ${shown}${performance.length === 0 ? '' : ` | ${performance.join(' ')}`}\n`;
+}
+
+/** A known problem outranks a part of the state that cannot be read, since it is often the cause. Pure. */
+export function verdictOf(status: HostStatus, { agentAnswers }: { agentAnswers: boolean }): Verdict {
+  const performance = performanceOf(status);
+  const problems = openProblems(status);
+  const titles = [
+    ...(agentAnswers ? [] : ['minime-agent does not answer: this host restarts no VMs and makes no backups']),
+    ...problems.map(({ title }) => title),
+    ...status.errors.map(({ subject, title }) => `Cannot read the section ${subject}: ${title}`),
+  ];
+  if (titles.length === 0) return { state: 'OK', text: summaryOf(status), performance };
+  const isCritical = !agentAnswers || problems[0]?.severity === 'error';
+  const state = isCritical ? 'CRITICAL' : problems.length > 0 ? 'WARNING' : 'UNKNOWN';
+  const list = titles.map((title) => title.replace(/\.$/, '')).join('; ');
+  return { state, text: titles.length === 1 ? list : `${titles.length} problems: ${list}`, performance };
+}
+
+function summaryOf(status: HostStatus): string {
+  const { cluster, backups } = status.sections;
+  const backedUp = new Set(backups?.vms.flatMap(({ uuid, last }) => (last === undefined ? [] : [uuid])));
+  return [
+    ...(hasOtherHosts(status)
+      ? [`${cluster?.members.filter(({ online }) => online).length} hosts online`]
+      : []),
+    `${count(observedVms(status).filter(({ isRunning }) => isRunning).length, 'VM')} running`,
+    `${backedUp.size} backed up`,
+  ].join(', ');
+}
+
+/** Leaves out what is unknown, so that a graph shows a gap and not a zero. */
+function performanceOf(status: HostStatus): string[] {
+  const { cluster, vms, backups } = status.sections;
+  const values: string[] = [];
+  const add = (label: string, value: number, unit = '', most?: number): void =>
+    void values.push(`${label}=${value}${unit};;;0${most === undefined ? '' : `;${most}`}`);
+  const howMany = <T>(items: readonly T[], test: (item: T) => boolean): number => items.filter(test).length;
+
+  if (cluster?.engine === 'running' && hasOtherHosts(status)) {
+    const links = cluster.links.flatMap(({ peers }) => peers);
+    const [online, up] = [
+      howMany(cluster.members, (one) => one.online),
+      howMany(links, (one) => one.connected),
+    ];
+    add('hosts_online', online, '', cluster.members.length);
+    if (links.length > 0) add('links_up', up, '', links.length);
+  }
+  if (vms !== undefined) {
+    const all = observedVms(status);
+    const [wanted, running] = [howMany(all, (vm) => vm.isWanted), howMany(all, (vm) => vm.isRunning)];
+    const unprotected = howMany(vmsToProtect(status), ({ protection }) => !protection.protected);
+    add('vms_wanted', wanted);
+    add('vms_running', running);
+    if (hasOtherHosts(status)) add('vms_unprotected', unprotected);
+  }
+  if (backups !== undefined) {
+    const late = howMany(backups.vms, (vm) => vm.late);
+    const ages = backups.vms.flatMap(({ last }) =>
+      last === undefined ? [] : [(status.at - last.at) / 1000],
+    );
+    const room = backups.repositories.flatMap(({ free }) => free ?? []);
+    add('backups_late', late);
+    if (ages.length > 0) add('oldest_backup', Math.round(Math.max(0, ...ages)), 's');
+    if (room.length > 0) add('repository_free', Math.min(...room), 'B');
+  }
+  return values;
+}

@@ -1,0 +1,37 @@
+import type { SystemSection } from '../../../contract/host-api/hostState.ts';
+import { minuteMs } from '../../../util/units.ts';
+import type { Host } from '../../host.ts';
+import { findingOf } from '../../util/findingOf.ts';
+import { type SectionReaders, sectionReaders } from '../sectionReaders.ts';
+
+/** As often as for a console. */
+const systemFreshMs = 5 * minuteMs;
+
+/**
+ * Readers for an agent that no one watches. The section `system` is not cached by `shown`: it starts tools, and its
+ * question for the version would start a libvirt that an admin has stopped. The list of VMs never does.
+ */
+export function sparingReaders(shown: Host): SectionReaders {
+  const readers = sectionReaders(shown);
+  let last: { section: SystemSection; at: number } | undefined;
+  const system = async (): Promise<SystemSection> => {
+    try {
+      await shown.hypervisor.vms();
+    } catch (error) {
+      if (last === undefined) throw error;
+      const { section } = last;
+      const silent = findingOf(error, {
+        id: 'hypervisor-unreachable',
+        severity: 'error',
+        host: section.nodeName,
+      });
+      const hypervisor = { kind: section.hypervisor.kind, reachable: false };
+      return { ...section, hypervisor, problems: [...section.problems, silent] };
+    }
+    const at = shown.clock.elapsed();
+    if (last === undefined || !last.section.hypervisor.reachable || at - last.at > systemFreshMs)
+      last = { section: await readers.system(), at };
+    return last.section;
+  };
+  return { ...readers, system };
+}
