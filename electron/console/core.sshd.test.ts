@@ -20,6 +20,7 @@ describe('the core and a real sshd', () => {
   const startCore = async () => {
     const core = await TestCore.start({
       dataFolder,
+      downloadsFolder: join(dataFolder, 'downloads'),
       secretStorage,
       sshEnvironment: { home: home.path, localUser: 'nobody', agent: null, systemFolder: '/nonexistent' },
     });
@@ -114,12 +115,18 @@ describe('the core and a real sshd', () => {
     sshd.authorize(user.name, []);
     await core.try('prompts.answer', { promptId: 'none', answer: secret(wrong) });
     await core.call('snapshot', {});
+    // It is saved in the data folder, so it is searched too.
+    const { operationId } = await core.call('support.save', {});
+    const saving = async () =>
+      (await core.call('snapshot', {})).operations.find(({ id }) => id === operationId);
+    await expect.poll(saving).toMatchObject({ state: 'done' });
 
     const outside = await core.everythingOutside();
     const asked = core.events.flatMap((event) =>
       event.name === 'prompt.opened' && event.data.kind === 'secret' ? [event.data.purpose] : [],
     );
     expect(asked).toEqual(['password', 'password', 'passphrase', 'passphrase', 'sudo', 'sudo']);
+    expect(outside).toContain('===== 127.0.0.1: versions =====');
     for (const known of [wrong, user.password, passphrase]) expect(outside).not.toContain(known);
   });
 

@@ -37,6 +37,7 @@ import { createSshLinks } from './sessions/sshLink.ts';
 import { type SshEnvironment, systemEnvironment } from './ssh/config/resolve.ts';
 import { streamOpeners } from './streams/openers.ts';
 import { type ConnectStreams, createStreams } from './streams/streams.ts';
+import { createSupportCalls } from './support/supportCalls.ts';
 import { createVmCalls } from './vms/vmCalls.ts';
 
 /** How long operations may take to end cleanly when the core is closed. */
@@ -55,7 +56,7 @@ export interface ConsoleCoreOptions {
   resources: { hostProgram: string; hostFiles: string; embeddedProgram: string };
   logger: Logger;
   clock?: Clock;
-  /** Where files from restore points are saved. Default: the user's download folder. */
+  /** Where support files and files from restore points are saved. Default: the user's download folder. */
   downloadsFolder?: string;
   /** Home directory, user and agent for logins. Default: those of this process. */
   sshEnvironment?: SshEnvironment;
@@ -133,6 +134,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
   });
 
   const members = createMembers({ inventory, sessions, events, logger });
+  const downloads = async () => options.downloadsFolder ?? (await defaultDownloadsFolder());
 
   const handlers = {
     snapshot: () => ({
@@ -169,10 +171,13 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createBackupCalls({ sessions, editor }),
     ...createDiskCalls({ sessions, editor }),
     ...createMachineCalls({ sessions, links, program: () => readFile(resources.hostProgram) }),
-    ...createFileCalls({
+    ...createFileCalls({ sessions, operations, folder: downloads }),
+    ...createSupportCalls({
       sessions,
       operations,
-      folder: async () => options.downloadsFolder ?? (await defaultDownloadsFolder()),
+      folder: downloads,
+      clock,
+      app: { version, shell, notices },
     }),
     ...createDrillCalls({ sessions, operations, records, editor }),
     ...createHostPowerCalls({ sessions, operations, editor, embedded }),

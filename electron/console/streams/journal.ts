@@ -29,6 +29,12 @@ export const journalArguments = ({ group, priority, since: from }: LogQuery): st
   ...matches(group),
 ];
 
+/** The arguments of journalctl for the latest entries about the cluster and its VMs, as plain text. Pure. */
+export const latestJournalArguments = (lines: number): string[] => [
+  ...['--no-pager', '--quiet', '--utc', '--output=short-iso-precise', `--lines=${lines}`],
+  ...matches('important'),
+];
+
 /**
  * Calls from other hosts, and disks of restore points for VMs. Selected by identifier, because the first
  * unit's sshd also logs every connection, and the second one has many instances.

@@ -7,7 +7,7 @@ import { backupCalls } from './calls/backupCalls.ts';
 import { clusterCalls } from './calls/clusterCalls.ts';
 import { deployCalls } from './calls/deployCalls.ts';
 import { hostCalls } from './calls/hostCalls.ts';
-import { clusterId, hostId, nothing } from './calls/shapes.ts';
+import { clusterId, hostId, nothing, operationStarted } from './calls/shapes.ts';
 import { vmCalls } from './calls/vmCalls.ts';
 import { embeddedActionSchema, embeddedOptionsSchema, embeddedSiteSchema } from './embedded.ts';
 import { connectionSchema, hostEntrySchema, promptSchema, settingsSchema } from './inventory.ts';
@@ -85,6 +85,11 @@ export const consoleCalls = {
   'embedded.act': { input: z.object({ action: embeddedActionSchema }), output: nothing },
   'operations.cancel': { input: z.object({ operationId: z.string() }), output: nothing },
   'operations.dismiss': { input: z.object({ operationId: z.string() }), output: nothing },
+  /**
+   * Saves versions, state and logs of all hosts, without secrets, in the admin's download folder. The first step of
+   * the operation shows the file name.
+   */
+  'support.save': { input: nothing, output: operationStarted },
   ...hostCalls,
   ...deployCalls,
   ...clusterCalls,

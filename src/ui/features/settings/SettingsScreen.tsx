@@ -9,6 +9,7 @@ import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { EmbeddedSetting } from '../embedded/EmbeddedSetting.tsx';
 import { TourAgain } from '../tour/TourAgain.tsx';
 import { DesktopPanel } from './DesktopPanel.tsx';
+import { SupportPanel } from './SupportPanel.tsx';
 import { texts } from './texts.ts';
 
 const themes = ['system', 'light', 'dark'] as const;
@@ -43,6 +44,7 @@ export function SettingsScreen() {
           <EmbeddedSetting />
         </div>
       </Panel>
+      <SupportPanel />
       {app === null ? null : (
         <Panel title={texts.about}>
           <dl className="mm-pairs">

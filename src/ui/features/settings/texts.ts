@@ -26,6 +26,11 @@ export const texts = {
     memory:
       'No keyring was found, so secrets are kept in memory and forgotten when Minime is closed. They are never stored in plain text.',
   } satisfies Record<Snapshot['app']['secretStorage'], string>,
+  support: {
+    title: 'Support',
+    save: 'Save a support file',
+    hint: 'One text file with the versions, state and logs of all hosts. Minime removes passwords, keys and web addresses, and sends nothing. Names and IP addresses stay: read the file before you pass it on.',
+  },
   /** Notifications that the desktop shows. */
   desktop: {
     title: 'Desktop notifications',
