@@ -31,7 +31,7 @@ it('work that takes too long rejects by the given clock, and work that ends stop
   const never = new Promise<void>(() => undefined);
   const late = withTimeout(never, 9000, { clock: { sleep: async () => undefined } });
   await expect(late).rejects.toMatchObject({ kind: 'timeout', message: 'No answer within 9 s.' });
-  const sleep = vi.fn((_ms: number, _signal?: AbortSignal) => never);
+  const sleep = vi.fn<(ms: number, signal?: AbortSignal) => typeof never>(() => never);
   expect(await withTimeout(Promise.resolve(1), 9000, { clock: { sleep } })).toBe(1);
   await expect.poll(() => sleep.mock.calls[0]?.[1]?.aborted).toBe(true);
 });

@@ -246,6 +246,13 @@ export function cleanSteps(
     ...[...DROP_IN_FOLDERS, dirname(WATCHDOG_DROP_IN)],
   ];
   return [
+    commandStep(node, 'clean', 'metrics', 'Delete the file of metrics', {
+      argv: [hostPaths.command, 'metrics', '--no-textfile'],
+      done: absent([`${hostPaths.state}/metrics.json`]),
+      // An earlier removal may have deleted the program.
+      mayFail: true,
+      verify: false,
+    }),
     ...deleteSteps(node, files),
     ...(purge.length === 0
       ? []
