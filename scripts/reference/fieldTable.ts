@@ -61,6 +61,7 @@ function typeOf(wrapped: Schema, linked: Linked): string {
 function plainTypeOf(schema: Schema, linked: Linked): string {
   if (schema instanceof z.ZodString) return `text${range(schema, ' characters')}`;
   if (schema instanceof z.ZodUUID || schema instanceof z.ZodGUID) return 'UUID';
+  if (schema instanceof z.ZodStringFormat) return 'text';
   if (schema instanceof z.ZodNumber)
     return `${schema.format === 'safeint' ? 'integer' : 'number'}${range(schema)}`;
   if (schema instanceof z.ZodBoolean) return 'boolean';

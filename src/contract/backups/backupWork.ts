@@ -54,8 +54,13 @@ export const placeSchema = z.object({
 export type Place = z.infer<typeof placeSchema>;
 
 /** Summary of the restore points of one VM. */
-/** What a new host needs beside the VM: the jobs that backed it up, and its place in the order of priority, if it had one. */
-export const recoverySchema = z.object({ jobs: z.array(backupJobSchema).max(100), rank: count.optional() });
+/** What a new host needs beside the VM. */
+export const recoverySchema = z.object({
+  /** The jobs that backed it up. */
+  jobs: z.array(backupJobSchema).max(100),
+  /** Its place in the order of priority, from 0. Absent if it had none. */
+  rank: count.optional(),
+});
 export type Recovery = z.infer<typeof recoverySchema>;
 
 const storedVmSchema = z.object({

@@ -90,7 +90,7 @@ export const place = {
   addressHelp:
     'A name or IP address that the hosts can reach too. The machine needs Node.js 18 or newer, and qemu-utils.',
   user: 'User',
-  userHelp: 'Any account that can write to the folder. Leave empty to use ~/.ssh/config or root.',
+  userHelp: 'Any account that can write to the folder. Leave empty to use ~/.ssh/config or your own name.',
   port: 'Port',
   portHelp: 'Leave empty to use ~/.ssh/config or 22.',
   folder: 'Folder',

@@ -47,7 +47,9 @@ export const diskSchema = z.object({
   }),
   /** File with the SHA-256 of each 64 KiB, one after the other. A block of zeros has 32 zero bytes. */
   hashes: z.object({
+    /** Its name in the folder of the point. */
     file: insideSchema,
+    /** Of the whole file. */
     sha256: sha256Schema,
     /** Spares the next backup the empty parts of this file. Absent in points of 0.2.0 and before. */
     used: usedPagesSchema.optional(),
@@ -121,8 +123,15 @@ export const manifestSchema = z.object({
   whyCrash: z.string().optional(),
   /** What an admin must know of this backup, in sentences. */
   warnings: z.array(z.string()).optional(),
-  /** The cluster that made the point, or the machine ID of a host without one, and what its job keeps, if a job made it. */
-  madeBy: z.object({ cluster: z.string(), retention: retentionSchema.optional() }).optional(),
+  /** Who made the point. */
+  madeBy: z
+    .object({
+      /** ID of the cluster, or of the machine. */
+      cluster: z.string(),
+      /** Absent if no job made it. */
+      retention: retentionSchema.optional(),
+    })
+    .optional(),
   /** For a new host after the loss of the old one. */
   recovery: recoverySchema.optional().catch(undefined),
   /** Names of all points on whose images this one builds. */
