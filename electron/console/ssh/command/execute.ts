@@ -8,7 +8,7 @@ import type { ExecOptions } from '../remoteHost.ts';
 import { onExit, openChannel } from './channel.ts';
 import { Collector } from './collector.ts';
 import { type CommandLine, commandLine, type Elevation, PROCESS_ID } from './commandLine.ts';
-import { neverStarted } from './startFailure.ts';
+import { neverStarted, outputHeldOpen, stalledStart } from './startFailure.ts';
 import { StartFilter } from './startFilter.ts';
 import { sudoAsksAgain } from './sudo.ts';
 
@@ -160,7 +160,7 @@ class Execution {
 
   readonly #onAbort = () => this.#end(cancelled(this.#context.host));
   readonly #onLost = () => this.#fail(this.#context.lost.reason);
-  readonly #onTimeout = () => this.#end(tooSlow(this.#context.host, this.#program, this.#timeoutMs));
+  readonly #onTimeout = () => this.#end(this.#whyLate());
 
   /** Rejects and stops a program that is still running. Closing the channel alone would leave it running. */
   #end(error: unknown): void {
@@ -181,6 +181,15 @@ class Execution {
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
     this.#context.lost.removeEventListener('abort', this.#onLost);
     finish();
+  }
+
+  #whyLate(): MinimeError {
+    const { host } = this.#context;
+    if (!this.#out.filter.started)
+      return stalledStart(this.#context, this.#out.filter, this.#err.filter, this.#timeoutMs);
+    return this.#exit === null
+      ? tooSlow(host, this.#program, this.#timeoutMs)
+      : outputHeldOpen(host, this.#program);
   }
 
   #neverStarted(): MinimeError {

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { HostConnection } from '../hostConnection.ts';
 import { useFixture } from '../testing/fixture.ts';
 
@@ -59,6 +59,39 @@ describe('a host with noisy start-up files', () => {
       },
     });
     expect(host.state.state).toBe('connected');
+  });
+
+  it.each([
+    ['exec zsh', 'replace it'],
+    ['exec bash --login', 'replace it'],
+    ['zsh', 'replace it'],
+    ['read -p "Continue? " answer', 'wait for an answer'],
+    ['sleep 30', 'hang'],
+    ['exec >/dev/null', 'redirect its output'],
+  ])('blames a start-up file that keeps the command from starting: %s', async (startup, cause) => {
+    t.user.write('.bashrc', '');
+    t.user.allowSudo('ALL=(ALL) NOPASSWD: ALL'); // streams run as root
+    onTestFinished(() => t.user.denySudo());
+    const host = await t.connected();
+    t.user.write('.bashrc', `${startup}\n`);
+    const blamed = {
+      message: expect.stringContaining('The login shell on 127.0.0.1'),
+      info: { cause: expect.stringContaining(cause) },
+    };
+    const timeoutMs = 3_000;
+    await Promise.all([
+      expect(host.exec(['cat'], { timeoutMs })).rejects.toMatchObject(blamed),
+      expect(host.openStream(['cat'], 'ready', { timeoutMs })).rejects.toMatchObject(blamed),
+    ]);
+  });
+
+  it('says so if a start-up file leaves a program behind that keeps the output open', async () => {
+    t.user.write('.bashrc', '');
+    const host = await t.connected();
+    t.user.write('.bashrc', 'sleep 30 &\n');
+    await expect(host.exec(['true'], { timeoutMs: 5_000 })).rejects.toMatchObject({
+      info: { cause: expect.stringContaining('in the background') },
+    });
   });
 
   it('gives up if a start-up file never stops printing', async () => {

@@ -3,7 +3,7 @@ import type { MinimeError } from '../../../../src/contract/errors.ts';
 import { cancelled, tooSlow } from '../errors.ts';
 import { type CommandLine, PROCESS_ID, SUDO_PROMPT } from './commandLine.ts';
 import { type ExecuteContext, MAX_NOISE } from './execute.ts';
-import { neverStarted } from './startFailure.ts';
+import { neverStarted, stalledStart } from './startFailure.ts';
 import { StartFilter } from './startFilter.ts';
 import { sudoAsksAgain } from './sudo.ts';
 
@@ -84,7 +84,11 @@ export function awaitPreamble(
     };
     const timer = setTimeout(
       () =>
-        giveUp(tooSlow(host, out.started ? 'Starting the program' : 'The login shell', opening.timeoutMs)),
+        giveUp(
+          out.started
+            ? tooSlow(host, 'Starting the program', opening.timeoutMs)
+            : stalledStart(context, out, err, opening.timeoutMs),
+        ),
       opening.timeoutMs,
     );
     signal?.addEventListener('abort', onAbort);
