@@ -3,7 +3,7 @@ import { useId, useState } from 'react';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import { type AddressFields, type AddressProblems, readAddress, splitPasted } from './addressForm.ts';
+import { type AddressFields, type AddressProblems, readAddress, tidyFields } from './addressForm.ts';
 import { texts } from './texts.ts';
 
 const words = texts.add;
@@ -60,7 +60,7 @@ export function AddHostDialog({ suggestedAddress = '', close, added }: AddHostDi
         problem={problems.address}
         help={words.addressHelp}
         onChange={(address) => change({ address })}
-        onBlur={() => change(splitPasted(fields.address))}
+        onBlur={() => setFields(tidyFields(fields))}
       />
       <TextField
         label={words.user}
