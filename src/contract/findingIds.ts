@@ -68,7 +68,7 @@ export type FindingId =
   | 'shared-folder' | 'shared-folder-differs' | 'shared-folder-missing' | 'shared-folder-not-mounted'
   | 'shared-folder-not-writable' | 'shared-folder-served' | 'shared-folder-squashed'
   | 'shorter-watchdog-timeout' | 'silent-host-may-run-vms' | 'single-link' | 'software-watchdog' | 'space'
-  | 'split-brain' | 'stale-copy-kept' | 'stale-copy-not-removed' | 'start-timeout-short'
+  | 'split-brain' | 'ssh-config-not-followed' | 'stale-copy-kept' | 'stale-copy-not-removed' | 'start-timeout-short'
   | 'storage-heartbeat-not-written' | 'storage-heartbeat-off' | 'storage-lease' | 'storage-locks'
   | 'storage-locks-never-end' | 'storage-locks-not-seen' | 'storage-locks-not-tried' | 'sync-failed'
   | 'sync-newer' | 'sync-too-old' | 'system-disk-full' | 'system-disk-nearly-full' | 'system-disk-read-only'

@@ -202,6 +202,14 @@ describe('the session of a host', () => {
     await vi.waitFor(() => expect(connections.at(-1)?.problems).toBeUndefined());
   });
 
+  test('shows the problems of the SSH connection', async () => {
+    const { link, serve, reached } = scriptedSession();
+    const problems = [{ id: 'ssh-config-not-followed', severity: 'info', title: 'Line 3.' } as const];
+    serve();
+    link.set({ state: 'connected', privilege: 'root', problems });
+    expect((await reached('online')).connection.problems).toEqual(problems);
+  });
+
   test('shows which sections the host could not read, until they arrive', async () => {
     const { link, serve, reached, connections } = scriptedSession();
     const error = {

@@ -211,7 +211,7 @@ class Session implements HostSession {
   #show(shown: Omit<Connection, 'since'> & { since?: number }): void {
     const { since: _, problems: __, ...next } = shown;
     const { clock, events } = this.#options;
-    const problems = this.#sections.problems();
+    const problems = [...(this.#link.state.problems ?? []), ...this.#sections.problems()];
     const { privilege, hostKey } = this.#link.state;
     const since = next.state === this.#connection.state ? this.#connection.since : clock.now();
     this.#connection = {

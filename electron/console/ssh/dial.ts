@@ -1,4 +1,6 @@
-import { connect, type Socket } from 'node:net';
+import { lookup } from 'node:dns/promises';
+import { connect, isIP, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import type { Duplex } from 'node:stream';
 import type ssh2 from 'ssh2';
 import { MinimeError } from '../../../src/contract/errors.ts';
@@ -6,13 +8,23 @@ import { cancelled, dialFailed } from './errors.ts';
 import type { SshTarget } from './target.ts';
 
 /** Opens a direct TCP connection. Rejects with `unreachable`, `timeout` or `cancelled`. */
-export function dialDirectly(target: SshTarget, timeoutMs: number, signal: AbortSignal): Promise<Socket> {
-  const where = `${target.hostname}, port ${target.port}`;
+export async function dialDirectly(
+  target: SshTarget,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<Socket> {
+  const from = target.bind === undefined ? '' : `, from the address in ${target.bind.place}`;
+  const only = target.family === undefined ? '' : `, IPv${target.family} only`;
+  const where = `${target.hostname}, port ${target.port}${only}${from}`;
+  const source = await sourceOf(target).catch((error: unknown) => {
+    throw dialFailed(target.label, where, error);
+  });
   return new Promise((resolve, reject) => {
     if (signal.aborted) return reject(cancelled(target.label));
     const socket = connect({
       host: target.hostname,
       port: target.port,
+      ...source,
       noDelay: true,
       // Node's default of 250 ms per address gives up on hosts that are only far away.
       autoSelectFamilyAttemptTimeout: 2_000,
@@ -40,6 +52,27 @@ export function dialDirectly(target: SshTarget, timeoutMs: number, signal: Abort
     socket.once('error', onError);
     socket.once('connect', () => finish(() => resolve(socket)));
   });
+}
+
+/** The IP version and the local address that the configuration asks for. */
+async function sourceOf({
+  hostname,
+  family,
+  bind,
+}: SshTarget): Promise<{ family?: number; localAddress?: string }> {
+  if (family !== undefined && ![0, family].includes(isIP(hostname)))
+    throw new Error(`AddressFamily in the SSH configuration allows only IPv${family}.`);
+  if (bind === undefined) return family === undefined ? {} : { family };
+  if (bind.address !== undefined) {
+    const local = await lookup(bind.address, family ?? isIP(hostname));
+    return { family: local.family, localAddress: local.address };
+  }
+  const own = (networkInterfaces()[bind.interface ?? ''] ?? []).filter(({ scopeid }) => !scopeid);
+  for (const remote of await lookup(hostname, { all: true, family: family ?? 0 })) {
+    const local = own.find((each) => each.family === `IPv${remote.family}`);
+    if (local !== undefined) return { family: remote.family, localAddress: local.address };
+  }
+  throw new Error(`This machine has no interface ${bind.interface} with a suitable address.`);
 }
 
 /** Opens a connection through a jump host that is already logged in to. Rejects like `dialDirectly`. */

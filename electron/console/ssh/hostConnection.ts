@@ -6,6 +6,7 @@ import type { Prompter, SecretStore } from './auth/prompter.ts';
 import { Secrets } from './auth/secrets.ts';
 import { findRootRights, withoutRoot } from './command/privilege.ts';
 import { resolveTarget, type SshEnvironment, systemEnvironment } from './config/resolve.ts';
+import { unfollowedFindings, unfollowedOnTheWay, withUnfollowed } from './config/unfollowed.ts';
 import { cancelled, notConnected } from './errors.ts';
 import {
   type ChannelLimits,
@@ -220,7 +221,9 @@ export class HostConnection implements RemoteHost {
           dialTimeoutMs: this.#options.dialTimeoutMs ?? 10_000,
         },
         signal,
-      );
+      ).catch((error: unknown) => {
+        throw withUnfollowed(error, target);
+      });
       const { client, lost } = link;
       const context = { client, host: this.label, lost, logger: this.#logger };
       const root =
@@ -232,8 +235,12 @@ export class HostConnection implements RemoteHost {
       const limits = { commands: 8, streams: 1, ...this.#options.limits };
       this.#commands = new HostCommands(this.label, link, root, limits, this.#logger);
       this.#key = link.key;
-      this.#logger.info({ privilege: root.privilege }, 'connected');
-      this.#state.set({ state: 'connected', privilege: root.privilege, hostKey: link.hostKey });
+      this.#logger.info({ privilege: root.privilege, unfollowed: unfollowedOnTheWay(target) }, 'connected');
+      const problems = unfollowedFindings(target);
+      this.#state.set({
+        ...{ state: 'connected', privilege: root.privilege, hostKey: link.hostKey },
+        ...(problems.length === 0 ? {} : { problems }),
+      });
       this.#settle(null);
       throw await ended(lost, signal);
     } catch (error) {

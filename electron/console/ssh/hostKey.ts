@@ -18,11 +18,21 @@ export async function settleHostKey(
   prompter: Prompter,
   signal: AbortSignal,
 ): Promise<void> {
-  const { verdict, key } = refused;
+  const { verdict, key, host } = refused;
   if (verdict.kind !== 'unknown') throw hostKeyChanged(target, refused);
   const keyType = typeOfKey(key) ?? 'unknown';
-  const name = knownHostName(target.hostKeyAlias ?? target.hostname, target.port);
+  const name = knownHostName(host.name, host.port);
   const authority = ignored.find(({ certified }) => certified !== undefined && matchesName(certified, name));
+  // With a certificate authority, ssh may know the host although Minime does not.
+  if (target.onlyKnownHosts !== undefined && authority === undefined) {
+    throw new MinimeError({
+      kind: 'host-key-unknown',
+      host: target.label,
+      message: `${target.label} is not in known_hosts, and ${target.onlyKnownHosts} forbids new hosts.`,
+      cause: `It showed ${keyType} ${fingerprint(key)}.`,
+      remedy: `Log in once with \`ssh -o StrictHostKeyChecking=ask\`, or add the key of ${name} to known_hosts.`,
+    });
+  }
   const answer = await prompter.hostKey(
     {
       ...{ kind: 'host-key', host: target.label, keyType, fingerprint: fingerprint(key) },
@@ -42,15 +52,14 @@ export async function settleHostKey(
   }
   const file = target.knownHosts[0];
   if (file === undefined) return;
-  const host = { name: target.hostKeyAlias ?? target.hostname, port: target.port };
   await appendKnownHost(file, host, key, { hashed: target.hashKnownHosts });
 }
 
 const noteOn = ({ file, line }: IgnoredLine): string =>
   `${file}, line ${line}, trusts a certificate authority (@cert-authority) for this host. Minime does not check host certificates, so it asks for the key itself.`;
 
-function hostKeyChanged(target: SshTarget, { verdict, key }: HostKeyRefused): MinimeError {
-  const name = knownHostName(target.hostKeyAlias ?? target.hostname, target.port);
+function hostKeyChanged(target: SshTarget, { verdict, key, host }: HostKeyRefused): MinimeError {
+  const name = knownHostName(host.name, host.port);
   const shown = `${typeOfKey(key)} ${fingerprint(key)}`;
   if (verdict.kind === 'unknown') throw new Error('an unknown key has not changed');
   const { file, line, keyType, key: filed } = verdict.entry;

@@ -47,12 +47,11 @@ export async function openLink(target: SshTarget, deps: LinkDeps, signal: AbortS
   const jump = target.jump === undefined ? null : await openLink(target.jump, deps, signal);
   const via =
     jump === null || target.jump === undefined ? null : { client: jump.client, target: target.jump };
+  const timeoutMs = target.connectTimeoutMs ?? deps.dialTimeoutMs;
   const dial = (): Promise<Duplex> =>
-    via === null
-      ? dialDirectly(target, deps.dialTimeoutMs, signal)
-      : dialThrough(via, target, deps.dialTimeoutMs, signal);
+    via === null ? dialDirectly(target, timeoutMs, signal) : dialThrough(via, target, timeoutMs, signal);
   try {
-    const { client, socket, key } = await logIn(target, dial, deps, signal);
+    const { client, socket, key } = await logIn(target, dial, { ...deps, dialTimeoutMs: timeoutMs }, signal);
     return {
       ...asLink(target, client, socket, jump, deps.keepaliveMs),
       key,

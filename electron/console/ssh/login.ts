@@ -5,7 +5,7 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Authenticator, LoginControls } from './auth/authenticator.ts';
 import { cancelled, connectionLost, tooSlow } from './errors.ts';
 import type { KnownHost } from './knownHosts/parse.ts';
-import { type HostKeyVerdict, hostKeyAlgorithms, judgeHostKey } from './knownHosts/verdict.ts';
+import { type HostKeyVerdict, hostKeyAlgorithms, judgeHostKey, knownAs } from './knownHosts/verdict.ts';
 import type { SshTarget } from './target.ts';
 
 /**
@@ -18,11 +18,14 @@ const STEP_TIMEOUT = 60_000;
 export class HostKeyRefused extends Error {
   readonly verdict: Exclude<HostKeyVerdict, { kind: 'known' }>;
   readonly key: Buffer;
+  /** Under which the key was looked for. */
+  readonly host: { name: string; port: number };
 
-  constructor(verdict: Exclude<HostKeyVerdict, { kind: 'known' }>, key: Buffer) {
+  constructor(verdict: HostKeyRefused['verdict'], key: Buffer, host: HostKeyRefused['host']) {
     super(`host key ${verdict.kind}`);
     this.verdict = verdict;
     this.key = key;
+    this.host = host;
   }
 }
 
@@ -73,7 +76,7 @@ export interface LoginOptions {
  */
 export function login(options: LoginOptions): Promise<ssh2.Client> {
   const { socket, target, authenticator, logger, signal } = options;
-  const host = { name: target.hostKeyAlias ?? target.hostname, port: target.port };
+  const host = knownAs(target, options.knownHosts);
   const client = new ssh2.Client();
 
   return new Promise((resolve, reject) => {
@@ -175,7 +178,7 @@ export function login(options: LoginOptions): Promise<ssh2.Client> {
           options.onHostKey?.(key);
           return true;
         }
-        fail(new HostKeyRefused(verdict, key));
+        fail(new HostKeyRefused(verdict, key, host));
         return false;
       },
       authHandler: (

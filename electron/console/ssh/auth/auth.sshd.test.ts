@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -228,6 +228,20 @@ describe('an SSH agent', () => {
     const admin = new ScriptedAdmin();
     await t.console.host(t.address({ identityFile: key.file }), admin, { agent: socket }).connect();
     expect(admin.questions.map(({ purpose }) => purpose)).not.toContain('passphrase');
+  });
+
+  // Password managers keep the private key, and have the admin name the public one.
+  it.each(['.pub', ''])('signs for a key of which only the .pub file is there: key%s', async (ending) => {
+    clear();
+    const key = t.home.newKey(`only-public${ending.length}`);
+    add(key.file);
+    rmSync(key.file);
+    t.sshd.authorize(t.user.name, [key.publicKey]);
+    const host = t.console.host(t.address({ identityFile: key.file + ending }), new ScriptedAdmin(), {
+      agent: socket,
+    });
+    await host.connect();
+    expect(host.state.state).toBe('connected');
   });
 
   it('is not needed to report a missing key file', async () => {

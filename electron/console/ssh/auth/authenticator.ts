@@ -25,8 +25,7 @@ interface KeyboardPrompt {
  * (MaxAuthTries reached, or LoginGraceTime expired while the admin was typing), the next connection continues
  * where this one stopped.
  *
- * Order as in ssh: keys, keyboard-interactive, password. The admin is asked for the login password at most
- * three times.
+ * The target gives the order of the methods. The admin is asked for the login password at most three times.
  */
 export class Authenticator {
   readonly #target: SshTarget;
@@ -89,15 +88,15 @@ export class Authenticator {
     }
     this.#accepted = methods;
     await this.#judgeLastAttempt(partial);
-    if (methods.includes('publickey')) {
-      const key = await this.#keyAttempt(login);
-      if (key !== null) return key;
+    for (const method of this.#target.methods.filter((each) => methods.includes(each))) {
+      if (method === 'publickey') {
+        const key = await this.#keyAttempt(login);
+        if (key !== null) return key;
+      } else if (this.#asks < MAX_ASKS || (await this.#secrets.known(this.#passwordName)) !== null) {
+        if (method === 'password') return this.#passwordAttempt(login);
+        if (!this.#keyboardUseless) return this.#keyboardAttempt(login);
+      }
     }
-    const mayAnswer = this.#asks < MAX_ASKS || (await this.#secrets.known(this.#passwordName)) !== null;
-    if (mayAnswer && methods.includes('keyboard-interactive') && !this.#keyboardUseless) {
-      return this.#keyboardAttempt(login);
-    }
-    if (mayAnswer && methods.includes('password')) return this.#passwordAttempt(login);
     return null;
   }
 
@@ -125,11 +124,14 @@ export class Authenticator {
     const nothing = unusable.length === 0 ? 'nothing, since no key or password was at hand' : 'nothing';
     const tried = this.#tried.length === 0 ? nothing : counted(this.#tried);
     const left = unusable.length === 0 ? '' : ` Could not be used: ${unusable.join('; ')}.`;
+    const { methods } = this.#target;
+    const allowed =
+      methods.length < 3 ? ` The SSH configuration allows: ${methods.join(', ') || 'nothing'}.` : '';
     return new MinimeError({
       kind: 'auth-failed',
       host: label,
       message: `${label} refused to log ${user} in.`,
-      cause: `Tried: ${tried}.${left} The host accepts: ${this.#accepted.join(', ') || 'nothing'}.`,
+      cause: `Tried: ${tried}.${left} The host accepts: ${this.#accepted.join(', ') || 'nothing'}.${allowed}`,
       remedy: this.#accepted.includes('password')
         ? 'Check the user name and the password, or install a public key on the host (ssh-copy-id).'
         : unusable.length > 0

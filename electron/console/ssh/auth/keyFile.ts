@@ -12,15 +12,19 @@ export type KeyFile =
    * `publicKey` is null for the old PEM format without a .pub file: the key is unknown until it is decrypted.
    */
   | { state: 'encrypted'; path: string; data: Buffer; publicKey: ssh2.ParsedKey | null }
-  | { state: 'unusable'; path: string; reason: string };
+  /** With `publicKey`, an agent that holds the private key can still sign. */
+  | { state: 'unusable'; path: string; reason: string; publicKey?: ssh2.ParsedKey };
 
-/** Null if the file does not exist. */
+/** Null if neither the file nor its .pub file exists. */
 export async function readKeyFile(path: string): Promise<KeyFile | null> {
   let data: Buffer;
   try {
     data = await readSmallFile(path, limits.sshKeyFile);
   } catch (thrown) {
-    if (errorCode(thrown) === 'ENOENT') return null;
+    if (errorCode(thrown) === 'ENOENT') {
+      const publicKey = await publicKeyBeside(path);
+      return publicKey && { state: 'unusable', path, reason: 'there is only its .pub file', publicKey };
+    }
     return { state: 'unusable', path, reason: thrown instanceof Error ? thrown.message : String(thrown) };
   }
   const unusable = (reason: string): KeyFile => ({ state: 'unusable', path, reason });
@@ -34,7 +38,7 @@ export async function readKeyFile(path: string): Promise<KeyFile | null> {
   if (!(parsed instanceof Error)) {
     return parsed.isPrivateKey()
       ? { state: 'ready', path, privateKey: parsed }
-      : unusable('it is a public key, not a private one');
+      : { state: 'unusable', path, reason: 'it is a public key, not a private one', publicKey: parsed };
   }
   const putty = /^PuTTY-User-Key-File-(\d+)/.exec(data.toString('latin1', 0, 40))?.[1];
   if (/no passphrase given/.test(parsed.message)) {

@@ -38,15 +38,19 @@ export async function keyCandidates(
 ): Promise<{ candidates: KeyCandidate[]; unusable: string[] }> {
   const unusable: string[] = [];
   const found: Found[] = [];
-  for (const identity of target.identities) {
-    const file = await readKeyFile(identity.path);
-    if (file?.state === 'unusable') unusable.push(`${file.path}: ${file.reason}`);
-    else if (file !== null) found.push({ file, origin: identity.origin });
-    else if (identity.origin === 'entered') unusable.push(`${identity.path}: there is no such file`);
-  }
   const agent = target.agent === null ? null : openAgent(target.agent);
   const held = agent === null ? [] : await heldKeys(agent, unusable, logger);
   const inAgent = (key: ssh2.ParsedKey | null) => held.find((each) => key !== null && sameKey(each, key));
+  for (const { path, origin } of target.identities) {
+    const file = await readKeyFile(path);
+    if (file === null) {
+      if (origin !== 'default') unusable.push(`${path}: there is no such file`);
+    } else if (file.state === 'unusable' && inAgent(publicHalf(file)) === undefined) {
+      unusable.push(`${path}: ${file.reason}`);
+    } else {
+      found.push({ file, origin });
+    }
+  }
 
   const entered = found.filter((each) => each.origin === 'entered');
   const others = found.filter((each) => each.origin !== 'entered');
@@ -121,7 +125,7 @@ function fileCandidate(file: KeyFile, unlock: Unlock): KeyCandidate[] {
 
 function publicHalf(file: KeyFile): ssh2.ParsedKey | null {
   if (file.state === 'ready') return file.privateKey;
-  return file.state === 'encrypted' ? file.publicKey : null;
+  return file.publicKey ?? null;
 }
 
 function sameKey(one: ssh2.ParsedKey, other: ssh2.ParsedKey): boolean {

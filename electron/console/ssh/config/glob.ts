@@ -1,29 +1,42 @@
 import { readdir } from 'node:fs/promises';
 import { join, parse, sep } from 'node:path';
-import { glob } from 'ssh-config';
 import { errorCode } from '../errors.ts';
 
 /**
- * Files that match an absolute path with the wildcards * and ?, in lexical order. As in a shell, the
+ * Files that match an absolute path with the wildcards *, ? and [a-z], in lexical order. As in a shell, the
  * wildcards do not match a leading dot.
  */
 export async function matchingFiles(pattern: string): Promise<string[]> {
   const { root } = parse(pattern);
   let found = [root];
   for (const part of pattern.slice(root.length).split(sep)) {
-    if (!/[*?]/.test(part)) {
+    if (!/[*?[]/.test(part)) {
       found = found.map((folder) => join(folder, part));
       continue;
     }
+    const expression = expressionOf(part);
     const inside = await Promise.all(
       found.map(async (folder) => (await names(folder)).map((name) => ({ folder, name }))),
     );
     found = inside
       .flat()
-      .filter(({ name }) => glob([part], name) && (!name.startsWith('.') || part.startsWith('.')))
+      .filter(({ name }) => expression.test(name) && (!name.startsWith('.') || part.startsWith('.')))
       .map(({ folder, name }) => join(folder, name));
   }
   return found.sort();
+}
+
+function expressionOf(pattern: string): RegExp {
+  const source = pattern.replace(/\[(!?)([^\]\\]+)\]|\*+|\W/g, (whole, not?: string, set?: string) => {
+    if (set !== undefined) {
+      // A range from high to low matches nothing, but would be an error in a regular expression.
+      const ranges = set.replace(/(.)-(.)/g, (range, from: string, to: string) => (from <= to ? range : ''));
+      return `[${not === '!' ? '^' : ''}${ranges}]`;
+    }
+    if (whole.startsWith('*')) return '.*';
+    return whole === '?' ? '.' : `\\${whole}`;
+  });
+  return new RegExp(`^${source}$`);
 }
 
 async function names(folder: string): Promise<string[]> {

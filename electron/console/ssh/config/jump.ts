@@ -1,4 +1,6 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { type ConfigLine, invalidLine, placeOf } from './lines.ts';
+import { expandTokens, type Tokens } from './tokens.ts';
 
 export interface Hop {
   address: string;
@@ -7,25 +9,40 @@ export interface Hop {
   identityFile?: string;
 }
 
-/** The hosts of a ProxyJump value in the order of the connection. Empty for `none`. */
-export function parseProxyJump(value: string, label: string): Hop[] {
-  if (value.toLowerCase() === 'none') return [];
-  return value.split(',').map((text) => parseHop(text.trim(), label));
+/** The hosts of a ProxyJump or ProxyCommand in the order of the connection. */
+export function hopsOf(line: ConfigLine, tokens: Tokens): Hop[] {
+  const expand = (text: string): string => expandTokens(text, tokens, line);
+  if (line.keyword === 'proxyjump') {
+    const hops = expand(line.words.join(' ')).split(',');
+    return hops.map((text) => parseHop(text.trim(), line));
+  }
+  const hop = hopOfCommand(line.rest);
+  if (hop === null) {
+    throw new MinimeError({
+      kind: 'unsupported',
+      host: tokens.original,
+      message: `${placeOf(line)} reaches ${tokens.original} through a command, which Minime does not run.`,
+      cause: `ProxyCommand ${line.rest}`,
+      remedy: 'Use ProxyJump for this host in ~/.ssh/config.',
+    });
+  }
+  for (const part of ['address', 'user', 'identityFile'] as const) {
+    const text = hop[part];
+    if (text !== undefined) hop[part] = expand(text);
+  }
+  return [hop];
 }
 
 /** Parses `[user@]host[:port]`, `[user@][IPv6][:port]`, or the same as an ssh:// URI. */
-function parseHop(text: string, label: string): Hop {
+function parseHop(text: string, line: ConfigLine): Hop {
   const plain = text.replace(/^ssh:\/\//, '').replace(/\/$/, '');
-  const match = /^(?:(?<user>.+)@)?(?:\[(?<six>[^\]]+)\]|(?<name>[^[\]:@]+))(?::(?<port>\d+))?$/.exec(plain);
+  const match = /^(?:(?<user>.+)@)?(?:\[(?<six>[^\]]+)\]|(?<name>[^[\]:@\s]+))(?::(?<port>\d+))?$/.exec(
+    plain,
+  );
   const { user, six, name, port } = match?.groups ?? {};
   const address = six ?? name;
   if (address === undefined || (port !== undefined && !(Number(port) >= 1 && Number(port) <= 65535))) {
-    throw new MinimeError({
-      kind: 'invalid-input',
-      host: label,
-      message: `The jump host "${text}" for ${label} cannot be understood.`,
-      remedy: 'Write ProxyJump in ~/.ssh/config as user@host:port.',
-    });
+    throw invalidLine(line, `the jump host "${text}" is not of the form user@host:port`);
   }
   return {
     address,
@@ -52,8 +69,8 @@ export function hopOfCommand(command: string): Hop | null {
     if (option !== undefined) {
       const value = attached === '' ? words.shift() : attached;
       if (value === undefined) return null;
-      if (option === 'p') hop.port = Number(value);
-      else if (option === 'l') hop.user = value;
+      if (option === 'p') hop.port ??= Number(value);
+      else if (option === 'l') hop.user ??= value;
       else if (option === 'i') hop.identityFile = value;
       else if (/^(%h|\[%h\]):%p$/.test(value)) forwards = true;
       else return null;
@@ -64,7 +81,7 @@ export function hopOfCommand(command: string): Hop | null {
       const [, user, address] = /^(?:([^@]+)@)?([^@:/]+)$/.exec(word) ?? [];
       if (address === undefined) return null;
       hop.address = address;
-      if (user !== undefined) hop.user = user;
+      if (user !== undefined) hop.user ??= user;
     } else {
       forwards = /^(nc|ncat|netcat)( -[qw] ?\d+)* %h %p$/.test([word, ...words.splice(0)].join(' '));
     }

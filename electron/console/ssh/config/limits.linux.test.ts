@@ -6,7 +6,7 @@ import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import { temporaryFolder } from '../../testing/temporaryFolder.ts';
 import { readKeyFile } from '../auth/keyFile.ts';
 import { readKnownHosts } from '../knownHosts/files.ts';
-import { readSettings } from './settings.ts';
+import { evaluateConfig } from './evaluate.ts';
 
 let home: string;
 beforeEach(async () => {
@@ -15,7 +15,8 @@ beforeEach(async () => {
 });
 const ssh = (name: string): string => join(home, '.ssh', name);
 const write = (name: string, text: string) => writeFile(ssh(name), text, { mode: 0o600 });
-const read = () => readSettings({ home, systemFolder: join(home, 'etc') }, { host: 'n1', user: undefined });
+const read = () =>
+  evaluateConfig({ home, localUser: 'ann', systemFolder: join(home, 'etc') }, { address: 'n1' });
 const refusal = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => 'not refused',

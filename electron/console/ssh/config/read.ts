@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import SSHConfig from 'ssh-config';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { limits, shownLimit } from '../../../../src/contract/limits.ts';
 import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
+import { type ConfigLine, parseLines } from './lines.ts';
 
 /** How much of one configuration, with all that it includes, has been read so far. */
 export interface ConfigSize {
@@ -15,14 +15,14 @@ export interface ConfigSize {
 }
 
 /**
- * Parses one ssh_config file. Null if it does not exist. Rejects with `invalid-input`, naming file and line,
+ * Parses one ssh_config file. Empty if there is no such file. Rejects with `invalid-input`, naming file and line,
  * for errors at which ssh would stop too. With `own`, also rejects if others can change the file, as ssh does
  * for ~/.ssh/config. Adds the file to `size`, and rejects if that is past a limit.
  */
 export async function readConfigFile(
   file: string,
   options: { own: boolean; size: ConfigSize },
-): Promise<SSHConfig | null> {
+): Promise<ConfigLine[]> {
   let text: string;
   // Also a file that is missing takes time.
   options.size.files += 1;
@@ -31,7 +31,8 @@ export async function readConfigFile(
     text = (await readSmallFile(file, limits.sshConfig)).toString();
     if (options.own) await checkOwner(file);
   } catch (thrown) {
-    if (errorCode(thrown) === 'ENOENT') return null;
+    // The wildcard of an Include may match a folder.
+    if (['ENOENT', 'ENOTDIR', 'EISDIR'].includes(errorCode(thrown) ?? '')) return [];
     if (thrown instanceof MinimeError) throw thrown;
     const cause = thrown instanceof Error ? thrown.message : String(thrown);
     throw new MinimeError({ kind: 'invalid-input', message: `${file} cannot be read.`, cause });
@@ -39,7 +40,7 @@ export async function readConfigFile(
   options.size.bytes += Buffer.byteLength(text);
   options.size.lines += text.split('\n').length;
   checkSize(options.size, file);
-  return parseConfig(text, file);
+  return parseLines(text, file, options.own);
 }
 
 function checkSize(size: ConfigSize, file: string): void {
@@ -54,34 +55,6 @@ function checkSize(size: ConfigSize, file: string): void {
       message: `With ${file}, the SSH configuration has more than ${shownLimit(limit)}${what}.`,
       remedy: 'Shorten it, or move an Include into the Host block that needs it.',
     });
-  }
-}
-
-/** Throws `invalid-input` with the line number. The parser itself reports no position. */
-export function parseConfig(text: string, file: string): SSHConfig {
-  text.split(/\r?\n/).forEach((line, index) => {
-    const problem = problemOf(line);
-    if (problem !== null) throw broken(file, index + 1, problem);
-  });
-  return SSHConfig.parse(text);
-}
-
-function problemOf(line: string): string | null {
-  const trimmed = line.trim();
-  if (trimmed === '' || trimmed.startsWith('#')) return null;
-  const [, keyword, value] = /^([A-Za-z][A-Za-z0-9]*)(?:\s*=\s*|\s+)(\S.*)$/.exec(trimmed) ?? [];
-  if (keyword === undefined || value === undefined) return 'it is not a keyword followed by a value';
-  if (/^port$/i.test(keyword)) {
-    const port = Number(/^"?(\d+)"?\s*(#.*)?$/.exec(value)?.[1]);
-    if (!(port >= 1 && port <= 65535)) return `"${value}" is not a port number`;
-  }
-  try {
-    SSHConfig.parse(trimmed);
-    return null;
-  } catch (error) {
-    return error instanceof Error && /Missing value/.test(error.message)
-      ? error.message
-      : 'a quotation mark is not closed';
   }
 }
 
@@ -110,14 +83,6 @@ async function checkOwner(file: string): Promise<void> {
     const cause = `Its permissions (${permissions}) let its group (gid ${gid}) write to it, and that group is not known to be yours alone.`;
     throw refused(cause, remedy);
   }
-}
-
-function broken(file: string, line: number, problem: string): MinimeError {
-  return new MinimeError({
-    kind: 'invalid-input',
-    message: `${file}, line ${line}, is not valid SSH configuration: ${problem}.`,
-    remedy: 'Correct the line; `ssh -G HOST` shows how ssh understands the file.',
-  });
 }
 
 /**

@@ -1,8 +1,9 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostAddress } from '../../../../src/contract/console-api/inventory.ts';
+import { evaluateConfig } from './evaluate.ts';
 import { type Hop, hopOfCommand } from './jump.ts';
 import { hasOnlyMember } from './read.ts';
 import { resolveTarget, type SshEnvironment } from './resolve.ts';
@@ -37,6 +38,8 @@ describe('a target', () => {
         path: ssh(name),
         origin: 'default',
       })),
+      methods: ['publickey', 'keyboard-interactive', 'password'],
+      unfollowed: [],
       identitiesOnly: false,
       agent: '/run/agent',
       knownHosts: [
@@ -97,12 +100,63 @@ describe('a target', () => {
     expect(await resolve('other')).toMatchObject({ user: 'three', port: 22, hostname: 'other' });
   });
 
-  it('supports Match on host and user, and runs nothing for Match exec', async () => {
-    config(
-      `Match exec "touch ${home}/was-run"\n Port 1\nMatch host real.example user root\n Port 2222\nHost n\n hostname real.example`,
-    );
-    expect(await resolve('real.example', { user: 'root' })).toMatchObject({ port: 2222 });
-    expect(await resolve('real.example', { user: 'ann' })).toMatchObject({ port: 22 });
+  it('runs the command of Match exec only if the conditions before it hold', async () => {
+    config(`Match host a exec "touch ${home}/ran-for-%h"\n Port 1`);
+    expect(await resolve('a')).toMatchObject({ port: 1 });
+    expect(await resolve('b')).toMatchObject({ port: 22 });
+    expect(readdirSync(home).filter((name) => name.startsWith('ran'))).toEqual(['ran-for-a']);
+  });
+
+  it.each([
+    ['tagged lab', true],
+    ['tagged other', false],
+    ['localnetwork 2001:db8::/32,127.0.0.0/8', true],
+    ['!localnetwork 127.0.0.1', false],
+    ['sessiontype shell', false],
+    ['sessiontype exec', true],
+    ['command ""', false],
+    ['version OpenSSH_10* host b', false],
+  ])('follows the condition of newer versions of ssh: %s', async (condition, applies) => {
+    config(`Tag lab\nMatch ${condition}\n Port 1`);
+    expect((await resolve('a')).port).toBe(applies ? 1 : 22);
+  });
+
+  it.each([
+    'Match version OpenSSH_10*',
+    'Match exec "kill -9 $$"',
+    'RefuseConnection "Use b"',
+    'ProxyCommand nc %h %p',
+  ])('is refused with the line that decides: %s', async (line) => {
+    config(`Host a\n${line}`);
+    await expect(resolve('a')).rejects.toThrow(`${ssh('config')}, line 2`);
+  });
+
+  it.each([
+    ['Hostnme b', 'always'],
+    ['IgnoreUnknown Future*\nFutureOption yes', 'on-failure'],
+    ['IdentityFile ~bob/key', 'always'],
+    ['IdentityAgent $MINIME_NOT_SET', 'always'],
+    ['User %u-admin', 'on-failure'],
+    ['ProxyJump a', 'on-failure'],
+  ])('lists a line that is not followed: %s', async (lines, shown) => {
+    config(lines);
+    expect((await resolve('a')).unfollowed).toMatchObject([{ shown }]);
+  });
+
+  it('gets the first canonical name that exists, and then the settings for that name', async () => {
+    config('CanonicalizeHostname yes\nCanonicalDomains old.test lab.test\nHost *.lab.test\n User lab');
+    const machine = { ...environment, nameExists: async (name: string) => name === 'a.lab.test.' };
+    const tokensOf = async (address: string) => (await evaluateConfig(machine, { address })).tokens;
+    expect(await tokensOf('a')).toMatchObject({ hostname: 'a.lab.test', user: 'lab' });
+    expect(await tokensOf('b')).toMatchObject({ hostname: 'b', user: 'ann' });
+    config('CanonicalizeHostname yes\nCanonicalDomains lab.test\nCanonicalizeFallbackLocal no');
+    await expect(tokensOf('b')).rejects.toMatchObject({ info: { cause: expect.stringContaining('line 3') } });
+  });
+
+  it('finds a relative key file in the home folder too', async () => {
+    writeFileSync(ssh('lab'), '');
+    const { identities } = await resolve('a', { identityFile: '.ssh/lab' });
+    expect(identities[0]?.path).toBe(ssh('lab'));
   });
 });
 
@@ -174,6 +228,14 @@ describe('jump hosts', () => {
     expect((await resolve('near')).jump).toBeUndefined();
     expect((await resolve('far')).jump).toMatchObject({ hostname: '192.0.2.1' });
   });
+
+  it.each(['ProxyJump %r@gate-%h', 'ProxyCommand ssh -W %h:%p %r@gate-%h'])(
+    'may have tokens: %s',
+    async (line) => {
+      config(`Host a\n User ops\n ${line}`);
+      expect((await resolve('a')).jump).toMatchObject({ hostname: 'gate-a', user: 'ops' });
+    },
+  );
 
   it('may be given as a ProxyCommand that only connects through them', async () => {
     config(fixture('proxy-command-forwarding'));

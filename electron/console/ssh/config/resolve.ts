@@ -1,11 +1,15 @@
-import { createHash } from 'node:crypto';
-import { homedir, hostname as localHostname, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { isAbsolute, join } from 'node:path';
 import type { HostAddress } from '../../../../src/contract/console-api/inventory.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import type { Identity, SshTarget } from '../target.ts';
-import { type Hop, hopOfCommand, parseProxyJump } from './jump.ts';
-import { type HostSettings, readSettings } from './settings.ts';
+import type { Identity, LoginMethod, SshTarget, Unfollowed } from '../target.ts';
+import { evaluateConfig } from './evaluate.ts';
+import { type Hop, hopsOf } from './jump.ts';
+import { type ConfigLine, placeOf } from './lines.ts';
+import { type HostSettings, onlyWord } from './settings.ts';
+import { expandPath, type Tokens } from './tokens.ts';
+import { unfollowed, unfollowedKeywords } from './unfollowed.ts';
 
 /** The properties of this machine that affect logins. Tests can provide others. */
 export interface SshEnvironment {
@@ -29,11 +33,28 @@ export function systemEnvironment(): SshEnvironment {
 
 const DEFAULT_IDENTITIES = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 const MAX_JUMPS = 8;
+/** Seconds. A longer ConnectTimeout means no limit, and would overflow a timer. */
+const LONGEST_TIMEOUT = 86_400;
+
+/** The keyword that switches each method off, in the order of ssh. */
+const METHODS: Record<LoginMethod, string> = {
+  publickey: 'pubkeyauthentication',
+  'keyboard-interactive': 'kbdinteractiveauthentication',
+  password: 'passwordauthentication',
+};
+
+/** The configuration of one host. */
+interface Reading {
+  settings: HostSettings;
+  tokens: Tokens;
+  /** Grows while the values are read. */
+  notes: Unfollowed[];
+}
 
 /**
  * Applies ~/.ssh/config and /etc/ssh/ssh_config to an address. Values entered by the admin take precedence.
- * Rejects with `invalid-input` if the configuration is invalid, and with `unsupported` if a ProxyCommand does
- * more than connect through another host.
+ * Rejects, naming the line, if the configuration is invalid, or if ssh would connect in a way that Minime
+ * cannot. Other lines that Minime does not follow are listed in the result.
  */
 export function resolveTarget(address: HostAddress, environment: SshEnvironment): Promise<SshTarget> {
   return resolve(address, environment, null, 0);
@@ -50,168 +71,161 @@ async function resolve(
   depth: number,
 ): Promise<SshTarget> {
   const label = address.address;
-  const settings = await readSettings(environment, { host: label, user: address.user });
-  const ssh = join(environment.home, '.ssh');
-  const user = address.user ?? settings.one('user') ?? environment.localUser;
-  const port = address.port ?? Number(settings.one('port') ?? 22);
-  const bare: Tokens = { hostname: label, original: label, port, user, ...environment };
-  const configured = settings.one('hostname');
-  const hostname = configured === undefined ? label : expandTokens(configured, bare);
-  const alias = settings.one('hostkeyalias');
-  const isJump = settings.firstOf('proxyjump', 'proxycommand') === 'proxyjump';
-  const jump = isJump ? settings.one('proxyjump') : undefined;
-  const tokens = {
-    ...bare,
-    hostname,
-    ...(alias === undefined ? {} : { hostKeyAlias: alias }),
-    ...(jump === undefined ? {} : { jump }),
+  const { settings, tokens } = await evaluateConfig(environment, address);
+  const refusal = settings.line('refuseconnection');
+  if (refusal !== undefined) throw refused(label, refusal);
+  const reading: Reading = {
+    settings,
+    // ssh puts the name into paths and commands in lower case.
+    tokens: { ...tokens, hostname: tokens.hostname.toLowerCase() },
+    notes: unfollowedKeywords(settings),
   };
-  const path = (each: string) => expandPath(each, tokens, ssh);
-  const filesOf = (keyword: string, fallback: string[]) => {
-    const files = settings.all(keyword);
-    if (files[0] === undefined) return fallback;
-    return files[0].toLowerCase() === 'none' ? [] : files.map(path);
-  };
-  // With `none` or /dev/null, ssh remembers no host. Minime checks every host key, so it needs a file for them.
-  const ownKnownHosts = filesOf('userknownhostsfile', []).filter((file) => file !== '/dev/null');
-  const way = (hops ?? hopsOf(settings, label)).filter(
-    (hop) => hop.address !== label && hop.address !== hostname,
-  );
+  const userLine = settings.line('user');
+  if (address.user === undefined && userLine !== undefined && /%|\$\{/.test(tokens.user)) {
+    const why = 'it takes the name as written, while OpenSSH 10 replaces tokens and variables in it';
+    reading.notes.push(unfollowed(userLine, why, 'on-failure'));
+  }
+  const way = hops ?? wayOf(reading);
   const last = way.at(-1);
-  if (last !== undefined && depth === MAX_JUMPS) throw tooManyJumps(label);
+  if (last !== undefined && depth === MAX_JUMPS) throw tooManyJumps(label, settings.proxy());
   return {
     label,
-    hostname,
-    port,
-    user,
-    hostKeyAlias: alias,
-    identities: identities(address, settings, path, ssh),
-    identitiesOnly: settings.isYes('identitiesonly'),
-    agent: agentOf(settings, environment, path),
-    knownHosts: [
-      ...(ownKnownHosts.length > 0 ? ownKnownHosts : [join(ssh, 'known_hosts'), join(ssh, 'known_hosts2')]),
-      ...filesOf('globalknownhostsfile', [
-        join(environment.systemFolder, 'ssh_known_hosts'),
-        join(environment.systemFolder, 'ssh_known_hosts2'),
-      ]),
-    ],
-    hashKnownHosts: settings.isYes('hashknownhosts'),
+    hostname: tokens.hostname,
+    port: tokens.port,
+    user: tokens.user,
+    hostKeyAlias: tokens.hostKeyAlias,
+    ...socketOptions(settings),
+    methods: methodsOf(settings),
+    identities: identities(address, reading),
+    identitiesOnly: settings.flag('identitiesonly') ?? false,
+    agent: agentOf(reading, environment),
+    knownHosts: knownHostsOf(reading, environment),
+    hashKnownHosts: settings.flag('hashknownhosts') ?? false,
+    onlyKnownHosts: strictLine(reading),
+    unfollowed: reading.notes,
     ...(last === undefined
       ? {}
       : { jump: await resolve(last, environment, way.length === 1 ? null : way.slice(0, -1), depth + 1) }),
   };
 }
 
-/** The first of ProxyJump and ProxyCommand counts, even if it is `none`. */
-function hopsOf(settings: HostSettings, label: string): Hop[] {
-  const first = settings.firstOf('proxyjump', 'proxycommand');
-  if (first === 'proxyjump') return parseProxyJump(settings.one(first) ?? 'none', label);
-  const command = settings.all('proxycommand').join(' ');
-  if (command === '' || command.toLowerCase() === 'none') return [];
-  const hop = hopOfCommand(command);
-  if (hop !== null) return [hop];
-  throw new MinimeError({
-    kind: 'unsupported',
-    host: label,
-    message: `The SSH configuration reaches ${label} through a ProxyCommand, which Minime does not run.`,
-    cause: `ProxyCommand ${command}`,
-    remedy: 'Use ProxyJump for this host in ~/.ssh/config.',
-  });
+/** `Host *` with a ProxyJump also matches the jump host, which is then reached directly. */
+function wayOf({ settings, tokens, notes }: Reading): Hop[] {
+  const line = settings.proxy();
+  if (line === undefined) return [];
+  const isSelf = ({ address, port, user = tokens.user }: Hop): boolean =>
+    user === tokens.user &&
+    ((address === tokens.original && (port ?? tokens.port) === tokens.port) ||
+      (address.toLowerCase() === tokens.hostname && (port ?? 22) === tokens.port));
+  const hops = hopsOf(line, tokens);
+  if (hops.some(isSelf))
+    notes.push(unfollowed(line, `${tokens.original} cannot be its own jump host`, 'on-failure'));
+  return hops.filter((hop) => !isSelf(hop));
+}
+
+function socketOptions(settings: HostSettings): Pick<SshTarget, 'family' | 'bind' | 'connectTimeoutMs'> {
+  const bind = settings.line('bindaddress') ?? settings.line('bindinterface');
+  const seconds = Math.min(settings.seconds('connecttimeout'), LONGEST_TIMEOUT);
+  return {
+    family: settings.choice('addressfamily', { any: undefined, inet: 4, inet6: 6 } as const),
+    bind: bind && {
+      place: placeOf(bind),
+      ...(bind.keyword === 'bindaddress' ? { address: onlyWord(bind) } : { interface: onlyWord(bind) }),
+    },
+    connectTimeoutMs: seconds === 0 ? undefined : seconds * 1000,
+  };
+}
+
+function methodsOf(settings: HostSettings): LoginMethod[] {
+  const preferred = settings.one('preferredauthentications')?.split(',') ?? Object.keys(METHODS);
+  return preferred
+    .filter((method): method is LoginMethod => Object.hasOwn(METHODS, method))
+    .filter((method) => settings.flag(METHODS[method], { unbound: true, 'host-bound': true }) ?? true);
 }
 
 /** As in ssh, the default key files are used only if the configuration names none. */
-function identities(
-  address: HostAddress,
-  settings: HostSettings,
-  path: (each: string) => string,
-  ssh: string,
-): Identity[] {
-  const configured = settings.all('identityfile');
+function identities(address: HostAddress, reading: Reading): Identity[] {
+  const configured = reading.settings.lines('identityfile');
+  const paths = configured
+    .filter((line) => onlyWord(line).toLowerCase() !== 'none')
+    .map((line) => pathOf(onlyWord(line), line, reading));
   const list: Identity[] =
     configured.length > 0
-      ? configured
-          .filter((each) => each.toLowerCase() !== 'none')
-          .map((each) => ({ path: path(each), origin: 'config' }))
-      : DEFAULT_IDENTITIES.map((name) => ({ path: join(ssh, name), origin: 'default' }));
-  if (address.identityFile !== undefined) {
-    const entered = path(address.identityFile);
-    return [{ path: entered, origin: 'entered' }, ...list.filter((each) => each.path !== entered)];
-  }
-  return list;
+      ? [...new Set(paths)].map((path) => ({ path, origin: 'config' }))
+      : DEFAULT_IDENTITIES.map((name) => ({
+          path: join(reading.tokens.home, '.ssh', name),
+          origin: 'default',
+        }));
+  if (address.identityFile === undefined) return list;
+  const entered = pathOf(address.identityFile, null, reading);
+  return [{ path: entered, origin: 'entered' }, ...list.filter((each) => each.path !== entered)];
 }
 
-function agentOf(
-  settings: HostSettings,
-  environment: SshEnvironment,
-  path: (each: string) => string,
-): string | null {
-  const value = settings.one('identityagent');
-  if (value === undefined || value === 'SSH_AUTH_SOCK') return environment.agent;
+function agentOf(reading: Reading, environment: SshEnvironment): string | null {
+  const line = reading.settings.line('identityagent');
+  if (line === undefined) return environment.agent;
+  const value = onlyWord(line);
+  if (value === 'SSH_AUTH_SOCK') return environment.agent;
   if (value.toLowerCase() === 'none') return null;
-  return value.startsWith('$') && !value.startsWith('${')
-    ? (process.env[value.slice(1)] ?? null)
-    : path(value);
+  return pathOf(value.replace(/^\$(\w+)$/, '$${$1}'), line, reading);
 }
 
-function tooManyJumps(label: string): MinimeError {
+function knownHostsOf(reading: Reading, { home, systemFolder }: SshEnvironment): string[] {
+  const filesOf = (line: ConfigLine | undefined): string[] | undefined =>
+    line?.words
+      .filter((word) => !/^(none|nul|\/dev\/null)$/i.test(word))
+      .map((word) => pathOf(word, line, reading));
+  const line = reading.settings.line('userknownhostsfile');
+  const own = filesOf(line) ?? [];
+  // ssh remembers no host then. Minime checks every host key, so it needs a file for them.
+  if (line !== undefined && own.length === 0)
+    reading.notes.push(unfollowed(line, 'it keeps host keys in ~/.ssh/known_hosts', 'on-failure'));
+  return [
+    ...(own.length > 0 ? own : ['known_hosts', 'known_hosts2'].map((name) => join(home, '.ssh', name))),
+    ...(filesOf(reading.settings.line('globalknownhostsfile')) ??
+      ['ssh_known_hosts', 'ssh_known_hosts2'].map((name) => join(systemFolder, name))),
+  ];
+}
+
+/** The line that forbids hosts which are not in known_hosts. */
+function strictLine({ settings, notes }: Reading): string | undefined {
+  const line = settings.line('stricthostkeychecking');
+  if (line === undefined) return undefined;
+  if (settings.flag(line.keyword, { ask: false, off: false, 'accept-new': false })) return placeOf(line);
+  if (onlyWord(line).toLowerCase() !== 'ask')
+    notes.push(unfollowed(line, 'it asks about a new host key and refuses a changed one', 'on-failure'));
+  return undefined;
+}
+
+/**
+ * ssh takes a relative path from the folder of the terminal, which is usually the home folder. Minime looks
+ * there if the file is not in ~/.ssh.
+ */
+function pathOf(text: string, line: ConfigLine | null, { tokens, notes }: Reading): string {
+  const path = expandPath(text, tokens, line);
+  const left = /^~[^/]*|\$\{\w+\}/.exec(path)?.[0];
+  if (left !== undefined && line !== null)
+    notes.push(unfollowed(line, `it has no value for ${left}`, 'always'));
+  if (isAbsolute(path)) return path;
+  const [inSsh, inHome] = [join(tokens.home, '.ssh', path), join(tokens.home, path)];
+  return !existsSync(inSsh) && existsSync(inHome) ? inHome : inSsh;
+}
+
+function refused(label: string, line: ConfigLine): MinimeError {
+  return new MinimeError({
+    kind: 'not-permitted',
+    host: label,
+    message: `${placeOf(line)} forbids connecting to ${label}.`,
+    cause: line.words.join(' '),
+    remedy: 'Use another address, or remove the line.',
+  });
+}
+
+function tooManyJumps(label: string, line: ConfigLine | undefined): MinimeError {
   return new MinimeError({
     kind: 'invalid-input',
     host: label,
     message: `The jump hosts lead in a circle, or through more than ${MAX_JUMPS} hosts.`,
-    remedy: 'Correct ProxyJump in ~/.ssh/config.',
+    remedy: `Correct ${line === undefined ? 'ProxyJump in ~/.ssh/config' : placeOf(line)}.`,
   });
-}
-
-/** The values for the percent tokens of ssh_config(5), TOKENS. */
-interface Tokens {
-  /** %h */ hostname: string;
-  /** %n, and %k without `hostKeyAlias` */ original: string;
-  /** %p */ port: number;
-  /** %r */ user: string;
-  /** %u */ localUser: string;
-  /** %d and ~ */ home: string;
-  /** %k */ hostKeyAlias?: string;
-  /** %j */ jump?: string;
-}
-
-/** Throws `invalid-input` for an unknown token, at which ssh stops too. */
-function expandTokens(text: string, tokens: Tokens): string {
-  const local = localHostname();
-  const jump = tokens.jump ?? '';
-  const values: Record<string, string> = {
-    h: tokens.hostname,
-    n: tokens.original,
-    p: String(tokens.port),
-    r: tokens.user,
-    u: tokens.localUser,
-    d: tokens.home,
-    k: tokens.hostKeyAlias ?? tokens.original,
-    j: jump,
-    l: local,
-    L: local.replace(/\..*$/, ''),
-    i: String(process.getuid?.() ?? ''),
-    C: createHash('sha1')
-      .update(`${local}${tokens.hostname}${tokens.port}${tokens.user}${jump}`)
-      .digest('hex'),
-    '%': '%',
-  };
-  return text.replace(/%(.?)/g, (whole, letter: string) => {
-    const value = values[letter];
-    if (value !== undefined) return value;
-    throw new MinimeError({
-      kind: 'invalid-input',
-      host: tokens.original,
-      message: `“${text}” in the SSH configuration has the unknown token ${whole}.`,
-      remedy: 'Correct it in ~/.ssh/config. A percent sign itself is written %%.',
-    });
-  });
-}
-
-/** Expands ~, ${VARIABLES} and tokens in a path. Relative paths start from `folder`. */
-function expandPath(path: string, tokens: Tokens, folder: string): string {
-  const withVariables = path.replace(/\$\{(\w+)\}/g, (whole, name: string) => process.env[name] ?? whole);
-  const expanded = expandTokens(withVariables, tokens);
-  if (expanded === '~') return tokens.home;
-  if (expanded.startsWith('~/')) return join(tokens.home, expanded.slice(2));
-  return /^(\/|\\\\|[A-Za-z]:[\\/])/.test(expanded) ? expanded : join(folder, expanded);
 }

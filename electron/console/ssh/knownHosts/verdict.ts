@@ -1,3 +1,4 @@
+import type { SshTarget } from '../target.ts';
 import { type KnownHost, knownHostName, matchesName, typeOfKey } from './parse.ts';
 
 export type HostKeyVerdict =
@@ -39,6 +40,16 @@ export function judgeHostKey(
   const sameType = valid.find((entry) => entry.keyType === typeOfKey(key));
   if (sameType !== undefined) return { kind: 'changed', entry: sameType };
   return valid[0] === undefined ? { kind: 'unknown' } : { kind: 'other-type', entry: valid[0] };
+}
+
+/**
+ * The name and port of a target in known_hosts. ssh files a HostKeyAlias without the port. Earlier releases of
+ * Minime added it, and their entries still count.
+ */
+export function knownAs(target: SshTarget, entries: readonly KnownHost[]): { name: string; port: number } {
+  const host = { name: target.hostKeyAlias ?? target.hostname, port: target.port };
+  const hasPort = target.hostKeyAlias === undefined || entriesFor(entries, host).length > 0;
+  return hasPort ? host : { ...host, port: 22 };
 }
 
 function entriesFor(entries: readonly KnownHost[], host: { name: string; port: number }): KnownHost[] {
