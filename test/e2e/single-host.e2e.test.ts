@@ -182,7 +182,7 @@ test('removing Minime leaves a host as it was', async () => {
   await page.getByRole('row').filter({ hasText: 'n1' }).getByText('1 of 1 online').waitFor();
   await look('all');
   await open('n1');
-  await expect.poll(() => page.getByRole('main').innerText()).not.toMatch(/as of|not connected|reconnect/i);
+  await expect.poll(() => page.getByRole('main').innerText()).not.toMatch(/seen .* ago/);
   await confirm('Minime', 'Remove Minime', 'n1', 'Remove Minime');
   await expect.poll(() => traces('n1')).toBe(bare);
   expect(await running('n1')).toEqual(['auto']);

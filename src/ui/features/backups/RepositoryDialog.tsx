@@ -160,6 +160,13 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       setJobProblems({});
     },
   };
+  const what = isRecovery
+    ? words.recoveryWhat
+    : !isFirst
+      ? words.anotherWhat
+      : isAlone
+        ? words.firstAlone
+        : words.firstWhat;
   const isMissed = seen !== null && missing(seen, hostsOf(seen)).length > 0;
   const warnings = warningsOf(seen ?? []);
   const slow = seen === null ? undefined : slowRate(seen);
@@ -167,13 +174,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     <FormDialog
       title={title}
       description={
-        isRecovery
-          ? words.recoveryWhat
-          : isFirst
-            ? isAlone
-              ? words.firstAlone
-              : words.firstWhat
-            : words.anotherWhat
+        install === undefined ? what : <span role="status">{install.step ?? `${what} ${install.what}`}</span>
       }
       action={isMissed || slow !== undefined || warnings.length > 0 ? words.anyway : title}
       size="medium"
@@ -223,16 +224,6 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
             setName(value);
             setProblems({});
           }}
-        />
-      )}
-      {install === undefined ? null : (
-        <Alert
-          variant="info"
-          isInline
-          isPlain
-          component="p"
-          isLiveRegion
-          title={install.step ?? install.what}
         />
       )}
     </FormDialog>

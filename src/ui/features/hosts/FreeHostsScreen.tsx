@@ -98,7 +98,7 @@ export function FreeHostsScreen() {
             <>
               <Button variant="secondary" size="sm" onClick={() => setSettingUp({ host, isRecovery: true })}>
                 {backupTexts.singleHost.restore}
-              </Button>
+              </Button>{' '}
               <Button
                 variant={hosts.length === 1 ? 'primary' : 'secondary'}
                 size="sm"
