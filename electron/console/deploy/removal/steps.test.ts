@@ -20,7 +20,7 @@ it('the console can still find a host if the removal of its packages fails', () 
     0,
     steps.findIndex(({ id }) => id === 'n1/clean/packages'),
   );
-  const deleted = before.flatMap(({ action }) => (action.kind === 'command' ? action.argv : []));
+  const deleted = before.flatMap(({ action }) => (action.kind === 'command' ? action.argv.slice(1) : []));
   expect(paths.filter((path) => deleted.includes(path))).toEqual([hostPaths.program]);
 });
 

@@ -157,7 +157,12 @@ describe('breaking it', () => {
       return names;
     };
     expect(await items(embedded())).toEqual(['Test fencing']);
-    expect(await items(healthy())).toEqual(['Add a host', 'Test fencing', 'Remove cluster']);
+    expect(await items(healthy())).toEqual([
+      'Add a host',
+      'Test fencing',
+      'Shrink to one host',
+      'Remove cluster',
+    ]);
   });
 
   it('cannot be deployed to, and the wizard says why', async () => {
