@@ -102,7 +102,8 @@ const rules: readonly Rule[] = [
   ),
 ];
 
-const scalar = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+/** A string of JSON is one of YAML too. */
+const scalar = (text: string): string => JSON.stringify(text);
 
 /** A rule file for Prometheus. A test keeps `resources/prometheus/minime.rules.yml` equal to it. */
 export const alertRules = [
