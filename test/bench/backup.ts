@@ -239,7 +239,13 @@ class BackupBench {
 
   /** Seconds, measured on the host. They include the final sync: a backup that a power cut destroys does not count. */
   async #timed(command: string): Promise<number> {
-    const said = await this.#site.lab.exec(this.#site.host, ['python3', '-c', timing, `sh -c "$0" && sync`, command]);
+    const said = await this.#site.lab.exec(this.#site.host, [
+      'python3',
+      '-c',
+      timing,
+      `sh -c "$0" && sync`,
+      command,
+    ]);
     const [seconds = 0, kib = 0] = said.split(' ').map(Number);
     this.#peakMb = Math.max(this.#peakMb, Math.round((kib * 1024) / 1e6));
     return seconds;

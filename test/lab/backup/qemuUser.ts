@@ -6,8 +6,8 @@ import type { BackupSite } from './site.ts';
 const vm = 'plain';
 /** Its file system shares no blocks, so each point is a qcow2 image on top of the one before. */
 const repository = '/srv/vms/my backups';
-const iso = '/srv/vms/plain.iso';
-const cdrom = `<disk type='file' device='cdrom'><source file='${iso}'/><target dev='sda' bus='sata'/></disk>`;
+const nic =
+  "<interface type='bridge'><source bridge='vmbr0'/><model type='virtio'/><rom enabled='no'/></interface>";
 
 /** QEMU is not root, and a repository is open only to root. */
 export function qemuUserTests(lab: () => BackupSite): void {
@@ -36,8 +36,8 @@ export function qemuUserTests(lab: () => BackupSite): void {
   };
 
   test('a backup with its scratch files where QEMU cannot go is refused in words', async () => {
-    await site.shell(`truncate --size=1M ${iso}; mkdir -m 700 /srv/vms/closed; mkdir /srv/vms/closed/below`);
-    guest = await Recorder.start(site.lab, site.host, vm, cdrom);
+    await site.shell('mkdir -m 700 /srv/vms/closed; mkdir /srv/vms/closed/below');
+    guest = await Recorder.start(site.lab, site.host, vm, nic);
     expect(await site.shell(`stat --format=%U /proc/${(await pidOf(vm)).trim()}/task`)).toBe(
       'libvirt-qemu\n',
     );
@@ -56,9 +56,9 @@ export function qemuUserTests(lab: () => BackupSite): void {
   test('a roll-back after which the VM would not start is refused while it still runs', async () => {
     const before = [await pidOf(vm), await definitionOf(vm), await site.shell('ls -AR /srv/vms/closed')];
     expect(await rollBack({ folder: '/srv/vms/closed/below' })).toContain('QEMU cannot use files in');
-    await site.shell(`mv ${iso} ${iso}.away`);
-    expect(await rollBack()).toContain(`this host lacks: ${iso}`);
-    await site.shell(`mv ${iso}.away ${iso}`);
+    await site.shell('ip link set vmbr0 down; ip link set vmbr0 name away');
+    expect(await rollBack()).toContain('this host lacks: the bridge vmbr0');
+    await site.shell('ip link set away name vmbr0; ip link set vmbr0 up');
     const image = `'${repository}/${at.vm}/${at.point}/vda.qcow2'`;
     await site.shell(`mv ${image} ${image}.away`);
     expect(await rollBack()).toContain('could not read that restore point');
