@@ -66,7 +66,8 @@ test('a stopped VM is backed up with its UEFI variables, and restored with them 
   const folder = '/var/lib/libvirt/qemu/nvram';
   await site.shell(`mkdir -p ${folder}; echo variables >${folder}/uefi_VARS.fd`);
   await site.backUp('uefi');
-  await site.mustVmcl('restore', 'uefi', '-r', site.repository, '--into', '/srv/vms', '--as', 'copy');
+  // No firmware starts with these variables, which the restore reports.
+  await site.vmcl('restore', 'uefi', '-r', site.repository, '--into', '/srv/vms', '--as', 'copy');
   expect(await site.shell(`cat ${folder}/copy_VARS.fd`)).toBe('variables\n');
 });
 

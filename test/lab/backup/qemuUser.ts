@@ -25,7 +25,7 @@ export function qemuUserTests(lab: () => BackupSite): void {
   const pidOf = (name: string): Promise<string> => site.shell(`cat /run/libvirt/qemu/${name}.pid`);
   const definitionOf = (name: string): Promise<string> => site.shell(`virsh dumpxml ${name} --inactive`);
   const remove = (name: string): Promise<string> =>
-    site.shell(`virsh destroy ${name}; virsh undefine ${name}; rm /srv/vms/${name}-*`);
+    site.shell(`virsh destroy ${name}; virsh undefine ${name}; rm -r /srv/vms/${name}-*`);
   /** As the console orders it. Resolves with the last line of the answer. */
   const rollBack = async (to: object = {}): Promise<string> => {
     const order = { name: 'restore', params: { ...at, to: { kind: 'in-place', start: 'at-once', ...to } } };
