@@ -110,24 +110,31 @@ test('a VM in a storage pool, or behind a link of root, is rolled back; relative
   await vm.remove();
 });
 
-test('a VM that is off cannot start while its disks are read, raw files and devices too', async () => {
+const untilReading = () =>
+  expect.poll(() => site.shell(`find ${site.repository} -path '*/.new-*' -name '*.hashes'`)).not.toBe('');
+
+test('a VM that is off cannot start while its raw file is read', async () => {
+  const vm = await PausedVm.define(site, 'cold1', ['raw']);
+  await site.shell(`head -c 64M /dev/urandom >${vm.pathOf('vda')}`);
+  const slow = run(vm.name, '--limit', '1');
+  await untilReading();
+  await expect(vm.start()).rejects.toThrow('lock');
+  await site.mustVmcl('stop', vm.name);
+  expect((await slow).stderr).toContain('no new restore point');
+  await vm.start();
+  await vm.remove();
+});
+
+test('a VM that is off gets no torn point of a device, however briefly that was written to', async () => {
   const device = site.lab.devices.quorum[site.host] ?? '';
-  for (const [name, kinds, devices] of [
-    ['cold1', ['raw'], ''],
-    ['cold2', [], scsi + block(device, 'sda')],
-  ] as const) {
-    const vm = await PausedVm.define(site, name, kinds, { devices });
-    await site.shell(`head -c 64M /dev/urandom >${kinds.length === 0 ? device : vm.pathOf('vda')}`);
-    const slow = run(name, '--limit', '1');
-    await expect
-      .poll(() => site.shell(`find ${site.repository} -path '*/.new-*' -name '*.hashes'`))
-      .not.toBe('');
-    await expect(vm.start()).rejects.toThrow('lock');
-    await site.mustVmcl('stop', name);
-    expect((await slow).stderr).toContain('no new restore point');
-    await vm.start();
-    await vm.remove();
-  }
+  const vm = await PausedVm.define(site, 'cold2', [], { devices: scsi + block(device, 'sda') });
+  await site.shell(`head -c 64M /dev/urandom >${device}`);
+  const slow = run(vm.name, '--limit', '6');
+  await untilReading();
+  await site.shell(`dd if=/dev/urandom of=${device} bs=4K count=1 oflag=direct 2>&1`);
+  expect((await slow).stderr).toContain('a disk was written to');
+  expect(await run(vm.name)).toMatchObject({ exitCode: 0 });
+  await vm.remove();
 });
 
 test('changes that the tracking has missed are found, stored and reported', async () => {

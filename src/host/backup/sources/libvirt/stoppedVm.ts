@@ -1,4 +1,4 @@
-import { open as openFile } from 'node:fs/promises';
+import { open as openFile, readFile, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
 import type { Host } from '../../../host.ts';
@@ -29,7 +29,7 @@ interface Deps {
 
 /**
  * Reads the disks of a VM that is off, and locks them against its start until the last one is read. Locks do not reach every
- * host, so `watch` and `confirm` also reject if it was started. The point gets no checkpoint, so the next backup reads
+ * host, nor the device nodes that libvirt makes for each VM, so `watch` and `confirm` also reject if it was started. The point gets no checkpoint, so the next backup reads
  * everything: an earlier checkpoint would miss that the disk was reverted to a state before this point.
  */
 export async function readStopped(
@@ -44,7 +44,9 @@ export async function readStopped(
     own.map(async ({ source }) => (source?.kind === 'volume' ? await findVolume(virsh, source) : source)),
   );
   const files = sources.flatMap((source) => (source?.kind === 'file' ? source.path : []));
-  const stamps = async (): Promise<string> => (await Promise.all(files.map(stampOf))).join();
+  const devices = sources.flatMap((source) => (source?.kind === 'block' ? source.path : []));
+  const stamps = async (): Promise<string> =>
+    (await Promise.all([...files.map(stampOf), ...devices.map(writtenTo)])).join();
   // Only a file shows whether another host has written to it.
   const mustBeOffElsewhere = async (): Promise<void> => {
     if (files.length < own.length)
@@ -89,7 +91,8 @@ export async function readStopped(
       if (['shut off', 'crashed'].includes(stateNow) && now === before) return;
       throw new MinimeError({
         kind: 'conflict',
-        message: 'The VM was started during its backup, so there is no new restore point.',
+        message:
+          'The VM was started during its backup, or a disk was written to, so there is no new restore point.',
         remedy: 'Run the backup again.',
       });
     },
@@ -126,6 +129,19 @@ async function stampOf(path: string): Promise<string> {
     return [ino, size, mtimeNs].join(' ');
   } finally {
     await file.close();
+  }
+}
+
+/** How many sectors this host has written to a device, and discarded. Source: Documentation/block/stat.rst of Linux. */
+async function writtenTo(device: string): Promise<string> {
+  try {
+    const { rdev } = await stat(device, { bigint: true });
+    const [major, minor] = [(rdev >> 8n) & 0xfffn, (rdev & 0xffn) | ((rdev >> 12n) & 0xfff00n)];
+    const fields = (await readFile(`/sys/dev/block/${major}:${minor}/stat`, 'utf8')).trim().split(/\s+/);
+    return `${fields[6]} ${fields[13]}`;
+  } catch {
+    // Its reader reports a device that is missing.
+    return '';
   }
 }
 
