@@ -124,7 +124,7 @@ async function lose(host: string): Promise<string[]> {
 }
 
 /** The restore points of `db`, by repository. */
-const points = new Map<string, Manifest[]>();
+const points = new Map<string, object[]>();
 
 /** The host that runs `db` adds a point to both repositories. It must build on the earlier ones, which stay. */
 async function backUp(): Promise<void> {
@@ -138,7 +138,16 @@ async function backUp(): Promise<void> {
       ...(points.get(repository) ?? []),
       { host, disks: [{ origin: 1 }] },
     ]);
-    points.set(repository, listed.points);
+    // Only what the earlier release lists too.
+    const known = listed.points.map(({ name, number, host: maker, checkpoint, files, disks }) => ({
+      name,
+      number,
+      host: maker,
+      checkpoint,
+      files,
+      disks: disks.map(({ image, hashes }) => ({ image, hashes: { sha256: hashes.sha256 } })),
+    }));
+    points.set(repository, known);
   }
 }
 
