@@ -1,0 +1,30 @@
+import { z } from 'zod';
+
+const port = z.number().int().min(1).max(65_535);
+
+/** How a Linux host reaches a VMware host, and recognises it. Holds no secret. */
+export const vmwareAddressSchema = z.object({
+  /** What Minime calls it. */
+  name: z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/),
+  /** A host name or an IP address. */
+  address: z.string().regex(/^[A-Za-z0-9:][\w.:-]{0,252}$/),
+  /** Of SSH. */
+  sshPort: port,
+  /** Of the API. */
+  apiPort: port,
+  /** Its SSH host key, as `known_hosts` has it: the type, a space, and the key. */
+  hostKey: z.string().regex(/^[\w@.-]{1,64} [A-Za-z0-9+/=]{1,4096}$/),
+  /** SHA-256 of its TLS certificate, in hexadecimal. Absent until it is set up. */
+  certificate: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional(),
+});
+
+export type VmwareAddress = z.infer<typeof vmwareAddressSchema>;
+
+/**
+ * Begins the name of every snapshot, folder and VM that this cluster makes for itself on a VMware host. Nothing else is
+ * ever removed there, so two clusters can look after one host.
+ */
+export const ownPrefix = (clusterId: string): string => `minime-${clusterId.replace(/\W/g, '').slice(0, 8)}-`;

@@ -1,0 +1,121 @@
+import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
+import type { VmwareDisk, VmwareState } from '../../contract/vmware/vmwareState.ts';
+
+/** Bytes of a disk. */
+export interface Area {
+  start: number;
+  length: number;
+}
+
+/** A disk that nobody writes. Reads may overlap in time, and be of any size and offset within the disk. */
+export interface DiskReader {
+  readonly size: number;
+  read(offset: number, length: number): Promise<Buffer>;
+  /** Ascending. All else reads as zeros. The whole disk if the host does not know. */
+  allocated(): Promise<Area[]>;
+  /** Pending reads reject. Never rejects. */
+  close(): Promise<void>;
+}
+
+export interface DiskWriter {
+  write(offset: number, bytes: Buffer): Promise<void>;
+  /** Resolves once everything is on the datastore. */
+  close(): Promise<void>;
+}
+
+/** The login of a cluster on its VMware hosts. Key, account and password derive from it. */
+export interface VmwareLogin {
+  clusterId: string;
+  clusterKey: Buffer;
+}
+
+/**
+ * A VMware host, seen from outside. `vm` is the `id` of a `VmwareVm`, and paths are absolute. Every call has a time
+ * limit. A change that rejects with `timeout` or `unreachable` may still take place: only `state` tells.
+ *
+ * Any call may reject with `unreachable`, `timeout`, `auth-failed` (a refused password is never tried again by this
+ * object), `host-key-changed` (SSH key or certificate), `not-found` and `tool-failed`. No call deletes an admin's files.
+ */
+export interface VmwareHost {
+  /**
+   * Over SSH, with the key in place: creates the account for the API or renews its password, and returns the
+   * fingerprint of the certificate. May be repeated.
+   */
+  setUp(): Promise<{ certificate: string }>;
+  /** Removes the account, its role, and last the key. */
+  tearDown(): Promise<void>;
+  /** As of now. The very same object while nothing has changed. Never lists fewer VMs than there are. */
+  state(): Promise<VmwareState>;
+  /** Whether anything answers at its address besides the API. A refused login is an answer. Never rejects. */
+  signsOfLife(): Promise<{ ssh: boolean; ping: boolean }>;
+
+  /** Rejects with `invalid-input` if it has more than `limit` bytes, and with `busy` if it is locked. */
+  readFile(path: string, limit: number): Promise<Buffer>;
+  /** Atomic. */
+  writeFile(path: string, bytes: Buffer): Promise<void>;
+  /** The names in a folder. */
+  list(folder: string): Promise<string[]>;
+  /** Rejects with `conflict` if it exists. */
+  makeFolder(path: string): Promise<void>;
+  /** Rejects with `conflict` if `to` exists. */
+  renameFolder(from: string, to: string): Promise<void>;
+  /**
+   * With all in it, and ends a clone into it. Rejects with `not-permitted` unless it lies directly in a datastore and its
+   * name begins with `ownPrefix`. Does nothing if it is gone.
+   */
+  removeOwnFolder(path: string): Promise<void>;
+
+  /** Returns the ID. The VM may be invalid. Rejects with `conflict` if that `.vmx` is registered already. */
+  register(vmx: string): Promise<string>;
+  /** Keeps the files. Rejects with `conflict` while the VM is on. */
+  unregister(vm: string): Promise<void>;
+  /** Makes the host read the `.vmx` of a VM that is off again. */
+  reload(vm: string): Promise<void>;
+  /**
+   * Resolves once the VM is on, and answers "moved" if the host asks. Waits up to five minutes for locks to lapse.
+   * Rejects with `busy` if another host holds one, and with `conflict` if it is halted by another question.
+   */
+  start(vm: string): Promise<void>;
+  /** Asks the guest, and does not wait. Rejects with `unsupported` without VMware Tools. */
+  shutdown(vm: string): Promise<void>;
+  /** Resolves once it is off. */
+  powerOff(vm: string): Promise<void>;
+  answer(vm: string, question: string, choice: string): Promise<void>;
+  setAutostart(vm: string, on: boolean): Promise<void>;
+  /** Through the API; in effect from the next snapshot or start. Rejects with `not-permitted` under the free licence. */
+  enableTracking(vm: string): Promise<void>;
+
+  /** Without memory. Resolves once it exists, with its frozen disks. */
+  snapshot(vm: string, name: string, quiesce: boolean): Promise<{ id: string; disks: VmwareDisk[] }>;
+  /** Starts the removal, which goes on without the caller and may take hours. `state` tells when it has ended. */
+  removeSnapshot(vm: string, snapshot: string): Promise<void>;
+  /**
+   * What has changed on the disk since `changeId`, ascending, from the whole disk. `snapshot`: undefined only for a VM
+   * that is off. Rejects with `unsupported` if the host cannot tell.
+   */
+  changedAreas(vm: string, snapshot: string | undefined, disk: VmwareDisk, changeId: string): Promise<Area[]>;
+  /** Over NFC: a frozen disk of that VM, or any of its disks while it is off. */
+  openDisk(vm: string, file: string): Promise<DiskReader>;
+  /** Copies a frozen disk, with its chain, into one thin disk. `onShare`: 0 to 1. */
+  cloneDisk(
+    file: string,
+    to: string,
+    options: { signal: AbortSignal; onShare(share: number): void },
+  ): Promise<void>;
+  /** Over SSH: a disk without a parent that no VM has open, such as a clone. `file`: its descriptor. */
+  openFlatDisk(file: string): Promise<DiskReader>;
+  /** A thin disk of zeros. `size`: whole sectors. Rejects with `conflict` if it exists. */
+  createDisk(file: string, size: number): Promise<DiskWriter>;
+
+  /** Logs out. Never rejects. */
+  close(): Promise<void>;
+}
+
+export interface VmwareHosts {
+  /** Connects only when it is used, and again after a loss. */
+  open(address: VmwareAddress, login: VmwareLogin): VmwareHost;
+  /** The line for the host's `authorized_keys`. Its comment is `ownPrefix` and `key`. */
+  publicKey(login: VmwareLogin): string;
+  /** False if this machine has a default gateway, and that does not answer. */
+  reachesGateway(): Promise<boolean>;
+}
