@@ -10,6 +10,7 @@ import type { Machine } from './ports/machine.ts';
 import type { Messenger } from './ports/messenger.ts';
 import type { Peers } from './ports/peers.ts';
 import type { QuorumDisks } from './ports/quorumDisks.ts';
+import type { VmwareHosts } from './ports/vmware.ts';
 
 /** Where this program keeps its own files. */
 export interface StatePaths {
@@ -65,6 +66,7 @@ export interface Host {
   heartbeats: Heartbeats;
   messenger: Messenger;
   backupWork: BackupWork;
+  vmware: VmwareHosts;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

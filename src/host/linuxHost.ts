@@ -4,6 +4,7 @@ import { workProcesses } from './backup/worker/workProcess.ts';
 import type { Host, Log } from './host.ts';
 import { aloneEngine } from './linux/alone/aloneEngine.ts';
 import { folderAsDisk } from './linux/alone/folderAsDisk.ts';
+import { esxiHosts } from './linux/esxi/esxiHosts.ts';
 import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
 import { aloneConfig, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
@@ -64,6 +65,7 @@ export function linuxHost(
     heartbeats: linuxHeartbeats(runFolder),
     messenger: linuxMessenger(runner),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
+    vmware: esxiHosts(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

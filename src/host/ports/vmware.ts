@@ -1,3 +1,4 @@
+import type { Board } from '../../contract/vmware/board.ts';
 import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
 import type { VmwareDisk, VmwareState } from '../../contract/vmware/vmwareState.ts';
 
@@ -118,4 +119,8 @@ export interface VmwareHosts {
   publicKey(login: VmwareLogin): string;
   /** False if this machine has a default gateway, and that does not answer. */
   reachesGateway(): Promise<boolean>;
+  /** Cuts the power of a host. Resolves only once its board says that it is off. */
+  fence(board: Board, signal: AbortSignal): Promise<void>;
+  /** Rejects if the board does not say. */
+  powerStatus(board: Board): Promise<'on' | 'off'>;
 }

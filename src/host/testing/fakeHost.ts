@@ -10,6 +10,7 @@ import { noEngine } from '../linux/pacemaker/compose.ts';
 import type { EngineEvent, EngineState } from '../ports/clusterEngine.ts';
 import type { Mount, ThinPool } from '../ports/machine.ts';
 import type { Mail, PostBody } from '../ports/messenger.ts';
+import { noVmware } from '../ports/noVmware.ts';
 import type { MountedDisk } from '../ports/quorumDisks.ts';
 import { mountOf } from '../util/proc.ts';
 import { FakeHypervisor } from './fakeHypervisor.ts';
@@ -185,6 +186,7 @@ export class FakeHost extends FakeHypervisor {
         },
       },
       backupWork: { do: (name, params) => this.backupWork(name, params) as never },
+      vmware: noVmware,
       exclusively: (what, work, waitS) => this.#exclusively(what, work, waitS),
       agent: {
         startMoves: () => Promise.resolve(),
