@@ -1,0 +1,54 @@
+import { z } from 'zod';
+import { errorInfoSchema } from '../errors.ts';
+
+/** What a host proves on a tiny VM of its own, in this order. */
+export const probeSteps = {
+  write: 'Write a disk and read it back',
+  start: 'Register and start a VM',
+  snapshot: 'Take and remove snapshots while it runs',
+  nfc: 'Read a frozen disk over NFC',
+  clone: 'Read a frozen disk from a clone',
+  tracking: 'Tell which blocks have changed',
+  lock: 'Keep a second host from starting it',
+  takeover: 'Start it on the second host once it is off',
+  remove: 'Remove the VM and its files',
+} as const;
+export type ProbeStep = keyof typeof probeSteps;
+
+/** Holds no secret and nothing about the admin's VMs, so it can be passed on. */
+export const probeReportSchema = z.object({
+  /** When it ended, in Unix milliseconds. */
+  at: z.number(),
+  /** Such as `VMware ESXi 8.0.3`. */
+  product: z.string(),
+  /** The host is probed again when this changes. */
+  build: z.string(),
+  /** True under the free licence. */
+  freeLicence: z.boolean(),
+  /** The type of the datastore that was used. */
+  datastore: z.string(),
+  /** `skipped`: an earlier step failed, or no second host shares a datastore. */
+  steps: z.array(
+    z.object({
+      step: z.string(),
+      result: z.enum(['passed', 'failed', 'skipped']),
+      milliseconds: z.number(),
+      error: errorInfoSchema.optional(),
+    }),
+  ),
+});
+export type ProbeReport = z.infer<typeof probeReportSchema>;
+
+export const hasPassed = (report: ProbeReport | undefined, wanted: ProbeStep): boolean =>
+  report?.steps.some(({ step, result }) => step === wanted && result === 'passed') === true;
+
+/** Each use needs one step out of each of these lists. */
+const needs = {
+  backup: [['snapshot'], ['nfc', 'clone']],
+  restore: [['write'], ['start']],
+  failover: [['lock'], ['takeover']],
+} as const satisfies Record<string, ProbeStep[][]>;
+export type VmwareUse = keyof typeof needs;
+
+export const offers = (report: ProbeReport | undefined, use: VmwareUse): boolean =>
+  needs[use].every((steps) => steps.some((step) => hasPassed(report, step)));

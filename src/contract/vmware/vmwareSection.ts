@@ -1,0 +1,54 @@
+import { z } from 'zod';
+import { errorInfoSchema } from '../errors.ts';
+import { findingSchema } from '../finding.ts';
+import { kvmMoveSchema } from './kvmMove.ts';
+import { vmwareSettingsSchema } from './vmwareSettings.ts';
+import { vmwareStateSchema, vmwareVmSchema } from './vmwareState.ts';
+
+export const vmwareVmViewSchema = vmwareVmSchema
+  .pick({
+    ...{ uuid: true, name: true, vmx: true, power: true, valid: true, memory: true, vcpus: true },
+    ...{ cpuMhz: true, hasTools: true, tracksChanges: true, networks: true },
+  })
+  .extend({
+    /** Bytes of all its disks. */
+    size: z.number(),
+    /** What limits its backups or a move. With an `error`, it is not backed up whole. */
+    findings: z.array(findingSchema),
+  });
+export type VmwareVmView = z.infer<typeof vmwareVmViewSchema>;
+
+export const vmwareHostViewSchema = z.object({
+  /** As in the settings. */
+  name: z.string(),
+  /** What it last said. Absent if it has never answered. */
+  state: vmwareStateSchema.extend({ vms: z.array(vmwareVmViewSchema) }).optional(),
+  /** Present while it does not answer: why, and since when (Unix milliseconds). `state` is then from before. */
+  silent: z.object({ since: z.number(), error: errorInfoSchema }).optional(),
+  /** When all its `.vmx` files were last compared with their copies. */
+  copiedAt: z.number().optional(),
+  /** True while its probe runs. */
+  probing: z.boolean().optional(),
+});
+export type VmwareHostView = z.infer<typeof vmwareHostViewSchema>;
+
+/** What the keeper sees. */
+export const keeperViewSchema = z.object({
+  /** One for each host in the settings. */
+  hosts: z.array(vmwareHostViewSchema),
+  /** What is being done for a move to KVM, by UUID. `share`: 0 to 1. */
+  progress: z.record(z.string(), z.object({ step: z.string(), share: z.number().optional() })),
+  /** Problems of these hosts and their VMs. */
+  problems: z.array(findingSchema),
+});
+export type KeeperView = z.infer<typeof keeperViewSchema>;
+
+export const vmwareSectionSchema = z.object({
+  /** The same on all hosts of the cluster. */
+  settings: vmwareSettingsSchema,
+  /** Moves to KVM, in the order in which they take turns. */
+  moves: z.array(kvmMoveSchema),
+  /** Present only on the host that looks after the VMware hosts now. */
+  keeper: keeperViewSchema.optional(),
+});
+export type VmwareSection = z.infer<typeof vmwareSectionSchema>;
