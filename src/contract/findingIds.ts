@@ -82,6 +82,9 @@ export type FindingId =
   | 'vm-running-twice' | 'vm-runs-twice' | 'vm-runs-with-damaged-data' | 'vm-storage-full'
   | 'vm-storage-silent' | 'vm-tpm-passthrough' | 'vm-transient' | 'vm-trial-failed' | 'vm-trials-failed'
   | 'vm-unreadable' | 'vms-not-backed-up' | 'vms-paused' | 'vms-stay-down' | 'vms-unprotected' | 'watchdog'
+  | 'vmware-card-renamed' | 'vmware-card-replaced' | 'vmware-card-unconnected' | 'vmware-controller-replaced'
+  | 'vmware-device-left-out' | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
+  | 'vmware-other-processor' | 'vmware-tpm'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */

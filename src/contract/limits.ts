@@ -29,6 +29,12 @@ export const limits = {
   ),
   pointsAtOnce: count(16, 'Restore points of a VM that are read at the same time. The others wait.'),
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
+  vmxFile: bytes(1 * MiB, 'The `.vmx` of a VMware VM. A larger one is refused.'),
+  ovfFile: bytes(4 * MiB, 'An `.ovf`, or its manifest. A larger one is refused.'),
+  diskDescriptor: bytes(1 * MiB, 'The descriptor of a VMDK disk. A larger one is refused.'),
+  diskExtents: count(4096, 'Extents in the descriptor of a VMDK disk. More are refused.'),
+  diskLinks: count(255, 'Snapshots below a VMDK disk that is imported. More are refused.'),
+  archiveFiles: count(1000, 'Files in an OVA. More are refused.'),
   xmlDepth: count(300, 'Levels of elements in an XML document. libvirt itself accepts fewer.'),
   peerMessages: bytes(
     96 * MiB,

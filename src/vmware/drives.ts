@@ -1,0 +1,107 @@
+import type { Finding } from '../contract/finding.ts';
+import { firstOf } from '../util/words.ts';
+import { element, type XmlElement } from '../util/xml.ts';
+import { controllerOf, type Machine, type MachineDisk } from './machine.ts';
+
+/** `sda` … `sdz`, `sdaa` … */
+const letters = (index: number): string =>
+  (index < 26 ? '' : letters(Math.floor(index / 26) - 1)) + String.fromCharCode(97 + (index % 26));
+
+/** libvirt's name of each disk, by its slot. The same on every host, whichever controller the disk gets there. */
+export const targetsOf = ({ disks }: Pick<Machine, 'disks'>): Map<string, string> =>
+  new Map(disks.map(({ slot }, index) => [slot, `sd${letters(index)}`]));
+
+/** Such a guest may have no other driver, and only QEMU's older chipset has IDE. */
+export const bootsFromIde = ({ firmware, bootDisk }: Machine): boolean =>
+  firmware === 'bios' && bootDisk?.startsWith('ide') === true;
+
+/**
+ * VMware's SCSI controllers that QEMU has too. Its `lsilogic` is another chip than VMware's and needs another driver, which
+ * fewer guests have than that for SATA.
+ */
+const scsiModels = new Map([
+  ['pvscsi', { model: 'vmpvscsi', device: 'pvscsi', most: 64 }],
+  ['lsisas1068', { model: 'lsisas1068', device: 'mptsas1068', most: 8 }],
+]);
+const sataPorts = 6;
+
+interface Place {
+  bus: string;
+  controller: number;
+  target: number;
+  unit: number;
+}
+
+interface DriveOptions {
+  pathOf(slot: string): string;
+  format: 'raw' | 'qcow2';
+  has(device: string): boolean;
+}
+
+const placed = (dev: string | undefined, { bus, controller, target, unit }: Place): XmlElement[] => [
+  element('target', { dev, bus }),
+  element('address', {
+    type: 'drive',
+    controller: bus === 'ide' ? '0' : String(controller),
+    bus: bus === 'ide' ? String(controller) : '0',
+    target: String(target),
+    unit: String(unit),
+  }),
+];
+
+/** Disks, their controllers, and an empty CD drive. A disk stays on its kind of controller if it can; otherwise SATA. */
+export function drivesOf(
+  machine: Machine,
+  options: DriveOptions,
+): { devices: XmlElement[]; findings: Finding[] } {
+  const targets = targetsOf(machine);
+  const scsi = new Map<string, { index: number; model: string; used: number }>();
+  let sataUsed = 0;
+  const onSata = (): Place => {
+    const index = sataUsed++;
+    return { bus: 'sata', controller: Math.floor(index / sataPorts), target: 0, unit: index % sataPorts };
+  };
+  const placeOf = ({ slot, controller }: MachineDisk): Place => {
+    if (controller === 'ide' && bootsFromIde(machine))
+      return { bus: 'ide', controller: Number(slot[3]), target: 0, unit: Number(slot[5]) };
+    const same = scsiModels.get(controller);
+    // QEMU's UEFI firmware cannot boot from either.
+    if (same === undefined || machine.firmware === 'efi' || !options.has(same.device)) return onSata();
+    const one = scsi.get(controllerOf(slot)) ?? { index: scsi.size, model: same.model, used: 0 };
+    scsi.set(controllerOf(slot), one);
+    return one.used < same.most
+      ? { bus: 'scsi', controller: one.index, target: one.used++, unit: 0 }
+      : onSata();
+  };
+  const disks = machine.disks.map((disk) => ({ ...disk, place: placeOf(disk) }));
+  const moved = disks.flatMap(({ slot, controller, place }) =>
+    place.bus === 'sata' && controller !== 'sata' ? `${slot} (${controller})` : [],
+  );
+  const cd = [...placed(`sd${letters(disks.length)}`, onSata()), element('readonly')];
+  return {
+    devices: [
+      ...disks.map(({ slot, place }) =>
+        element('disk', { type: 'file', device: 'disk' }, [
+          element('driver', { name: 'qemu', type: options.format }),
+          element('source', { file: options.pathOf(slot) }),
+          ...placed(targets.get(slot), place),
+          slot === machine.bootDisk ? element('boot', { order: '1' }) : undefined,
+        ]),
+      ),
+      ...(machine.hasCdDrive ? [element('disk', { type: 'file', device: 'cdrom' }, cd)] : []),
+      ...[...scsi.values()].map(({ index, model }) =>
+        element('controller', { type: 'scsi', index: String(index), model }),
+      ),
+    ],
+    findings: moved.length === 0 ? [] : [onOtherController(machine.name, moved)],
+  };
+}
+
+const onOtherController = (name: string, disks: readonly string[]): Finding => ({
+  id: 'vmware-controller-replaced',
+  severity: 'info',
+  subject: name,
+  title: `On KVM, these disks of ${name} are on SATA: ${firstOf(disks, 5)}.`,
+  cause: 'QEMU lacks their controller, or its firmware cannot boot from it.',
+  remedy: 'If the guest does not find its disks, add the driver for AHCI to it while it runs on VMware.',
+});
