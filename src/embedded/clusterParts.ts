@@ -1,6 +1,7 @@
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import type { EmbeddedClusterOptions } from './clusterOptions.ts';
 import type { EmbeddedEngine } from './engine/embeddedEngine.ts';
+import type { EsxiWorld } from './esxi/esxiWorld.ts';
 import type { HostFiles } from './files/hostFiles.ts';
 import type { HostAgents } from './hostAgents.ts';
 import type { BareHosts } from './linux/bareHosts.ts';
@@ -21,6 +22,7 @@ export interface ClusterParts {
   readonly disks: Map<string, SharedDisk>;
   readonly network: Network;
   readonly guests: Guests;
+  readonly esxi: EsxiWorld;
   readonly engine: EmbeddedEngine;
   readonly heartbeats: Heartbeats;
   readonly agents: HostAgents;

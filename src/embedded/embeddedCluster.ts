@@ -5,6 +5,7 @@ import { shutDownHost } from '../host/migration/shutdown.ts';
 import { routeFiles } from '../host/util/files.ts';
 import type { EmbeddedClusterOptions } from './clusterOptions.ts';
 import { EmbeddedEngine } from './engine/embeddedEngine.ts';
+import { EsxiWorld } from './esxi/esxiWorld.ts';
 import { patienceInShutdown, patienceOf } from './files/diskPatience.ts';
 import { HostFiles } from './files/hostFiles.ts';
 import { WorldFolders } from './files/worldFolders.ts';
@@ -37,6 +38,7 @@ export class EmbeddedCluster {
   readonly disks = new Map<string, SharedDisk>();
   readonly network = new Network();
   readonly guests = new Guests();
+  readonly esxi: EsxiWorld;
   readonly engine: EmbeddedEngine;
   readonly heartbeats: Heartbeats;
   readonly agents: HostAgents;
@@ -65,6 +67,11 @@ export class EmbeddedCluster {
       this.guests.add(guest);
       this.host(described.host).domains.set(guest.uuid, domain);
     }
+    this.esxi = new EsxiWorld({
+      clock,
+      tell: (host, text) => this.tell(host, text),
+      onChange: () => options.onChange?.(),
+    });
     this.bare = description.bare ? new BareHosts([...this.hosts.keys()], clock) : undefined;
     this.folders = new WorldFolders(files, folder);
     this.hostFiles = new HostFiles({

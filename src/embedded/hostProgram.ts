@@ -3,7 +3,6 @@ import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
 import type { Host, Log } from '../host/host.ts';
-import { noVmware } from '../host/ports/noVmware.ts';
 import { embeddedBackupWork } from './backup/embeddedBackupWork.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import type { DiskPatience } from './files/diskPatience.ts';
@@ -121,7 +120,12 @@ export function hostProgram(
       life,
       embeddedBackupWork(() => host, cluster),
     ),
-    vmware: noVmware,
+    // ESXi hosts and the gateway are on the side of a partition that was not split off.
+    vmware: cluster.esxi.portFor({
+      host: boot.host,
+      life,
+      isConnected: () => cluster.network.connected(boot.host, 'the gateway'),
+    }),
     config: () => life.receive(Promise.resolve(config)),
     clusterKey: () => life.receive(Promise.resolve(cluster.clusterKeyOf(boot.host))),
     agent: {

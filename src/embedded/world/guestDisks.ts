@@ -16,16 +16,16 @@ export interface GuestDisksOptions {
  * Sparse if the file system creates sparse files by default: then it takes almost no space on the machine's
  * disk.
  */
-const diskBytes = (process.platform === 'win32' ? 1 : 64) * 1024 ** 2;
-const noteBytes = 200;
+export const diskBytes = (process.platform === 'win32' ? 1 : 64) * 1024 ** 2;
+export const noteBytes = 200;
 /**
  * Besides its note, a guest writes a piece of data at changing places, so that its backups have something to
  * copy.
  */
 const pieceBytes = 4096;
-const places = 64;
+export const places = 64;
 const blockBytes = 64 * 1024;
-const everyMs = 2_000;
+export const everyMs = 2_000;
 /**
  * Guests that write at the same time. With very many guests each writes less often, to spare the machine's
  * disk.
@@ -104,13 +104,22 @@ export class GuestDisks {
       const count = (this.#counts.get(running) ?? (await readNote(file))?.count ?? 0) + 1;
       this.#counts.set(running, count);
       const note: GuestNote = { count, host: running.boot.host, at: this.#options.clock.now() };
-      await file.write(`${JSON.stringify(note)}\n`, 0);
-      const place = ((count % places) / places) * diskBytes + noteBytes;
-      await file.write(Buffer.alloc(pieceBytes, `${guest.name} ${count} `), 0, pieceBytes, place);
-      for (const offset of [0, place]) guest.changes?.blocks.add(Math.floor(offset / blockBytes));
+      for (const { offset, data } of writesOf(guest.name, note)) {
+        await file.write(data, 0, data.length, offset);
+        guest.changes?.blocks.add(Math.floor(offset / blockBytes));
+      }
     });
   }
 }
+
+/** What the guest `name` writes for one count. */
+export const writesOf = (name: string, note: GuestNote): { offset: number; data: Buffer }[] => [
+  { offset: 0, data: Buffer.from(`${JSON.stringify(note)}\n`) },
+  {
+    offset: ((note.count % places) / places) * diskBytes + noteBytes,
+    data: Buffer.alloc(pieceBytes, `${name} ${note.count} `),
+  },
+];
 
 /** Data written by a guest, as the file it would be if the disk had a file system. */
 export interface WrittenFile {
@@ -142,7 +151,7 @@ export async function readNote(file: FileHandle): Promise<GuestNote | undefined>
   return noteIn(bytes);
 }
 
-function noteIn(bytes: Buffer): GuestNote | undefined {
+export function noteIn(bytes: Buffer): GuestNote | undefined {
   const text = bytes.toString('utf8');
   const end = text.indexOf('\n');
   return end < 0 ? undefined : (JSON.parse(text.slice(0, end)) as GuestNote);

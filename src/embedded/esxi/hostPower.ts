@@ -1,0 +1,67 @@
+import type { Esxi, EsxiHost, Mount } from './model.ts';
+import { noticeStorage, powerOn, stop } from './power.ts';
+import { reload } from './registry.ts';
+
+/** A host renews its locks on a datastore while it is up and reaches it, and then frees those of VMs that have ended. */
+function noteSilence({ clock }: Esxi, mount: Mount): void {
+  const renews = mount.accessible && mount.host.power === 'on';
+  if (renews === (mount.silence === undefined)) return;
+  mount.silence = renews ? undefined : { since: clock.elapsed() };
+  const { locks } = mount.store;
+  for (const [path, lock] of locks) if (lock.mount === mount && lock.run.phase === 'over') locks.delete(path);
+}
+
+export function cutPower(esxi: Esxi, host: EsxiHost): void {
+  if (host.power === 'off') return;
+  host.power = 'off';
+  host.life++;
+  host.hostdHangs = false;
+  host.late = [];
+  for (const mount of host.mounts) noteSilence(esxi, mount);
+  for (const vm of host.vms.values()) {
+    stop(esxi, vm, 'dies');
+    vm.hasTask = false;
+  }
+  esxi.tell(host, 'loses its power');
+  esxi.changed(host);
+}
+
+export function boot(esxi: Esxi, host: EsxiHost, takesMs: number): void {
+  if (host.power !== 'off') return;
+  const { life } = host;
+  host.power = 'booting';
+  host.bootedAt = esxi.clock.now();
+  esxi.tell(host, 'is switched on');
+  esxi.clock.after(takesMs, () => {
+    if (host.life !== life) return;
+    host.power = 'on';
+    for (const mount of host.mounts) noteSilence(esxi, mount);
+    esxi.tell(host, 'has booted');
+    esxi.changed(host);
+    for (const vm of host.vms.values()) {
+      reload(esxi, vm);
+      try {
+        if (vm.autostart) powerOn(esxi, vm, 'autostart');
+      } catch (error) {
+        esxi.tell(host, `${vm.name} does not start: ${(error as Error).message}`);
+      }
+    }
+  });
+}
+
+export function setStorage(esxi: Esxi, host: EsxiHost, mounts: readonly Mount[], accessible: boolean): void {
+  const changing = mounts.filter((mount) => mount.accessible !== accessible);
+  if (changing.length === 0) return;
+  for (const mount of changing) {
+    mount.accessible = accessible;
+    noteSilence(esxi, mount);
+  }
+  const names = changing.map(({ store }) => store.name).join(', ');
+  esxi.tell(host, accessible ? `reaches ${names} again` : `loses ${names}`);
+  esxi.changed(host);
+  for (const vm of host.vms.values()) {
+    if (vm.run !== undefined) noticeStorage(esxi, vm.run);
+    else if (accessible && host.power === 'on') reload(esxi, vm);
+    esxi.changed(host, vm);
+  }
+}
