@@ -91,8 +91,8 @@ function networkOf(vmx: Vmx, slot: string): string {
 }
 
 function cardAt(vmx: Vmx, slot: string): Card {
-  const keys = ['generatedAddress', 'address'];
-  const mac = (small(vmx, `${slot}.addressType`) === 'static' ? keys.toReversed() : keys)
+  const isStatic = small(vmx, `${slot}.addressType`) === 'static';
+  const mac = (isStatic ? ['address', 'generatedAddress'] : ['generatedAddress', 'address'])
     .map((key) => small(vmx, `${slot}.${key}`)?.replaceAll('-', ':') ?? '')
     // Neither zeros nor the address of a group.
     .find((address) => /^(?![0:]+$)[\da-f][02468ace](?::[\da-f]{2}){5}$/.test(address));
