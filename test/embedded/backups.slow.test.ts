@@ -25,7 +25,7 @@ describe('backups of the embedded cluster', { timeout: 300_000, concurrent: fals
   beforeAll(async () => {
     dataFolder = await mkdtemp(join(tmpdir(), 'minime-embedded-backups-'));
     core = await TestCore.start({ dataFolder, launchEmbedded: launchInProcess });
-    await core.call('embedded.start', { hosts: 3, speed });
+    await core.call('embedded.start', { hosts: 3, speed, esxi: false });
     const up = await until('everything to be up', (now) => {
       const running = now.embedded?.vms.filter(({ state }) => state === 'running');
       return running?.length === 12 && isWhole(now);
@@ -222,7 +222,7 @@ describe('backups of the embedded cluster', { timeout: 300_000, concurrent: fals
     const saved = join(dataFolder, 'saved');
     await cp(there, saved, { recursive: true });
     await core.call('embedded.remove', {});
-    await core.call('embedded.start', { hosts: 3, speed });
+    await core.call('embedded.start', { hosts: 3, speed, esxi: false });
     const up = await until('everything to be up again', (now) => {
       const running = now.embedded?.vms.filter(({ state }) => state === 'running');
       return running?.length === 12 && isWhole(now);

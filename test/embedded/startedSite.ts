@@ -40,7 +40,7 @@ export class StartedSite {
   static async open({ bare }: SiteOptions = { bare: false }): Promise<StartedSite> {
     const dataFolder = await mkdtemp(join(tmpdir(), 'minime-embedded-'));
     const core = await startCore(dataFolder);
-    await core.call('embedded.start', { hosts: 3, speed, bare });
+    await core.call('embedded.start', { hosts: 3, speed, bare, esxi: false });
     const up = await untilSnapshot(
       core,
       'everything to be up',

@@ -54,6 +54,13 @@ export const embeddedActionSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('hypervisor'), host, answers: z.boolean() }),
   /** Removes or restores the network bridge of a host. All VMs need it. */
   z.object({ kind: z.literal('bridge'), host, becomes: z.enum(['there', 'missing']) }),
+  /** Breaks or mends a part of an ESXi host. `network`: that of its management. `hostd`: the service behind its API. */
+  z.object({
+    kind: z.literal('esxi'),
+    host,
+    part: z.enum(['power', 'network', 'storage', 'hostd']),
+    works: z.boolean(),
+  }),
 ]);
 export type EmbeddedAction = z.infer<typeof embeddedActionSchema>;
 
@@ -111,6 +118,10 @@ export const embeddedSiteSchema = z.object({
   clusters: z.array(z.object({ id: z.string(), name: z.string() })),
   hosts: z.array(embeddedHostSchema),
   vms: z.array(embeddedVmSchema),
+  /** Absent if there are none. `running`: the names of the VMs that really run there, whatever Minime believes. */
+  esxiHosts: z
+    .array(embeddedHostSchema.omit({ hostId: true }).extend({ running: z.array(z.string()) }))
+    .optional(),
   faults: z.array(embeddedFaultSchema),
 });
 export type EmbeddedSite = z.infer<typeof embeddedSiteSchema>;
@@ -122,5 +133,7 @@ export const embeddedOptionsSchema = z.object({
   speed: z.number().min(1).max(100).default(1),
   /** Creates hosts without high availability, to try out deployment. */
   bare: z.boolean().default(false),
+  /** Adds two ESXi hosts, unless `bare`. Default: only to three hosts with their usual VMs. */
+  esxi: z.boolean().optional(),
 });
 export type EmbeddedOptions = z.infer<typeof embeddedOptionsSchema>;

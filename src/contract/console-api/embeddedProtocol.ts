@@ -18,7 +18,7 @@ const nothing = z.object({});
  * The state of the embedded cluster as the child process reports it. The console adds the remaining fields.
  */
 export const embeddedReportSchema = embeddedSiteSchema
-  .pick({ speed: true, bare: true, clusters: true, vms: true, faults: true })
+  .pick({ speed: true, bare: true, clusters: true, vms: true, esxiHosts: true, faults: true })
   .extend({
     /**
      * True once setup is complete. Until then, a host that dies would take VMs with it that no quorum disk

@@ -33,6 +33,8 @@ export class EsxiWorld implements Esxi {
   readonly datastores = new Map<string, Store>();
   onBootSector: Esxi['onBootSector'];
   lastUnique = 0;
+  /** Counts what happens, so that an idle world is not saved. */
+  revision = 0;
   readonly #options: EsxiWorldOptions;
 
   constructor(options: EsxiWorldOptions) {
@@ -49,6 +51,7 @@ export class EsxiWorld implements Esxi {
   }
 
   changed(host: EsxiHost, vm?: Vm): void {
+    this.revision++;
     host.shown = undefined;
     if (vm !== undefined) vm.shown = undefined;
     this.#options.onChange?.();

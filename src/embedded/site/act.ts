@@ -16,6 +16,7 @@ import {
 } from '../breakage.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { StartFault } from '../world/embeddedHost.ts';
+import { actOnEsxi } from './esxiFaults.ts';
 import type { Rig } from './rig.ts';
 
 /**
@@ -88,6 +89,8 @@ export async function act(rigs: readonly Rig[], action: EmbeddedAction): Promise
     case 'bridge':
       withHost(rigs, action.host).host(action.host).hasBridge = action.becomes === 'there';
       return;
+    case 'esxi':
+      return actOnEsxi(withEsxi(rigs, action.host), action);
     case 'hypervisor': {
       const cluster = withHost(rigs, action.host);
       const host = cluster.host(action.host);
@@ -148,6 +151,12 @@ function withHost(rigs: readonly Rig[], host: string): EmbeddedCluster {
   const rig = rigs.find(({ cluster }) => cluster.hosts.has(host));
   if (rig !== undefined) return rig.cluster;
   throw new MinimeError({ kind: 'not-found', message: `There is no embedded host ${host}.` });
+}
+
+function withEsxi(rigs: readonly Rig[], host: string): EmbeddedCluster['esxi'] {
+  const rig = rigs.find(({ cluster }) => cluster.esxi.hosts.has(host));
+  if (rig !== undefined) return rig.cluster.esxi;
+  throw new MinimeError({ kind: 'not-found', message: `There is no embedded ESXi host ${host}.` });
 }
 
 function withVm(rigs: readonly Rig[], uuid: string): { rig: Rig; name: string } {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { initialPolicy, type Policy } from '../../contract/cluster/policy.ts';
 import type { EmbeddedOptions } from '../../contract/console-api/embedded.ts';
 import { type ClusterDescription, clusterDescriptionSchema, uuidOf } from '../description.ts';
+import { type EsxiDescription, esxiDescriptionSchema } from '../esxi/description.ts';
 
 /** Corosync does not support more. */
 const hostsPerCluster = 32;
@@ -55,17 +56,39 @@ const furtherVms: VmKind[] = [
   kind('desktop', 'rest', [2, 2, 20]),
 ];
 
+/** What the company still has on VMware. Either host has room for all of it. */
+const esxiHosts: EsxiDescription = {
+  hosts: [{ name: 'esxi-1' }, { name: 'esxi-2', freeLicence: true }],
+  datastores: [
+    { name: 'san', capacity: 2000 },
+    { name: 'esxi-1-local', hosts: ['esxi-1'] },
+    { name: 'esxi-2-local', hosts: ['esxi-2'] },
+  ],
+  vms: [
+    { name: 'accounting', host: 'esxi-1', memory: 8, vcpus: 4, cpuMhz: 1900, disks: 2 },
+    { name: 'crm', host: 'esxi-1', memory: 4, vcpus: 2, cpuMhz: 900 },
+    { name: 'intranet', host: 'esxi-1', memory: 2, cpuMhz: 300 },
+    { name: 'phones', host: 'esxi-2', memory: 2, vcpus: 2, cpuMhz: 500 },
+    { name: 'print', host: 'esxi-2', memory: 2, tracking: false },
+  ],
+};
+
 /** What the embedded site consists of. Stored in its folder. */
 export const siteDesignSchema = z.object({
   format: z.literal(1),
   speed: z.number().positive(),
   clusters: z.array(
-    z.object({ description: clusterDescriptionSchema, tiers: z.record(z.string(), z.string()) }),
+    z.object({
+      description: clusterDescriptionSchema,
+      tiers: z.record(z.string(), z.string()),
+      esxi: esxiDescriptionSchema.optional(),
+    }),
   ),
 });
 export type SiteDesign = z.infer<typeof siteDesignSchema>;
 
-export function designSite({ hosts, vms, speed, bare }: EmbeddedOptions): SiteDesign {
+export function designSite({ hosts, vms, speed, bare, esxi }: EmbeddedOptions): SiteDesign {
+  const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined));
   const clusters = Math.ceil(hosts / hostsPerCluster);
   const names = Array.from({ length: hosts }, (_, index) => `embedded-${index + 1}`);
   const placed = placeVms(names, vms ?? 12 + Math.max(0, hosts - 3) * vmsPerFurtherHost);
@@ -86,6 +109,7 @@ export function designSite({ hosts, vms, speed, bare }: EmbeddedOptions): SiteDe
           vms: mine.map(({ tier: _tier, ...vm }) => vm),
         }),
         tiers: Object.fromEntries(mine.map(({ name, tier }) => [name, tier])),
+        ...(hasEsxi && index === 0 ? { esxi: esxiDescriptionSchema.parse(esxiHosts) } : {}),
       };
     }),
   };

@@ -2,6 +2,7 @@ import type { EmbeddedFault } from '../../contract/console-api/embedded.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import { quorumDiskBytes } from '../world/sharedStorage.ts';
+import { esxiFaults } from './esxiFaults.ts';
 
 /** The faults currently injected into a cluster, each with the action that repairs it. */
 export function faultsOf(cluster: EmbeddedCluster, tampered: readonly string[]): EmbeddedFault[] {
@@ -11,6 +12,7 @@ export function faultsOf(cluster: EmbeddedCluster, tampered: readonly string[]):
     ...diskFaults(cluster),
     ...storageFaults(cluster),
     ...startFaults(cluster),
+    ...esxiFaults(cluster.esxi),
     // If a VM was restored from a backup, its deleted old disk no longer matters.
     ...cluster.guests
       .all()

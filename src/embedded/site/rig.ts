@@ -7,6 +7,8 @@ import { sync } from '../../host/sync/sync.ts';
 import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
 import { uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';
+import { enrolEsxi } from '../enrolEsxi.ts';
+import { captureEsxi, restoreEsxi, type SavedEsxi, savedEsxiSchema } from '../esxi/saved.ts';
 import { type SavedBareHosts, savedBareHostsSchema } from '../linux/bareHosts.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
@@ -29,6 +31,8 @@ export interface RigOptions {
 
 const lookAgainMs = 100;
 const tryAgainMs = 1_000;
+/** A real one takes minutes, which nobody wants to watch. */
+const esxiBootMs = 20_000;
 
 /** One embedded cluster with all its files on this machine. */
 export class Rig {
@@ -41,12 +45,15 @@ export class Rig {
   readonly #saved: SavedFile<WorldState>;
   readonly #savedBare: SavedFile<SavedBareHosts>;
   #savedRevision = '';
+  readonly #savedEsxi: SavedFile<SavedEsxi>;
+  #savedEsxiRevision = 0;
 
   constructor(options: RigOptions) {
     const { design, folder, clock, timing, version, log, onChange } = options;
     this.#options = options;
     this.#saved = new SavedFile(join(folder, 'world.json'), worldStateSchema);
     this.#savedBare = new SavedFile(join(folder, 'systems.json'), savedBareHostsSchema);
+    this.#savedEsxi = new SavedFile(join(folder, 'esxi.json'), savedEsxiSchema);
     this.cluster = new EmbeddedCluster({
       description: design.description,
       clock,
@@ -81,14 +88,39 @@ export class Rig {
     if (kept !== undefined) restoreWorld(cluster, kept);
     const systems = await this.#savedBare.read();
     if (systems !== undefined) cluster.bare?.restore(systems);
+    await this.#startEsxi(kept === undefined);
     this.#begun = kept?.begun ?? false;
     for (const host of cluster.hosts.values()) if (host.plugged) cluster.powerOn(host.name);
     this.#disks.start();
   }
 
+  async #startEsxi(isNew: boolean): Promise<void> {
+    const { esxi } = this.cluster;
+    const described = this.#options.design.esxi;
+    if (described === undefined) return;
+    const kept = await this.#savedEsxi.read();
+    esxi.timing.bootMs = esxiBootMs;
+    esxi.add(kept === undefined ? described : { ...described, vms: [] });
+    if (kept !== undefined) restoreEsxi(esxi, kept);
+    if (isNew) enrolEsxi(this.cluster, () => ({ probeWanted: true }));
+  }
+
   /** Saves the current state. */
   async save(): Promise<void> {
-    await Promise.all([this.#saved.write(captureWorld(this.cluster, this.#begun)), this.#saveBare()]);
+    await Promise.all([
+      this.#saved.write(captureWorld(this.cluster, this.#begun)),
+      this.#saveBare(),
+      this.#saveEsxi(),
+    ]);
+  }
+
+  /** Guests write without a change of the revision, so `stop` saves in any case. */
+  async #saveEsxi(): Promise<void> {
+    const { esxi } = this.cluster;
+    const { revision } = esxi;
+    if (esxi.hosts.size === 0 || revision === this.#savedEsxiRevision) return;
+    await this.#savedEsxi.write(captureEsxi(esxi));
+    this.#savedEsxiRevision = revision;
   }
 
   /** Host programs are large, so the systems are serialised only if they have changed. */
@@ -102,6 +134,7 @@ export class Rig {
 
   /** Stops everything. What runs now will run again after the next start. */
   async stop(): Promise<void> {
+    this.#savedEsxiRevision = -1;
     const saved = this.save();
     this.cluster.close();
     await this.#disks.stop();

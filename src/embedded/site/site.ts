@@ -201,6 +201,14 @@ type Ports = z.infer<typeof portsSchema>;
 
 /** The current state, as reported to the console. */
 function reportOf({ speed }: SiteDesign, rigs: readonly Rig[]): EmbeddedReport {
+  const esxiHosts = rigs.flatMap(({ cluster }) =>
+    [...cluster.esxi.hosts.values()].map(({ name, power, vms }) => ({
+      name,
+      clusterId: cluster.id,
+      power,
+      running: [...vms.values()].flatMap((vm) => (vm.run?.phase === 'running' ? vm.name : [])),
+    })),
+  );
   return {
     speed,
     bare: rigs.some(({ cluster }) => cluster.bare !== undefined),
@@ -224,6 +232,7 @@ function reportOf({ speed }: SiteDesign, rigs: readonly Rig[]): EmbeddedReport {
         ...whereabouts(guest),
       }));
     }),
+    ...(esxiHosts.length === 0 ? {} : { esxiHosts }),
     faults: rigs.flatMap(({ cluster, tampering }) => faultsOf(cluster, tampering.vms)),
   };
 }
