@@ -109,7 +109,7 @@ export class PortDisks {
   async cloneDisk(
     file: string,
     to: string,
-    { signal, onShare }: { signal: AbortSignal; onShare(share: number): void },
+    { signal, onShare }: { signal: AbortSignal; onShare: (share: number) => void },
   ): Promise<void> {
     const connection = this.#connection;
     const clone = await connection.change('ssh', (host) => this.#clone(host, file, to, signal));
