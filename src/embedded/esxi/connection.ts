@@ -23,11 +23,15 @@ export class Connection {
   #host: EsxiHost | undefined;
   /** A refused password is never tried again. */
   isRefused = false;
+  isClosed = false;
+  /** The one that is trusted. */
+  certificate: string | undefined;
 
   constructor(esxi: Esxi, address: VmwareAddress, caller: Caller) {
     this.#esxi = esxi;
     this.#address = address;
     this.caller = caller;
+    this.certificate = address.certificate;
   }
 
   /** Undefined if nothing answers at the address. */
@@ -89,6 +93,8 @@ export class Connection {
   }
 
   async #enter(way: Way): Promise<EsxiHost> {
+    if (this.isClosed)
+      throw new MinimeError({ kind: 'cancelled', message: `${this.#address.name} is no longer in use.` });
     const host = this.caller.life.over ? undefined : this.reached;
     if (host === undefined) return await this.lose();
     const error =
@@ -107,8 +113,9 @@ export class Connection {
   }
 
   #apiError(host: EsxiHost): MinimeError | undefined {
+    if (this.certificate === undefined) return refusal(host, 'auth-failed', `${host.name} is not set up.`);
     if (host.hostdHangs) return undefined;
-    if (host.certificate !== this.#address.certificate)
+    if (host.certificate !== this.certificate)
       return refusal(host, 'host-key-changed', `The certificate of ${host.name} is not the known one.`);
     this.isRefused ||= !host.hasAccount;
     return this.isRefused ? refusal(host, 'auth-failed', `${host.name} refuses the password.`) : undefined;

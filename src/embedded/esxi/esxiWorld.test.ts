@@ -14,6 +14,7 @@ import type { EsxiDescription } from './description.ts';
 import { EsxiWorld } from './esxiWorld.ts';
 
 const login = { clusterId: 'abc', clusterKey: Buffer.alloc(32) };
+const ownName = `${ownPrefix(login.clusterId)}1`;
 const unwatched = { signal: new AbortController().signal, onShare: () => undefined };
 
 /** The hosts a and b share a datastore, and web runs on a. */
@@ -36,7 +37,7 @@ class Pair {
     this.a = this.port.open(this.world.addressOf('a'), login);
     this.b = this.port.open(this.world.addressOf('b'), login);
     this.web = this.vmOn('a');
-    this.own = `${this.world.datastore('shared').path}/${ownPrefix(login.clusterId)}1`;
+    this.own = `${this.world.datastore('shared').path}/${ownName}`;
   }
 
   vmOn(host: string): VmwareVm {
@@ -203,9 +204,9 @@ describe('the locks of embedded ESXi hosts', () => {
       pair.world.switches.lockedVmxIsInvalid = true;
       pair.world.cutPower('a');
       const id = await pair.b.register(pair.web.vmx);
+      expect(await kindOf(pair.b.start(id))).toBe('busy');
       await pair.wait(20);
-      expect([pair.vmOn('b').valid, await kindOf(pair.b.start(id))]).toEqual([false, 'tool-failed']);
-      await pair.b.reload(id);
+      expect(pair.vmOn('b').valid).toBe(false);
       expect(await kindOf(pair.b.start(id))).toBe('done');
     }));
 
@@ -267,7 +268,7 @@ describe('the disks of embedded ESXi hosts', () => {
     withPair(async (pair) => {
       const { a, web, world } = pair;
       await pair.wait(8);
-      const { id, disks } = await a.snapshot(web.id, 's', true);
+      const { id, disks } = await a.snapshot(web.id, ownName, true);
       expect(await pair.setting('scsi0:0.fileName')).toBe('web-000001.vmdk');
       expect(await kindOf(a.openDisk(web.id, first(pair.vmOn('a').disks).file))).toBe('busy');
       expect(await kindOf(a.openFlatDisk(first(disks).file))).toBe('busy');
@@ -285,7 +286,7 @@ describe('the disks of embedded ESXi hosts', () => {
 
   it('keep their delta if a reader is open during the removal', () =>
     withPair(async (pair) => {
-      const { id, disks } = await pair.a.snapshot(pair.web.id, 's', false);
+      const { id, disks } = await pair.a.snapshot(pair.web.id, ownName, false);
       await pair.a.openDisk(pair.web.id, first(disks).file);
       await pair.a.removeSnapshot(pair.web.id, id);
       await pair.wait(4);
@@ -341,7 +342,7 @@ describe('the disks of embedded ESXi hosts', () => {
       await a.cloneDisk(file, `${own}/one.vmdk`, unwatched);
       expect(String(await (await a.openFlatDisk(`${own}/one.vmdk`)).read(40 * MiB, 4))).toBe('base');
       world.setFree('shared', 10 * MiB);
-      expect(await kindOf(a.cloneDisk(file, `${own}/two.vmdk`, unwatched))).toBe('tool-failed');
+      expect(await kindOf(a.cloneDisk(file, `${own}/two.vmdk`, unwatched))).toBe('storage');
       expect(world.record.outOfSpace).toEqual(['web']);
       await a.removeOwnFolder(own);
       expect(first((await a.state()).datastores).free).toBeGreaterThan(64 * MiB);

@@ -11,7 +11,7 @@ export const findMount = (host: EsxiHost, path: string): Mount | undefined =>
 export function mountOf(host: EsxiHost, path: string): Mount {
   const mount = findMount(host, path);
   if (mount === undefined) throw refusal(host, 'not-found', `${path} is on no datastore of ${host.name}.`);
-  if (!mount.accessible) throw refusal(host, 'tool-failed', `${host.name} cannot reach ${mount.store.name}.`);
+  if (!mount.accessible) throw refusal(host, 'storage', `${host.name} cannot reach ${mount.store.name}.`);
   return mount;
 }
 
@@ -36,7 +36,7 @@ export function storeFor(host: EsxiHost, path: string): Store {
   const { store } = mountOf(host, path);
   const folder = posix.dirname(path);
   if (!store.folders.has(folder)) throw refusal(host, 'not-found', `There is no folder ${folder}.`);
-  if (store.used >= store.capacity) throw refusal(host, 'tool-failed', `${store.name} has no space left.`);
+  if (store.used >= store.capacity) throw refusal(host, 'storage', `${store.name} has no space left.`);
   return store;
 }
 

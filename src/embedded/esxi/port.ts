@@ -77,7 +77,8 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
       }),
     snapshot: (id, name, quiesce) =>
       vimCmd(id, (vm) => takeSnapshot(esxi, vm, name, { quiesce, admins: false }), esxi.timing.snapshotMs),
-    removeSnapshot: (id, snapshot) => vimCmd(id, (vm) => removeSnapshot(esxi, vm, snapshot)),
+    removeSnapshot: (id, snapshot) =>
+      vimCmd(id, (vm) => removeSnapshot(esxi, vm, snapshot, ownPrefix(login.clusterId))),
     changedAreas: (id, snapshot, { key }, changeId) =>
       connection.read('api', (host) => {
         if (host.freeLicence && !esxi.switches.freeLicenceReads)
@@ -88,7 +89,10 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     cloneDisk: (file, to, options) => disks.cloneDisk(file, to, options),
     openFlatDisk: (file) => disks.openFlatDisk(file),
     createDisk: (file, size) => disks.createDisk(file, size),
-    close: async () => disks.close(),
+    close: async () => {
+      connection.isClosed = true;
+      disks.close();
+    },
   };
 }
 
@@ -99,6 +103,7 @@ function accountOf(esxi: Esxi, connection: Connection): Pick<VmwareHost, 'setUp'
       (host) => {
         if (host.hostdHangs) throw refusal(host, 'timeout', `${host.name} does not answer in time.`);
         connection.isRefused = false;
+        if (hasAccount) connection.certificate = host.certificate;
         return Object.assign(host, { hasAccount, hasKey: hasAccount });
       },
       3 * esxi.timing.vimCmdMs,

@@ -46,8 +46,9 @@ export class PortDisks {
   openDisk(id: string, file: string): Promise<DiskReader> {
     return this.#connection.read('api', (host) => {
       const { config, name } = vmOf(host, id);
-      if (!host.nfcOn || (host.freeLicence && !this.#esxi.switches.freeLicenceReads))
-        throw refusal(host, 'unsupported', `${host.name} does not offer NFC.`);
+      if (host.freeLicence && !this.#esxi.switches.freeLicenceReads)
+        throw refusal(host, 'not-permitted', 'The free licence does not allow that.');
+      if (!host.nfcOn) throw refusal(host, 'unreachable', `NFC on ${host.name} does not answer.`);
       const link = linkAtRest(host, file);
       if (config?.disks.some((disk) => linkOf(host, disk.file).chain.includes(link)) !== true)
         throw refusal(host, 'not-found', `${file} is not a disk of ${name}.`);
@@ -143,7 +144,7 @@ export class PortDisks {
         target.room += room;
         use(esxi, store, room);
         haltIfFull(esxi, store);
-        if (room < wanted) throw refusal(host, 'tool-failed', `${store.name} has no space left.`);
+        if (room < wanted) throw refusal(host, 'storage', `${store.name} has no space left.`);
         if (step === cloneSteps) for (const each of source.chain.reverse()) link.absorb(each);
         clone.share = step / cloneSteps;
       }

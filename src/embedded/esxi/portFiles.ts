@@ -32,7 +32,7 @@ export function list(host: EsxiHost, folder: string): string[] {
 
 function mustBeUnlocked(host: EsxiHost, store: Store, paths: readonly string[]): void {
   const locked = paths.find((path) => lockOn(store, path) !== undefined);
-  if (locked !== undefined) throw refusal(host, 'tool-failed', `${locked} is in use.`);
+  if (locked !== undefined) throw refusal(host, 'busy', `${locked} is in use.`);
 }
 
 export function renameFolder(host: EsxiHost, from: string, to: string): void {

@@ -52,6 +52,9 @@ export function answer(esxi: Esxi, vm: Vm, question: string, choice: string): vo
 export function powerOn(esxi: Esxi, vm: Vm, by: Run['start']['by'], atOnce = false): Run {
   if (vm.run !== undefined) return vm.run;
   const { host } = vm;
+  if (vm.config === undefined) reload(esxi, vm);
+  if (vm.config === undefined && lockOn(mountOf(host, vm.vmx).store, vm.vmx) !== undefined)
+    throw refusal(host, 'busy', `Another host has locked ${vm.vmx}.`);
   const { hardwareVersion } = configOf(vm);
   if (host.maintenance) throw refusal(host, 'tool-failed', `${host.name} is in maintenance mode.`);
   if (hardwareVersion > host.hardwareVersion || host.failsToStart.includes(vm.name))
@@ -167,7 +170,7 @@ export function applyTracking(esxi: Esxi, { vm, links }: Run): void {
 
 export function shutDownGuest(esxi: Esxi, vm: Vm): void {
   const { run, host, name } = vm;
-  if (run?.phase !== 'running') throw refusal(host, 'tool-failed', `${name} is not on.`);
+  if (run === undefined || run.phase === 'locking') return;
   if (!run.toolsRun) throw refusal(host, 'unsupported', `VMware Tools do not run in ${name}.`);
   esxi.clock.after(esxi.timing.guestShutdownMs, () => {
     // A guest that is halted, or has no disks, does not get to its end.

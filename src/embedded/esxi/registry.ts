@@ -13,7 +13,7 @@ export function vmOf(host: EsxiHost, id: string): Vm {
 export function configOf({ host, name, vmx, config, hasTask }: Vm): VmConfig {
   if (config === undefined || findMount(host, vmx)?.accessible !== true)
     throw refusal(host, 'tool-failed', `${name} is invalid on ${host.name}.`);
-  if (hasTask) throw refusal(host, 'tool-failed', `Another task is in progress on ${name}.`);
+  if (hasTask) throw refusal(host, 'conflict', `Another task is in progress on ${name}.`);
   return config;
 }
 

@@ -90,10 +90,12 @@ export function takeSnapshot(
 }
 
 /** If the host dies or loses the datastore meanwhile, the snapshot stays. */
-export function removeSnapshot(esxi: Esxi, vm: Vm, id: string): void {
+export function removeSnapshot(esxi: Esxi, vm: Vm, id: string, ownPrefix: string): void {
   const { host } = vm;
   const { life } = host;
   const snapshot = snapshotOf(vm, id);
+  if (!snapshot.name.startsWith(ownPrefix))
+    throw refusal(host, 'not-permitted', `This cluster did not make the snapshot ${snapshot.name}.`);
   const { disks } = configToChange(vm);
   const mounts = [vm.vmx, ...disks.map(({ file }) => file)].map((path) => mountOf(host, path));
   vm.hasTask = true;
