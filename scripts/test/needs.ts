@@ -20,6 +20,8 @@ const findMissing: Record<Need, () => Promise<string[]>> = {
   // Reads the file systems in restore points.
   guestfish: () => notInstalled(['guestfish', 'qemu-utils', 'fdisk', 'kmod']),
   machines: () => notInstalled(machinePackages),
+  // VMware's simulator of its API, which Debian has only as a library.
+  vcsim: () => notInstalled(['golang-go', 'golang-github-vmware-govmomi-dev']),
 };
 
 /** What this machine would have to be to meet the need. Undefined if it is. */

@@ -1,5 +1,5 @@
 /** What a suite needs from the operating system, besides Node and npm. */
-export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines';
+export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines' | 'vcsim';
 
 /** A command counts as one test. A run of vitest counts its tests. */
 export type Run =
@@ -250,6 +250,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     runs: [lab('pointFiles')],
     minutes: 2,
     guards: ['src/host/backup/restore/files'],
+  },
+  {
+    name: 'vcsim',
+    needs: ['vcsim'],
+    runs: [lab('vcsim')],
+    minutes: 2,
+    guards: ['src/host/linux/esxi/api', 'test/lab/vcsim'],
   },
   {
     name: 'update',

@@ -54,6 +54,16 @@ export const limits = {
     32 * MiB,
     'Answers that a read-only account has not read. With more, its connection is closed.',
   ),
+  vmwareAnswer: bytes(16 * MiB, 'One answer of the API of an ESXi host. A larger one is an error.'),
+  vmwareObjects: count(
+    20_000,
+    'VMs, datastores and networks that an ESXi host reports at once. More are an error.',
+  ),
+  vmwareOutput: bytes(8 * MiB, 'What one command prints on an ESXi host. More is an error.'),
+  vmwareAreas: count(
+    2_000_000,
+    'Changed or allocated areas of a disk on an ESXi host. With more, all of it is read.',
+  ),
   webhookReason: bytes(300, 'The part of the answer that is shown when a server refuses a notification.'),
   smtpAnswer: bytes(64 * KiB, 'One answer of a mail server. A larger one closes the connection.'),
   sshConfig: bytes(

@@ -4,7 +4,7 @@ import { workProcesses } from './backup/worker/workProcess.ts';
 import type { Host, Log } from './host.ts';
 import { aloneEngine } from './linux/alone/aloneEngine.ts';
 import { folderAsDisk } from './linux/alone/folderAsDisk.ts';
-import { esxiHosts } from './linux/esxi/esxiHosts.ts';
+import { esxiHosts, startHostsProcess } from './linux/esxi/esxiHosts.ts';
 import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
 import { aloneConfig, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
@@ -20,6 +20,7 @@ import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Peers } from './ports/peers.ts';
 import type { Runner } from './ports/runner.ts';
+import type { VmwareHosts } from './ports/vmware.ts';
 
 const runFolder = '/run/minime';
 const lockWaitSeconds = 60;
@@ -27,14 +28,20 @@ const lockWaitSeconds = 60;
 export interface LinuxHostOptions extends LibvirtOptions {
   /** That of another instance, to share what it learns from events. */
   engine?: ClusterEngine | undefined;
+  /** That of all instances, to share its process. */
+  vmware?: VmwareHosts | undefined;
 }
+
+/** `isApart`: a process of its own talks to the hosts. */
+export const linuxVmware = (runner: Runner, isApart = false): VmwareHosts =>
+  esxiHosts({ runner, folder: join(runFolder, 'esxi') }, isApart ? startHostsProcess : undefined);
 
 /** This machine: libvirt, and unless it is alone Corosync, Pacemaker and ext4 quorum disks. */
 export function linuxHost(
   version: string,
   log: Log,
   runner: Runner,
-  { engine: shared, ...libvirt }: LinuxHostOptions = {},
+  { engine: shared, vmware, ...libvirt }: LinuxHostOptions = {},
 ): Host {
   const machine = new LinuxMachine(runner);
   const alone = aloneConfig();
@@ -65,7 +72,7 @@ export function linuxHost(
     heartbeats: linuxHeartbeats(runFolder),
     messenger: linuxMessenger(runner),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
-    vmware: esxiHosts(runner),
+    vmware: vmware ?? linuxVmware(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

@@ -10,7 +10,7 @@ import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
-import { linuxHost } from './linuxHost.ts';
+import { linuxHost, linuxVmware } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import { isAgent, runner } from './tools.ts';
 
@@ -107,7 +107,10 @@ if (isAgent || isShutdown) {
 if (isAgent) feedWatchdog(runner);
 const nvram = isAgent ? useNvramProcesses(startDiskProcess) : undefined;
 const known = new KnownDefinitions();
-const host = (engine?: ClusterEngine): Host => linuxHost(VMCL_VERSION, log, runner, { nvram, known, engine });
+// An ESXi host that is slow or talks garbage must never delay a failover.
+const vmware = linuxVmware(runner, isAgent);
+const host = (engine?: ClusterEngine): Host =>
+  linuxHost(VMCL_VERSION, log, runner, { nvram, known, engine, vmware });
 
 const { stdin: input, stdout: output, stderr: error } = process;
 const terminal = { input, output, error };

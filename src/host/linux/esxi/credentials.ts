@@ -1,6 +1,7 @@
 import { createECDH, createHmac, createPrivateKey } from 'node:crypto';
 import { ownPrefix, type VmwareAddress } from '../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareLogin } from '../../ports/vmware.ts';
+import type { Account } from './shell/account.ts';
 
 const derived = ({ clusterId, clusterKey }: VmwareLogin, use: string): Buffer =>
   createHmac('sha256', clusterKey).update(`minime vmware\n${clusterId}\n${use}`).digest();
@@ -32,12 +33,6 @@ export function privateKeyOf(login: VmwareLogin): string {
   return createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d, x, y } as never })
     .export({ format: 'pem', type: 'sec1' })
     .toString();
-}
-
-export interface Account {
-  user: string;
-  role: string;
-  password: string;
 }
 
 /** The password goes by the host key: a host that is renamed or gets another address keeps it. */

@@ -1,8 +1,11 @@
+import { connect } from 'node:net';
 import { z } from 'zod';
+import type { VmwareAddress } from '../../../contract/vmware/vmwareAddress.ts';
+import { timeLimit } from '../../../util/time.ts';
 import type { Runner } from '../../ports/runner.ts';
 
 /** `card`: the interface, which a link-local address needs. Never rejects. */
-export async function answersPing(runner: Runner, address: string, card?: string): Promise<boolean> {
+async function answersPing(runner: Runner, address: string, card?: string): Promise<boolean> {
   const argv = [
     'ping',
     '-n',
@@ -17,6 +20,27 @@ export async function answersPing(runner: Runner, address: string, card?: string
   ];
   const result = await runner.run([...argv, address], { timeoutMs: 5000 }).catch(() => undefined);
   return result?.code === 0;
+}
+
+/** Does not log in, so it also counts a host that would refuse us. */
+const greets = (host: string, port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port });
+    const limit = timeLimit(5000, () => socket.destroy());
+    socket.on('error', () => undefined);
+    socket.once('data', () => socket.destroy());
+    socket.once('close', () => {
+      limit.cancel();
+      resolve(socket.bytesRead > 0);
+    });
+  });
+
+export async function signsOfLife(
+  runner: Runner,
+  { address, sshPort }: VmwareAddress,
+): Promise<{ ssh: boolean; ping: boolean }> {
+  const [ssh, ping] = await Promise.all([greets(address, sshPort), answersPing(runner, address)]);
+  return { ssh, ping };
 }
 
 const hop = z.object({ gateway: z.string().optional(), dev: z.string().optional() });
