@@ -85,6 +85,10 @@ export type FindingId =
   | 'vmware-card-renamed' | 'vmware-card-replaced' | 'vmware-card-unconnected' | 'vmware-controller-replaced'
   | 'vmware-device-left-out' | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
   | 'vmware-other-processor' | 'vmware-tpm'
+  | 'section-vmware' | 'vmware-disk-left-out' | 'vmware-files-not-copied' | 'vmware-host-silent' | 'vmware-leftover'
+  | 'vmware-move-failed' | 'vmware-probe-failed' | 'vmware-same-uuid' | 'vmware-version' | 'vmware-vm-asks'
+  | 'vmware-vm-invalid' | 'vmware-vm-snapshots' | 'vmware-vm-twice' | 'vmware-vm-unconsolidated'
+  | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
+import { probeReportSchema } from '../vmware/probe.ts';
 import {
   backupJobSchema,
   backupOptionsSchema,
@@ -106,6 +107,8 @@ export const pointViewSchema = pointSummarySchema.extend({
   host: z.string(),
   /** What the VM needs to run as it was then. Absent if its definition cannot be read. */
   needs: vmNeedsSchema.optional(),
+  /** True if it was made on VMware, and can be restored there. */
+  ofVmware: z.boolean().optional(),
   /** True if the retention never deletes it. */
   kept: z.boolean(),
   /**
@@ -128,6 +131,8 @@ export const pointViewSchema = pointSummarySchema.extend({
       encrypted: z.boolean().optional(),
       /** Why the whole disk was read. Absent if only changed blocks were read. */
       readAll: z.string().optional(),
+      /** See the manifest. */
+      via: z.string().optional(),
       /**
        * The disk is divided into as many equal parts as there are entries. Each is the number of 64 KiB
        * blocks in that part that differ from the previous point.
@@ -152,6 +157,11 @@ const wantedDisks = z.array(z.string()).min(1).optional();
 /** True if encrypted disks are to come back without encryption. */
 const decrypt = z.boolean().optional();
 
+const vmNameSchema = z
+  .string()
+  .trim()
+  .regex(/^[^/\0\n]{1,80}$/, 'Enter a name without slashes, of at most 80 characters.');
+
 /** What a point is restored to. */
 export const restoreTargetSchema = z.discriminatedUnion('kind', [
   /**
@@ -172,10 +182,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
    */
   z.object({
     kind: z.literal('new-vm'),
-    name: z
-      .string()
-      .trim()
-      .regex(/^[^/\0\n]{1,80}$/, 'Enter a name without slashes, of at most 80 characters.'),
+    name: vmNameSchema,
     folder: folderSchema.optional(),
     start: startSchema,
     decrypt,
@@ -186,6 +193,15 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     disks: wantedDisks,
     folder: folderSchema,
     format: z.enum(diskFormats),
+  }),
+  /** Creates the VM on a VMware host, in a new folder, and leaves it off. Only for a point that was made on VMware. */
+  z.object({
+    kind: z.literal('vmware'),
+    host: z.string().max(200),
+    /** Its name or ID. */
+    datastore: z.string().max(1000),
+    /** Of a new VM beside the original. Absent: in place of the original, which is lost. */
+    name: vmNameSchema.optional(),
   }),
 ]);
 export type RestoreTarget = z.infer<typeof restoreTargetSchema>;
@@ -334,6 +350,14 @@ export const backupWork = {
    * repository.
    */
   'ssh-key': { params: inRepository, result: z.object({ publicKey: z.string().regex(/^[\w-]+ [\w+/=]+$/) }) },
+  /** Tries a VMware host on a tiny VM. `second`: another host, and the ID of a datastore that both have. */
+  'probe-vmware': {
+    params: z.object({
+      host: z.string(),
+      second: z.object({ host: z.string(), datastore: z.string() }).optional(),
+    }),
+    result: probeReportSchema,
+  },
   keep: { params: ofPoint.extend({ keep: z.boolean() }), result: nothing },
   delete: { params: ofPoint, result: nothing },
 } as const;

@@ -44,6 +44,8 @@ export const eventKinds = [
   'vm-power',
   /** VMs waited for minutes or ran twice, and the admins were notified. */
   'alarm',
+  /** A VMware host was added or removed, or one of its VMs was moved to KVM. */
+  'vmware',
   /** An event kind of a newer version. */
   'other',
 ] as const;

@@ -153,6 +153,8 @@ export const notificationKinds = [
   'backups-good-again',
   /** The daily summary of backups, if it is turned on. */
   'backup-summary',
+  /** A VMware host, one of its VMs or a move to KVM has a problem. */
+  'vmware',
   /** An admin chose "Send test". */
   'test',
 ] as const;

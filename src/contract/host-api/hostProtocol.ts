@@ -19,6 +19,7 @@ import { snapshotChangeSchema, vmSnapshotSchema } from '../vm/vmSnapshot.ts';
 import { startOfferSchema } from '../vm/vmStart.ts';
 import { hostStatusSchema, sectionNames, syncReportSchema } from './hostState.ts';
 import { loadSampleSchema, loadSpans } from './load.ts';
+import { vmwareCalls } from './vmwareCalls.ts';
 
 /**
  * The protocol between the console and `vmcl serve`: JSON-RPC 2.0 with Content-Length framing
@@ -306,6 +307,7 @@ export const hostCalls = {
   'backup.delete': backupWork.delete,
   /** Stops the moves that this host carries out. A VM that is being migrated stays here. */
   'moves.cancel': { params: empty, result: empty },
+  ...vmwareCalls,
 } as const;
 
 /** Notifications that the host pushes. `data` is validated with the schema of its section. */

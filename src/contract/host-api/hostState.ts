@@ -10,6 +10,7 @@ import { findingSchema } from '../finding.ts';
 import { trialsSectionSchema } from '../vm/trial.ts';
 import { pauseSchema, vmStates } from '../vm/vm.ts';
 import { vmStorageSchema } from './storage.ts';
+import { vmwareSectionSchema } from './vmwareSection.ts';
 
 /**
  * What a host reports about itself, in sections that change at different rates. `vmcl status` prints all of
@@ -335,6 +336,8 @@ export const sectionSchemas = {
   /** Jobs, repositories, and the backups of this host. */
   backups: backupsSectionSchema,
   trials: trialsSectionSchema,
+  /** The VMware hosts that the cluster looks after, and moves from them to KVM. */
+  vmware: vmwareSectionSchema,
 } as const;
 
 /** Any section may be missing: it could not be read, or was not received yet. */

@@ -9,6 +9,8 @@ export const kvmNetworkSchema = z.object({
 });
 
 export const knownVmwareHostSchema = vmwareAddressSchema.extend({
+  /** When its account was last set up, in Unix milliseconds. */
+  setUpAt: z.number().optional(),
   /** What it has proved. Absent until its first probe has ended. */
   probe: probeReportSchema.optional(),
   /** Set while a probe that an admin has asked for has not ended. */

@@ -1,5 +1,6 @@
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { withVmware } from '../../host/backup/sources/vmware/withVmware.ts';
 import { type WorkOptions, workers } from '../../host/backup/worker/work.ts';
 import type { Host } from '../../host/host.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
@@ -19,12 +20,16 @@ export function embeddedBackupWork(host: () => Host, cluster: ClusterParts): Bac
       params,
       { signal = new AbortController().signal, onProgress = () => undefined } = {},
     ) => {
-      const { folder, toFolder } = { toFolder: params.folder, ...params };
-      const into = 'to' in params && typeof params.to === 'object' ? (params.to.folder ?? folder) : folder;
+      const folder = 'folder' in params ? params.folder : sharedFolder;
+      const { toFolder } = { toFolder: folder, ...params };
+      const into =
+        'to' in params && typeof params.to === 'object' && 'folder' in params.to
+          ? (params.to.folder ?? folder)
+          : folder;
       for (const each of [folder, toFolder, into]) mustBeShared(cluster, each);
       const platform = {
         host: host(),
-        source: embeddedSource(host(), guests, at),
+        source: withVmware(host(), embeddedSource(host(), guests, at)),
         images: plainImages(at),
         boots: guestBoots(host(), guests),
       };

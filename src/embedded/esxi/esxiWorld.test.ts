@@ -358,7 +358,7 @@ describe('the disks of embedded ESXi hosts', () => {
       expect(world.record.lost).toContain(`${own}/web.vmdk`);
     }));
 
-  it('that begin with a boot sector get only what the hook writes', () =>
+  it('that begin with a boot sector get no writes', () =>
     withPair(
       async (pair) => {
         const { a, web, world, own } = pair;
@@ -370,10 +370,9 @@ describe('the disks of embedded ESXi hosts', () => {
           `${own}/p.vmx`,
           Buffer.from(editVmx(await a.readFile(web.vmx, MiB), { displayName: 'p' })),
         );
-        world.onBootSector = (_sector, write) => write(4096, Buffer.from('known'));
         await a.start(await a.register(`${own}/p.vmx`));
         await pair.wait(60);
-        expect(world.diskOf('p').read(0, MiB).toString('latin1').replaceAll('\0', '')).toBe('U\xaaknown');
+        expect(world.diskOf('p').read(0, MiB).toString('latin1').replaceAll('\0', '')).toBe('U\xaa');
       },
       { running: false },
     ));

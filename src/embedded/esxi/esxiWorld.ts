@@ -31,7 +31,6 @@ export class EsxiWorld implements Esxi {
   readonly record: Esxi['record'] = { writers: [], twoWriters: [], starts: [], lost: [], outOfSpace: [] };
   readonly hosts = new Map<string, EsxiHost>();
   readonly datastores = new Map<string, Store>();
-  onBootSector: Esxi['onBootSector'];
   lastUnique = 0;
   /** Counts what happens, so that an idle world is not saved. */
   revision = 0;

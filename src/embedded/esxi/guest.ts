@@ -1,16 +1,18 @@
+import { isProbeDisk, probeRecord } from '../../host/vmware-hosts/probe/guest.ts';
 import { everyMs, noteBytes, noteIn, places, writesOf } from '../world/guestDisks.ts';
 import type { Link } from './link.ts';
 import type { Esxi, Run } from './model.ts';
 
 const sectorBytes = 512;
 
-/** The guest begins to run. A disk with a boot sector does only what `onBootSector` makes of it. */
+/** The guest begins to run. Of all boot sectors, only that of the probe does anything. */
 export function bootGuest(esxi: Esxi, run: Run): void {
   const [link] = run.links;
   if (link === undefined) return;
   const sector = link.hasDeferred ? undefined : link.read(0, sectorBytes);
-  if (sector?.readUInt16BE(sectorBytes - 2) !== 0x55aa) run.wroteUntil = esxi.clock.now();
-  else esxi.onBootSector?.(sector, (offset, bytes) => link.write(offset, bytes));
+  if (sector !== undefined && isProbeDisk(sector)) run.probeCount = 0;
+  else if (sector?.readUInt16BE(sectorBytes - 2) === 0x55aa) return;
+  run.wroteUntil = esxi.clock.now();
 }
 
 /** Puts on the disk what the guest has written since the last call, so that no timer is needed. */
@@ -22,6 +24,11 @@ export function catchUp({ clock }: Esxi, run: Run | undefined): void {
   run.wroteUntil += counts * everyMs;
   const { name, host } = run.vm;
   const [at, step] = [run.wroteUntil, link.disk.lies ? 0 : link.disk.step];
+  if (run.probeCount !== undefined) {
+    const { offset, bytes } = probeRecord(++run.probeCount);
+    link.write(offset, bytes, step);
+    return;
+  }
   link.defer(() => {
     const before = countOn(link);
     // Earlier pieces would be overwritten.

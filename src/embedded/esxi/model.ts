@@ -13,8 +13,6 @@ export interface Esxi {
   readonly switches: EsxiSwitches;
   readonly record: EsxiRecord;
   readonly hosts: ReadonlyMap<string, EsxiHost>;
-  /** Runs a boot sector. Without it, a VM that has one does nothing. */
-  onBootSector: ((sector: Buffer, write: (offset: number, bytes: Buffer) => void) => void) | undefined;
   /** A number that was never returned before. */
   unique(): number;
   tell(host: EsxiHost, text: string): void;
@@ -157,6 +155,8 @@ export interface Run {
   readonly vm: Vm;
   /** `locking`: not visible in the state yet. `asking`: has its locks, and waits for an answer. */
   phase: 'locking' | 'asking' | 'running' | 'over';
+  /** Set if it is the VM of a probe: the last number that it has written. */
+  probeCount?: number;
   /** Settles when the phase `locking` ends. */
   locked: Promise<void>;
   question: VmwareVm['question'];

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { coalesce } from '../../util/queue.ts';
 import { minuteMs } from '../../util/units.ts';
 import { BackupKeeper } from '../backup/schedule/keeper.ts';
@@ -12,11 +13,14 @@ import { TrialKeeper } from '../protection/trials/keeper.ts';
 import { forgetAnnounced } from '../run-files/announced.ts';
 import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { isStartingVms } from '../run-files/starting.ts';
+import type { StatusFile } from '../run-files/statusFile.ts';
+import { type VmwareStatus, vmwareStatusFile, vmwareStatusName } from '../run-files/vmwareStatus.ts';
 import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
 import { EngineQuestions } from '../survey/throughEngine.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
-import { mkdir, watchFolder } from '../util/files.ts';
+import { mkdir, rm, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
+import { keepVmware } from '../vmware/keepVmware.ts';
 import { watchLosses } from './failoverAhead.ts';
 import { heldHomesFolder } from './heldHomes.ts';
 import { HomeSupervisor } from './homeSupervisor.ts';
@@ -54,6 +58,7 @@ export class Agent {
   #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
   #trials: { keeper: TrialKeeper; loop: PeriodicLoop } | undefined;
   readonly #homes = new Map<string, HomeSupervisor>();
+  readonly #vmwareStatus: StatusFile<VmwareStatus>;
   #watches: Watch[] = [];
   #lookouts: PeriodicLoop[] = [];
   #questions: Watch | undefined;
@@ -66,6 +71,7 @@ export class Agent {
   constructor(options: AgentOptions) {
     const { host, shown = host, die } = options;
     this.#options = options;
+    this.#vmwareStatus = vmwareStatusFile(host);
     const strays = new StrayKeeper(host);
     this.#sync = new PeriodicLoop({
       clock: host.clock,
@@ -121,6 +127,8 @@ export class Agent {
       if (what === 'state') void this.#answer();
     });
     await forgetAnnounced(host);
+    // The quorum disk may have moved since the previous agent was the keeper.
+    await rm(join(host.paths.run, vmwareStatusName), { force: true });
     await this.#look();
     void this.#answer();
     for (const folder of [host.paths.state, host.paths.history]) {
@@ -258,7 +266,7 @@ export class Agent {
       for (const [home, care] of this.#homes) if (!held.includes(home)) void care.stop();
       for (const home of held) {
         if (this.#homes.has(home)) continue;
-        const care = new HomeSupervisor(host, home, this.#loopFor(home));
+        const care = new HomeSupervisor(host, home, this.#loopFor(home), this.#vmwareOf(home));
         this.#homes.set(home, care);
         // The disk may have been mounted again while its loop was stopping.
         void care.ended.then(() => {
@@ -277,6 +285,16 @@ export class Agent {
     return home === self
       ? this.#kept('rejoin', (signal) => rejoin(host, { signal }))
       : this.#kept(`failover of ${home}`, (signal) => failover(host, home, { signal }));
+  }
+
+  #vmwareOf(home: string): RetryLoop {
+    const { host, die } = this.#options;
+    return new RetryLoop({
+      clock: host.clock,
+      run: (signal) => keepVmware(host, home, { status: this.#vmwareStatus, signal }),
+      onFailure: (error) => host.log.error({ error }, 'cannot look after the VMware hosts; retrying'),
+      onStuck: () => die('looking after the VMware hosts does not end'),
+    });
   }
 
   #kept(name: string, work: (signal: AbortSignal) => Promise<unknown>): RetryLoop {

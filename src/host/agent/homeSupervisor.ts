@@ -13,16 +13,19 @@ export class HomeSupervisor {
   readonly #host: Host;
   readonly #home: string;
   readonly #loop: RetryLoop;
+  readonly #beside: RetryLoop | undefined;
   readonly #end = new AbortController();
   /** True while we hold the lock of the home host, until we tell the loop to stop. */
   #caring = false;
   /** Resolves when the loop has ended and the lock is free. */
   readonly ended: Promise<void>;
 
-  constructor(host: Host, home: string, loop: RetryLoop) {
+  /** `beside`: runs during the same time, and never ends by itself. */
+  constructor(host: Host, home: string, loop: RetryLoop, beside?: RetryLoop) {
     this.#host = host;
     this.#home = home;
     this.#loop = loop;
+    this.#beside = beside;
     this.ended = this.#run();
   }
 
@@ -57,8 +60,9 @@ export class HomeSupervisor {
     if (held === undefined || signal.aborted) return;
     this.#caring = true;
     this.#loop.start();
+    this.#beside?.start();
     await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     this.#caring = false;
-    await this.#loop.stop();
+    await Promise.all([this.#loop.stop(), this.#beside?.stop()]);
   }
 }

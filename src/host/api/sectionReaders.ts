@@ -11,6 +11,7 @@ import { QuorumDisksReader } from './sections/quorumDisks.ts';
 import { readSystem } from './sections/system.ts';
 import { readTrialsSection } from './sections/trials.ts';
 import { VmsReader } from './sections/vms.ts';
+import { readVmwareSection } from './sections/vmware.ts';
 
 export type SectionReaders = { [K in SectionName]: () => Promise<Sections[K]> };
 
@@ -51,5 +52,6 @@ export function sectionReaders(host: Host): SectionReaders {
     history: () => readHistorySection(host),
     backups: () => readBackupsSection(host),
     trials: () => readTrialsSection(host),
+    vmware: () => readVmwareSection(host),
   };
 }

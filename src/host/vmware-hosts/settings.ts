@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
-import { kvmMoveSchema } from '../../contract/vmware/kvmMove.ts';
+import { kvmMoveSchema } from '../../contract/host-api/kvmMove.ts';
 import {
   type KnownVmwareHost,
   noVmware,
@@ -8,6 +8,7 @@ import {
   vmwareSettingsSchema,
 } from '../../contract/vmware/vmwareSettings.ts';
 import { clusterHosts, type Host } from '../host.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { SharedDocument } from '../util/sharedDocument.ts';
 
 export const vmwareSettings = new SharedDocument(
@@ -54,4 +55,15 @@ export async function changeHost(host: Host, name: string, change: Partial<Known
     ...settings,
     hosts: settings.hosts.map((each) => (each.name === name ? { ...each, ...change } : each)),
   }));
+}
+
+/** Rejects with `conflict` unless this host looks after the VMware hosts now. */
+export async function mustKeepVmware(host: Host): Promise<void> {
+  if ((await readVmwareStatus(host)).keeper !== undefined) return;
+  const home = await keeperHome(host, await readVmwareSettings(host));
+  throw new MinimeError({
+    kind: 'conflict',
+    message: 'This host does not look after VMware hosts now.',
+    remedy: `Do it on the host that has the quorum disk of ${home ?? 'a cluster with VMware hosts'}.`,
+  });
 }

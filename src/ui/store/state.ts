@@ -52,6 +52,7 @@ export const noSections = (): HostSections => ({
   history: {},
   backups: {},
   trials: {},
+  vmware: {},
 });
 
 export const initialState = (): ConsoleState => ({

@@ -24,6 +24,7 @@ import { addCheck, addMetrics } from './monitoring.ts';
 import { emptyProgram } from './runProgram.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
+import { addVmwareCommands } from './vmware.ts';
 
 export interface ProgramOptions {
   /** Creates a second instance of the same host, for `runAgent`, which queries it in two ways. */
@@ -195,6 +196,7 @@ export function vmclProgram(
     });
 
   addFencing(program, host, finish, terminal);
+  addVmwareCommands(program, { host, terminal, finish });
 
   const disk = program.command('disk').description('the quorum disk of a host; used by the resource agent');
   disk

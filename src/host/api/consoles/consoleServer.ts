@@ -42,6 +42,9 @@ import { powerVms } from '../../vm-actions/power.ts';
 import { readNeeds } from '../../vm-actions/readNeeds.ts';
 import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
+import { actOnVmware } from '../../vmware/actions.ts';
+import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
 import { checkMembership, proveMembership } from './membership.ts';
@@ -154,6 +157,13 @@ export async function serve(
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
     'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),
     'moves.cancel': () => done(host.agent.cancelMoves()),
+    'vmware.key': async () => ({ line: await vmwareKey(host) }),
+    'vmware.add': (params) => done(addVmwareHost(host, params)),
+    'vmware.remove': (params) => done(removeVmwareHost(host, params)),
+    'vmware.probe': ({ name }) => done(askForProbe(host, name)),
+    'vmware.networks': (params) => done(setNetworks(host, params)),
+    'vmware.act': async (params) => ({ results: await actOnVmware(host, params) }),
+    'vmware.move': ({ order, by }) => done(orderMoves(host, order, by)),
   };
   for (const name of Object.keys(handlers) as HostCallName[]) {
     // Each handler takes the parameters that the schema of its own call produces.

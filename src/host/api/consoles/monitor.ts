@@ -5,6 +5,7 @@ import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
 import { folderLocksFile } from '../../run-files/folderLocks.ts';
 import { isStartingVms } from '../../run-files/starting.ts';
+import { vmwareStatusName } from '../../run-files/vmwareStatus.ts';
 import { collectEvents } from '../../sync/collectEvents.ts';
 import { mkdir, watchFolder } from '../../util/files.ts';
 import type { SectionReaders } from '../sectionReaders.ts';
@@ -29,6 +30,7 @@ const minimumIntervalMs: Record<SectionName, number> = {
   history: 250,
   backups: 250,
   trials: 1000,
+  vmware: 250,
 };
 
 /** Polling intervals, for changes that cause no event. */
@@ -55,6 +57,7 @@ const collectAfterMs = settleMs + 1000;
  */
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
   if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
+  if (file === vmwareStatusName) return ['vmware'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];
@@ -100,6 +103,7 @@ export class HostMonitor {
       history: refresher('history'),
       backups: refresher('backups'),
       trials: refresher('trials'),
+      vmware: refresher('vmware'),
     };
   }
 
@@ -121,7 +125,7 @@ export class HostMonitor {
       }),
       this.#host.engine.watch((what) => {
         this.#request('cluster');
-        if (what === 'state') this.#request('policy', 'failover', 'backups');
+        if (what === 'state') this.#request('policy', 'failover', 'backups', 'vmware');
         if (what !== 'figures') this.#collector.request();
       }),
       every(loadEveryMs, 'load'),

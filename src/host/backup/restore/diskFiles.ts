@@ -152,7 +152,7 @@ async function mustHaveRoom({ points, point }: Source, files: readonly DiskFile[
 }
 
 /** How many bytes of a disk are not zeros, according to its hashes. */
-async function dataBytes(repository: Repository, disk: StoredDisk): Promise<number> {
+export async function dataBytes(repository: Repository, disk: StoredDisk): Promise<number> {
   const from = await repository.openDisk(disk);
   const total = blockCount(disk.size);
   let blocks = 0;

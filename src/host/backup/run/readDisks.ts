@@ -28,7 +28,7 @@ export interface ReadOptions {
 /** A disk that is in the new point once `to` is finished. */
 export interface ReadDisk {
   to: DraftDisk;
-  facts: Pick<ManifestDisk, 'read' | 'wholeAt' | 'trackedImage' | 'encrypted' | 'sectorBytes'>;
+  facts: Pick<ManifestDisk, 'read' | 'via' | 'wholeAt' | 'trackedImage' | 'encrypted' | 'sectorBytes'>;
 }
 
 /** `why`: the reason to read all of it, which does not increase what is stored. */
@@ -135,7 +135,13 @@ export class DiskReading {
     const options = { limiter, signal, onRead };
     const result = (read: ManifestDisk['read'], wholeAt: number): ReadDisk => ({
       to,
-      facts: { read, wholeAt, trackedImage: this.#snapshot.tracked.get(target), ...properties },
+      facts: {
+        read,
+        via: from.via,
+        wholeAt,
+        trackedImage: this.#snapshot.tracked.get(target),
+        ...properties,
+      },
     });
     await copyDisk(from, to.sink, why === undefined ? changedBlocks : allBlocks, options);
     if (why !== undefined) return result({ what: 'all', why }, now);

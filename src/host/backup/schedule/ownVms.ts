@@ -3,6 +3,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
+import { type KeptVm, keptVms } from '../../vmware-hosts/keptVms.ts';
 import type { BackedUpVm } from './due.ts';
 
 export interface OwnVm extends BackedUpVm {
@@ -15,9 +16,18 @@ export interface OwnVm extends BackedUpVm {
 
 /**
  * The VMs that this host backs up: those that run here, and those that are off and belong here. If a VM has
- * moved away, its new host backs it up, so no two hosts back up the same VM.
+ * moved away, its new host backs it up, so no two hosts back up the same VM. The keeper also has those of VMware.
  */
 export async function ownVms(host: Host): Promise<OwnVm[]> {
+  const [here, kept] = await Promise.all([vmsHere(host), keptVms(host)]);
+  const isTwice = ({ findings }: KeptVm): boolean => findings.some(({ id }) => id === 'vmware-vm-twice');
+  const ofVmware = kept
+    .filter((vm) => !vm.isSwitching && !isTwice(vm) && !here.some(({ uuid }) => uuid === vm.uuid))
+    .map(({ uuid, name, power }) => ({ uuid, name, isActive: power !== 'off' }));
+  return [...here, ...ofVmware];
+}
+
+async function vmsHere(host: Host): Promise<OwnVm[]> {
   const vms = await host.hypervisor.vms();
   // Each look at the quorum disk may have to start a process.
   const disk = vms.every(({ state }) => isActive(state))

@@ -77,7 +77,8 @@ export class TaskFactory {
           const params = { folder: this.#folderOf(repository), vm: vm.uuid, point, to };
           const restored = await this.#host.backupWork.do('restore', params, { signal, onProgress });
           const text = to.kind === 'images' ? imagesText : restoredText;
-          const done = [text(restored, await nodeNameOf(this.#host)), ...(restored.notes ?? [])].join(' ');
+          const where = to.kind === 'vmware' ? to.host : await nodeNameOf(this.#host);
+          const done = [text(restored, where), ...(restored.notes ?? [])].join(' ');
           if (restored.obstacles === undefined) return done;
           throw cannotStart(restored.vm.name, restored.obstacles, done);
         };

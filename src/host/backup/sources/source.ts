@@ -2,7 +2,7 @@ import type { LeftOut } from '../../../contract/backups/leftOut.ts';
 import type { VmState } from '../../../contract/vm/vm.ts';
 import type { Extent } from '../images/blocks.ts';
 
-/** Where backups come from: the libvirt of this host, or an embedded host. */
+/** Where backups come from: the libvirt of this host, an embedded host, or VMware hosts. */
 export interface BackupSource {
   vms(): Promise<SourceVm[]>;
   /** What is needed to create the VM again. */
@@ -107,6 +107,8 @@ export interface BlockSource {
 }
 
 export interface DiskView extends BlockSource {
+  /** See the manifest. */
+  via?: string;
   close(): Promise<void>;
   /** Pending requests reject with this error. */
   destroy(error: Error): void;

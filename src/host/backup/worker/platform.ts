@@ -6,6 +6,7 @@ import { libvirtBoots } from '../restore/kvm/boot/libvirtBoots.ts';
 import { linuxForVms } from '../restore/kvm/linuxForVms.ts';
 import { libvirtSource } from '../sources/libvirt/libvirtSource.ts';
 import type { BackupSource } from '../sources/source.ts';
+import { withVmware } from '../sources/vmware/withVmware.ts';
 import { openDisks } from '../targets/cluster-disk/openDisk.ts';
 import type { Storage } from '../targets/openRepository.ts';
 import { reachOverSsh } from '../targets/remote/reachOverSsh.ts';
@@ -21,7 +22,7 @@ export function linuxPlatform(host: Host, runner: Runner): Platform {
   return {
     host,
     images,
-    source: libvirtSource(host, runner),
+    source: withVmware(host, libvirtSource(host, runner)),
     boots: libvirtBoots(host, runner, images),
     reach: reachOverSsh(host),
     openDisk: openDisks(host, images),

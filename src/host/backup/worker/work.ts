@@ -17,15 +17,18 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
+import { probe } from '../../vmware-hosts/probe/probe.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { needsOf } from '../restore/kvm/pointContent.ts';
 import { restore } from '../restore/kvm/restore.ts';
 import { trialStart } from '../restore/kvm/trialStart.ts';
 import { notStarted } from '../restore/kvm/whileOff.ts';
+import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue, ownerOf } from '../run/inTurn.ts';
+import { vmwareFiles } from '../sources/vmware/vmFiles.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
 import { sshKeyOf } from '../targets/remote/sshKey.ts';
@@ -97,7 +100,7 @@ export function workers(platform: Platform): Workers {
     });
     return [written, await applyRetention(pruning, since)] as const;
   };
-  const optionsOf = (to: RestoreTarget) => ({
+  const optionsOf = (to: Exclude<RestoreTarget, { kind: 'vmware' }>) => ({
     ...(to.kind === 'images'
       ? { format: to.format }
       : {
@@ -216,6 +219,7 @@ export function workers(platform: Platform): Workers {
     },
     restore: async ({ to, ...at }, { signal, onProgress }) => {
       const source = { ...(await sourceOf(at)), signal };
+      if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { onProgress });
       const {
         vm = source.point.manifest.vm,
         replaced = [],
@@ -243,6 +247,10 @@ export function workers(platform: Platform): Workers {
     },
     'preview-restore': async ({ to, ...at }, options) => {
       const source = { ...(await sourceOf(at)), signal: options.signal };
+      if (to.kind === 'vmware')
+        return {
+          notes: (await restoreToVmware(host, source, to, { ...options, preview: true })).notes ?? [],
+        };
       return {
         notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true })).notes,
       };
@@ -254,6 +262,7 @@ export function workers(platform: Platform): Workers {
       await withExplainedErrors(repository, () => endUsesOf(repository, vms, searched));
       return {};
     },
+    'probe-vmware': ({ host: name, second }, { signal }) => probe(host, name, { second, signal }),
     keep: async (params) => {
       const { point } = await sourceOf(params);
       await withExplainedErrors(point.repository, () => keep(point, params.keep));
@@ -276,13 +285,15 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
     host: manifest.host,
     whyCrash: manifest.whyCrash,
     warnings: manifest.warnings,
+    ofVmware: manifest.files.some(({ path }) => path === vmwareFiles.vmx) || undefined,
     kept,
     needs,
     usedBy: uses.filter((use) => use.point === folder).map(({ user }) => user.name),
     verified,
     boot,
-    disks: manifest.disks.map(({ target, size, stored, read, changed, encrypted }) => ({
+    disks: manifest.disks.map(({ target, size, stored, read, changed, encrypted, via }) => ({
       encrypted,
+      via,
       target,
       size,
       stored,

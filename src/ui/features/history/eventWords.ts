@@ -37,6 +37,7 @@ const groups: Record<EventKind, EventGroup> = {
   'vm-power': 'changes',
   'problem-acknowledged': 'changes',
   'virtual-ip': 'changes',
+  vmware: 'changes',
   other: 'hosts',
 };
 

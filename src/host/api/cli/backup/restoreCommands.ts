@@ -11,6 +11,7 @@ import {
   restore,
 } from '../../../backup/restore/kvm/restore.ts';
 import { trialStart } from '../../../backup/restore/kvm/trialStart.ts';
+import { restoreToVmware } from '../../../backup/restore/vmware/restoreToVmware.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import {
@@ -102,6 +103,39 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
         outcome.obstacles.length === 0 ? exitCodes.done : exitCodes.partly,
       );
     });
+
+  repositoryCommand(
+    backup,
+    'restore-to-vmware <vm>',
+    'create a VM on an ESXi host from a restore point that was made on VMware, and leave it off',
+  )
+    .requiredOption('--host <name>', 'the ESXi host')
+    .requiredOption('--datastore <name>', 'it gets a new folder there')
+    .option('--point <name>', 'which one; default: the last')
+    .option('--as <name>', 'a new VM with this name; default: in place of the original, which must be lost')
+    .option(...anyKeyOption)
+    .option(...jsonOption)
+    .action(
+      async (
+        vm: string,
+        flags: FindOptions & JsonFlag & { host: string; datastore: string; point?: string; as?: string },
+      ) => {
+        const found = await findPoint(platform, flags, vm, flags.point);
+        const to = { kind: 'vmware', host: flags.host, datastore: flags.datastore, name: flags.as } as const;
+        const show = progressLines(context, flags);
+        const restored = await untilStopped((signal) =>
+          restoreToVmware(host, { images, ...found, signal }, to, {
+            onProgress: (progress) => show({ disk: vm, ...progress }),
+          }),
+        );
+        const lines = [
+          `${restored.vm.name} is restored on ${to.host}, and off:`,
+          ...restored.disks,
+          ...(restored.notes ?? []),
+        ];
+        answer(context, flags, { point: found.point.manifest.name, ...restored }, lines);
+      },
+    );
 
   repositoryCommand(
     backup,

@@ -9,8 +9,10 @@ import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
 import { readdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
+import { mustHaveLeftVmware } from '../../../vmware-hosts/mustBeLost.ts';
 import type { Progress } from '../../progress.ts';
 import { mustBeOff } from '../../sources/mustBeOff.ts';
+import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
@@ -62,6 +64,9 @@ export async function restore(
   to: RestoreTo,
   { preview = false, ...options }: ReplacementOptions & { preview?: boolean | undefined },
 ): Promise<Restored & Partial<Replacement>> {
+  const { vm, files } = source.point.manifest;
+  const isOfVmware = to.kind === 'in-place' && files.some(({ path }) => path === vmwareFiles.vmx);
+  const warnings = isOfVmware ? await mustHaveLeftVmware(host, vm, preview) : [];
   if (!preview) await keepForRestore(source.point, host.clock.now());
   const { result, carryOut } = await (to.kind === 'images'
     ? planImages(source, to.folder, options)
@@ -69,7 +74,7 @@ export async function restore(
       ? planNewVm(host, source, { into: to.folder, name: to.name }, options)
       : planReplacement(host, source, to.folder, options));
   if (!preview) await carryOut();
-  return result;
+  return { ...result, notes: [...warnings, ...result.notes] };
 }
 
 /** Restores disks of a point to a folder, and overwrites nothing there. */

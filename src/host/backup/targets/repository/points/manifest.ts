@@ -55,10 +55,12 @@ export const diskSchema = z.object({
     used: usedPagesSchema.optional(),
   }),
   /**
-   * `changes`: only what libvirt's dirty bitmap named was read. `all`: the whole disk was read, for the
+   * `changes`: only what libvirt's dirty bitmap or VMware's CBT named was read. `all`: the whole disk was read, for the
    * reason in `why`.
    */
   read: z.object({ what: z.enum(['changes', 'all']), why: z.string().optional() }),
+  /** How a disk of VMware was read: `nfc`, from a `clone`, or over `ssh` while its VM was off. */
+  via: z.string().max(20).optional(),
   /** Bytes written to the image because they differ from the last point. */
   stored: z.number().int().nonnegative(),
   /** How many blocks of 64 KiB differ from the last point, in each of up to 512 equal parts of the disk. */
@@ -68,7 +70,7 @@ export const diskSchema = z.object({
    * later ones. Absent in points of an earlier Minime.
    */
   origin: z.number().int().positive().optional(),
-  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. */
+  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. On VMware: the disk's UUID and change ID. */
   trackedImage: z.string().optional(),
   /** When a backup last read the whole disk, in Unix milliseconds. */
   wholeAt: z.number().optional(),

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { vmResultSchema } from '../vm/vmPower.ts';
+import { vmwareAddressSchema } from '../vmware/vmwareAddress.ts';
+import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
 import { moveOrderSchema } from './kvmMove.ts';
-import { vmwareAddressSchema } from './vmwareAddress.ts';
-import { vmwareSettingsSchema } from './vmwareSettings.ts';
 
 const empty = z.object({});
 const by = z.string().max(200).optional();

@@ -17,7 +17,14 @@ import { vmUuidSchema } from '../vm/vm.ts';
  * | `failed` | nobody | it is on VMware as before |
  */
 export const movePhases = [
-  ...(['copying', 'ready', 'switching', 'starting', 'moved', 'stopping', 'returning', 'failed'] as const),
+  'copying',
+  'ready',
+  'switching',
+  'starting',
+  'moved',
+  'stopping',
+  'returning',
+  'failed',
 ] as const;
 export type MovePhase = (typeof movePhases)[number];
 
@@ -39,8 +46,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   name: z.string(),
   /** The VMware host that it comes from. */
   from: z.string(),
-  /** Its `.vmx` there. Absent if it was restored to KVM while that host did not answer. */
-  vmx: z.string().optional(),
+  /** Its `.vmx` there. */
+  vmx: z.string(),
   /** How far it is. */
   phase: z.enum(movePhases),
   /** When that phase began, in Unix milliseconds. */
@@ -63,8 +70,10 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   point: z.string().optional(),
   /** Seconds from `offAt` to its start on KVM. */
   downtimeS: z.number().optional(),
-  /** Why it has failed, or why its last step is being repeated. */
+  /** Why it has failed. */
   error: errorInfoSchema.optional(),
+  /** Why its phase does not end. The VM may be down meanwhile. */
+  stuck: errorInfoSchema.optional(),
 });
 export type KvmMove = z.infer<typeof kvmMoveSchema>;
 

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
+import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
+import { vmwareStateSchema, vmwareVmSchema } from '../vmware/vmwareState.ts';
 import { kvmMoveSchema } from './kvmMove.ts';
-import { vmwareSettingsSchema } from './vmwareSettings.ts';
-import { vmwareStateSchema, vmwareVmSchema } from './vmwareState.ts';
 
 export const vmwareVmViewSchema = vmwareVmSchema
   .pick({
@@ -38,8 +38,6 @@ export const keeperViewSchema = z.object({
   hosts: z.array(vmwareHostViewSchema),
   /** What is being done for a move to KVM, by UUID. `share`: 0 to 1. */
   progress: z.record(z.string(), z.object({ step: z.string(), share: z.number().optional() })),
-  /** Problems of these hosts and their VMs. */
-  problems: z.array(findingSchema),
 });
 export type KeeperView = z.infer<typeof keeperViewSchema>;
 
@@ -50,5 +48,7 @@ export const vmwareSectionSchema = z.object({
   moves: z.array(kvmMoveSchema),
   /** Present only on the host that looks after the VMware hosts now. */
   keeper: keeperViewSchema.optional(),
+  /** Problems of the VMware hosts, their VMs and moves. Only the keeper has any. */
+  problems: z.array(findingSchema),
 });
 export type VmwareSection = z.infer<typeof vmwareSectionSchema>;

@@ -1,0 +1,211 @@
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { z } from 'zod';
+import { MinimeError } from '../../../contract/errors.ts';
+import { moveOrderSchema } from '../../../contract/host-api/kvmMove.ts';
+import { type VmwareAction, vmwareCalls } from '../../../contract/host-api/vmwareCalls.ts';
+import { nodeNameOf } from '../../host.ts';
+import { actOnVmware } from '../../vmware/actions.ts';
+import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
+import { type KeptVm, keptVms } from '../../vmware-hosts/keptVms.ts';
+import {
+  keeperHome,
+  knownHost,
+  kvmMoves,
+  mustKeepVmware,
+  vmwareSettings,
+} from '../../vmware-hosts/settings.ts';
+import { readVmwareSection } from '../sections/vmware.ts';
+import { adminHere } from './admin.ts';
+import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from './backup/context.ts';
+import { exitCodes } from './exitCodes.ts';
+import { probeLines, vmwareLines } from './vmwareText.ts';
+
+const actionTexts: Record<VmwareAction, string> = {
+  start: 'start a VM',
+  'shut-down': 'shut a VM down, through VMware Tools',
+  'force-off': 'cut the power of a VM',
+  'track-changes': 'switch changed block tracking on; under the free licence, that restarts the VM',
+};
+
+export function addVmwareCommands(program: Command, context: HostContext): void {
+  const vmware = program.command('vmware').description('ESXi hosts, and moves of their VMs to KVM');
+  vmware
+    .command('status')
+    .description('the hosts, their VMs and the moves; complete on the host that looks after them')
+    .option(...jsonOption)
+    .action(async (flags: JsonFlag) => {
+      const section = await readVmwareSection(context.host);
+      answer(context, flags, section, vmwareLines(section));
+    });
+  addHostCommands(vmware, context);
+  addVmCommands(vmware, context);
+  addMoveCommands(
+    vmware.command('move').description('move VMs to KVM; `status` shows how far they are'),
+    context,
+  );
+}
+
+function addHostCommands(vmware: Command, context: HostContext): void {
+  const { host } = context;
+  const done = (line: string): void => answer(context, {}, undefined, line);
+  vmware
+    .command('key')
+    .description('print the line that /etc/ssh/keys-root/authorized_keys of an ESXi host needs before `add`')
+    .action(async () => done(await vmwareKey(host)));
+  vmware
+    .command('add <name> <address>')
+    .description(
+      'create an account on an ESXi host, and probe it with a tiny VM; again to accept a new key or certificate',
+    )
+    .requiredOption('--host-key <key>', 'its SSH host key: the type, a space, and the key')
+    .option('--ssh-port <port>', 'of SSH', toNumber, 22)
+    .option('--api-port <port>', 'of the API', toNumber, 443)
+    .action(async (name: string, address: string, flags: object) => {
+      const params = checked(vmwareCalls['vmware.add'].params, { host: { name, address, ...flags } });
+      await addVmwareHost(host, { ...params, by: await adminHere(host) });
+      done(`${name} is added. Its probe takes a minute or two: vmcl vmware probe ${name}`);
+    });
+  vmware
+    .command('remove <name>')
+    .description("remove Minime's account and key from an ESXi host, and forget it")
+    .option('--force', 'forget it also if that fails')
+    .action(async (name: string, { force }: { force?: boolean }) => {
+      await removeVmwareHost(host, { name, force, by: await adminHere(host) });
+      done(`${name} is removed.`);
+    });
+  vmware
+    .command('probe <name>')
+    .description('what a host has proved')
+    .option('--again', 'have it probed again')
+    .option(...jsonOption)
+    .action(async (name: string, flags: JsonFlag & { again?: boolean }) => {
+      if (flags.again === true) await askForProbe(host, name);
+      const { probe, probeWanted } = knownHost(await vmwareSettings.read(host.engine), name);
+      const isOpen = probe === undefined || probeWanted === true;
+      answer(
+        context,
+        flags,
+        isOpen ? null : probe,
+        isOpen ? 'Its probe has not ended yet.' : probeLines(probe),
+      );
+    });
+  vmware
+    .command('network <port-group> [bridge]')
+    .description('connect the cards of a port group to this bridge on KVM, or to nothing')
+    .option('--libvirt', 'it is a network of libvirt, not a bridge')
+    .action(async (group: string, name: string | undefined, { libvirt }: { libvirt?: boolean }) => {
+      const to = name === undefined ? null : { kind: libvirt === true ? 'network' : 'bridge', name };
+      await setNetworks(host, checked(vmwareCalls['vmware.networks'].params, { networks: { [group]: to } }));
+      done(`On KVM, "${group}" is connected to ${name ?? 'nothing'}.`);
+    });
+}
+
+function addVmCommands(vmware: Command, context: HostContext): void {
+  const { host, terminal, finish } = context;
+  const find = async (vm: string): Promise<KeptVm> => {
+    await mustKeepVmware(host);
+    return oneOf(await keptVms(host), vm);
+  };
+  for (const [action, text] of Object.entries(actionTexts) as [VmwareAction, string][]) {
+    vmware
+      .command(`${action} <vm>`)
+      .description(text)
+      .action(async (vm: string) => {
+        const { uuid, host: name } = await find(vm);
+        const [result] = await actOnVmware(host, {
+          host: name,
+          uuids: [uuid],
+          action,
+          by: await adminHere(host),
+        });
+        if (result?.problem !== undefined) throw new MinimeError(result.problem);
+        finish(exitCodes.done);
+      });
+  }
+  vmware
+    .command('vmx <vm>')
+    .description('print the last copy of its .vmx, also if its host is lost')
+    .action(async (vm: string) => {
+      const { uuid, name, host: from } = await find(vm);
+      const disk = await keeperDisk(
+        host,
+        (await keeperHome(host, await vmwareSettings.read(host.engine))) ?? '',
+      );
+      const copy = disk && (await new KeptFiles(disk, from).vmx(uuid));
+      if (copy === undefined)
+        throw new MinimeError({
+          kind: 'not-found',
+          message: `There is no copy of the .vmx of ${name}.`,
+          remedy: 'Look at "vmcl vmware status".',
+        });
+      terminal.output.write(Buffer.from(copy.bytes, 'base64'));
+      finish(exitCodes.done);
+    });
+}
+
+function addMoveCommands(move: Command, context: HostContext): void {
+  const { host } = context;
+  const give = async (order: object): Promise<void> => {
+    await orderMoves(host, checked(moveOrderSchema, order), await adminHere(host));
+    answer(context, {}, undefined, 'Follow it with: vmcl vmware status');
+  };
+  move
+    .command('prepare <vms...>')
+    .description('copy VMs while they run, test-boot them, and forecast their downtime')
+    .requiredOption('--through <repository>', 'the name of a backup repository')
+    .requiredOption('--into <folder>', 'where their disks go')
+    .option('--to <host>', 'the Linux host that starts them; default: this one')
+    .action(async (vms: string[], { through, into, to }: { through: string; into: string; to?: string }) => {
+      await mustKeepVmware(host);
+      const kept = await keptVms(host);
+      const uuids = vms.map((vm) => oneOf(kept, vm).uuid);
+      await give({
+        kind: 'prepare',
+        uuids,
+        repository: through,
+        folder: resolve(into),
+        to: to ?? (await nodeNameOf(host)),
+      });
+    });
+  const decide = (kind: string, text: string): Command =>
+    move
+      .command(`${kind} <vms...>`)
+      .description(text)
+      .action(async (vms: string[], flags: object) => {
+        const { moves } = await kvmMoves.read(host.engine);
+        await give({ ...flags, kind, uuids: vms.map((vm) => oneOf(moves, vm).uuid) });
+      });
+  decide('switch', 'shut them down, one after the other, and start them on KVM').option(
+    '--force',
+    'cut the power of a guest that does not shut down',
+  );
+  decide('cancel', 'leave them on VMware');
+  decide('go-back', 'remove them from KVM, and start their old files on VMware').requiredOption(
+    '--yes',
+    'they lose all that they have written on KVM',
+  );
+  decide('forget', 'drop moves that have ended from the list');
+}
+
+function oneOf<T extends { uuid: string; name: string }>(vms: readonly T[], wanted: string): T {
+  const [vm, other] = vms.filter(({ uuid, name }) => uuid === wanted || name === wanted);
+  if (vm !== undefined && other === undefined) return vm;
+  throw new MinimeError({
+    kind: vm === undefined ? 'not-found' : 'conflict',
+    message: vm === undefined ? `There is no such VM: ${wanted}.` : `Several VMs are called ${wanted}.`,
+    remedy: '"vmcl vmware status" lists their names and UUIDs.',
+  });
+}
+
+function checked<T>(schema: z.ZodType<T>, typed: unknown): T {
+  const { data, error } = schema.safeParse(typed);
+  if (error === undefined) return data;
+  throw new MinimeError({
+    kind: 'invalid-input',
+    message: 'That is not valid.',
+    cause: z.prettifyError(error),
+  });
+}

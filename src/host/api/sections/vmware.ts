@@ -1,0 +1,49 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
+import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
+import { configIfGood, type Host } from '../../host.ts';
+import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
+import { kvmMoves, vmwareSettings } from '../../vmware-hosts/settings.ts';
+
+export async function readVmwareSection(host: Host): Promise<VmwareSection> {
+  const { keeper, problems } = await readVmwareStatus(host);
+  const none = { settings: noVmware, moves: [], problems: [] };
+  if ((await configIfGood(host)) === undefined) return none;
+  try {
+    const [settings, { moves }] = await Promise.all([
+      vmwareSettings.read(host.engine),
+      kvmMoves.read(host.engine),
+    ]);
+    return {
+      settings,
+      moves,
+      keeper,
+      problems: [...problems, ...(keeper === undefined ? [] : moves.flatMap(problemOf))],
+    };
+  } catch (error) {
+    // The section `cluster` says that the engine is down. A cluster without VMware hosts must not get a second error.
+    if (keeper === undefined && toErrorInfo(error).kind === 'unreachable') return none;
+    throw error;
+  }
+}
+
+function problemOf({ name, from, phase, stuck, error }: KvmMove): Finding[] {
+  const trouble = stuck ?? (phase === 'ready' ? undefined : error);
+  if (trouble === undefined) return [];
+  const { message, cause = '', remedy } = trouble;
+  const title = `The move of ${name} to KVM ${stuck === undefined ? 'has failed' : 'does not get on'}.`;
+  const severity = phase === 'failed' ? 'warning' : 'error';
+  return [
+    {
+      id: 'vmware-move-failed',
+      severity,
+      host: from,
+      subject: name,
+      title,
+      cause: `${message} ${cause}`.trim(),
+      remedy,
+    },
+  ];
+}

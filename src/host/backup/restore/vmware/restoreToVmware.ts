@@ -1,0 +1,194 @@
+import { randomUUID } from 'node:crypto';
+import type { BackupWorkResult, RestoreTarget, WorkProgress } from '../../../../contract/backups/backupWork.ts';
+import { leftOutText } from '../../../../contract/backups/leftOut.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
+import { targetsOf } from '../../../../vmware/domain.ts';
+import { machineOf } from '../../../../vmware/machine.ts';
+import { parseVmx } from '../../../../vmware/vmx.ts';
+import type { Host } from '../../../host.ts';
+import { mustBeLost } from '../../../vmware-hosts/mustBeLost.ts';
+import { lockOf, ownFolder, usableDatastores } from '../../../vmware-hosts/ownThings.ts';
+import { mustHaveProved, type Reached, withHost } from '../../../vmware-hosts/reach.ts';
+import { mustHaveRoom } from '../../../vmware-hosts/room.ts';
+import { mustKeepVmware } from '../../../vmware-hosts/settings.ts';
+import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
+import { readChecked, type Source } from '../../targets/repository/images/readChecked.ts';
+import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
+import { pointFiles, storedDisk } from '../../targets/repository/points/points.ts';
+import { keepForRestore } from '../../targets/repository/prune.ts';
+import { dataBytes, restoreConflict } from '../diskFiles.ts';
+import { restoredVmx } from './restoredVmx.ts';
+
+type Target = Extract<RestoreTarget, { kind: 'vmware' }>;
+
+interface Options {
+  /** Only says what it would do. */
+  preview?: boolean | undefined;
+  onProgress: (progress: WorkProgress) => void;
+}
+
+/**
+ * Restores a point of a VMware VM into a new folder, reads it back, registers it, and leaves it off. The folder gets its
+ * name only when it is complete, and nothing that exists is changed.
+ */
+export async function restoreToVmware(
+  host: Host,
+  source: Source,
+  to: Target,
+  { preview = false, onProgress }: Options,
+): Promise<BackupWorkResult<'restore'>> {
+  const { point, points } = source;
+  const { manifest } = point;
+  const files = new Map((await pointFiles(point)).map(({ path, bytes }) => [path, bytes]));
+  const [vmx, nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
+  if (vmx === undefined) throw notOfVmware(manifest.vm.name);
+  await mustKeepVmware(host);
+  const machine = machineOf(parseVmx(vmx));
+  const copy = to.name === undefined ? undefined : { name: to.name, uuid: randomUUID() };
+  const vm = copy ?? manifest.vm;
+  const notes = [
+    ...(manifest.leftOut ?? []).map(leftOutText),
+    ...(copy === undefined
+      ? await mustBeLost(host, manifest.vm, 'vmware')
+      : ['It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.']),
+  ];
+  return await withHost(host, to.host, async (reached) => {
+    const { vmware, known } = reached;
+    mustHaveProved(known, 'restore');
+    const state = await vmware.state();
+    if (copy !== undefined && state.vms.some(({ name }) => name === copy.name))
+      throw restoreConflict(`${known.name} has a VM ${copy.name} already.`);
+    const datastore = datastoreNamed(state, to);
+    let needed = 0;
+    for (const disk of manifest.disks) needed += await dataBytes(point.repository, storedDisk(points, point, disk));
+    mustHaveRoom(datastore, needed, `${vm.name} is not restored`);
+    const base = vm.name.replace(/[^\w.-]+/g, '_').replace(/^(minime-|[.-])/, '_$1');
+    const folder = await freeFolder(reached, datastore, base);
+    const fileOf = ({ target }: ManifestDisk): string => `${base}-${target}.vmdk`;
+    for (const network of new Set(machine.cards.map((card) => card.network)))
+      if (!state.networks.includes(network)) notes.push(`${known.name} has no port group ${network}: choose another before you start it.`);
+    const result = { vm, disks: manifest.disks.map((disk) => `${folder}/${fileOf(disk)}`), replaced: [], started: false, notes };
+    if (preview) return result;
+    await keepForRestore(point, host.clock.now());
+    const slots = [...targetsOf(machine)].map(([slot, target]) => {
+      const disk = manifest.disks.find((each) => each.target === target);
+      return [slot, disk && fileOf(disk)] as const;
+    });
+    await inNewFolder(reached, datastore, folder, async (partial) => {
+      const progress = progressOf(2 * needed, onProgress);
+      for (const disk of manifest.disks) await writeDisk(reached, source, disk, `${partial}/${fileOf(disk)}`, progress);
+      if (nvram !== undefined) await vmware.writeFile(`${partial}/${base}.nvram`, nvram);
+      await vmware.writeFile(`${partial}/${base}.vmx`, Buffer.from(restoredVmx(vmx, { base, disks: new Map(slots), copy })));
+      source.signal.throwIfAborted();
+    });
+    await register(reached, `${folder}/${base}.vmx`);
+    return result;
+  });
+}
+
+async function inNewFolder(
+  reached: Reached,
+  datastore: Datastore,
+  folder: string,
+  fill: (partial: string) => Promise<void>,
+): Promise<void> {
+  const { host, vmware } = reached;
+  const id = `restore-${randomUUID()}`;
+  const partial = ownFolder(reached, datastore, id);
+  await host.exclusively(lockOf(id), async () => {
+    try {
+      await vmware.makeFolder(partial);
+      await fill(partial);
+      await vmware.renameFolder(partial, folder);
+    } catch (error) {
+      // Otherwise the keeper does it.
+      await vmware.removeOwnFolder(partial).catch(() => undefined);
+      throw error;
+    }
+  });
+}
+
+/** Writes the blocks that are not zeros, and compares what the host then has with their hashes. */
+async function writeDisk(
+  { vmware }: Reached,
+  { point, points, signal }: Source,
+  disk: ManifestDisk,
+  file: string,
+  onBytes: (bytes: number) => void,
+): Promise<void> {
+  const stored = storedDisk(points, point, disk);
+  const from = { repository: point.repository, signal };
+  const writer = await vmware.createDisk(file, disk.size);
+  try {
+    await readChecked(from, stored, async (offset, data) => {
+      await writer.write(offset, data);
+      onBytes(data.length);
+    });
+  } catch (error) {
+    await writer.close().catch(() => undefined);
+    throw error;
+  }
+  await writer.close();
+  const reader = await vmware.openFlatDisk(file);
+  try {
+    if (reader.size !== disk.size) throw differs(file);
+    await readChecked(from, stored, async (offset, data) => {
+      if (!(await reader.read(offset, data.length)).equals(data)) throw differs(file);
+      onBytes(data.length);
+    });
+  } finally {
+    await reader.close();
+  }
+}
+
+async function register({ vmware, known }: Reached, vmx: string): Promise<void> {
+  const id = await vmware.register(vmx);
+  if ((await vmware.state()).vms.some((vm) => vm.id === id && vm.valid)) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `The files are restored, but ${known.name} calls the VM invalid.`,
+    cause: 'Its hardware version may be newer than this host knows.',
+    remedy: `Look at ${vmx}, or restore it to another host.`,
+  });
+}
+
+function progressOf(total: number, onProgress: Options['onProgress']): (bytes: number) => void {
+  let read = 0;
+  return (bytes) => {
+    read += bytes;
+    onProgress({ share: Math.min(1, read / total), read });
+  };
+}
+
+async function freeFolder({ vmware }: Reached, { path }: Datastore, base: string): Promise<string> {
+  const taken = new Set(await vmware.list(path));
+  let name = base;
+  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
+  return `${path}/${name}`;
+}
+
+function datastoreNamed(state: VmwareState, { host, datastore }: Target): Datastore {
+  const usable = usableDatastores(state);
+  const found = usable.find(({ id, name }) => id === datastore || name === datastore);
+  if (found !== undefined) return found;
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `${host} has no datastore ${datastore} that Minime can write to.`,
+    remedy: `Choose one of these: ${usable.map(({ name }) => name).join(', ')}.`,
+  });
+}
+
+const differs = (file: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${file} does not read back as it was written. Nothing is restored.`,
+    remedy: 'Check that datastore, or choose another.',
+  });
+
+const notOfVmware = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: `This restore point of ${name} was made on KVM, so it has no .vmx.`,
+    remedy: 'Restore only its disks, as VMDK, and create a VM with them.',
+  });

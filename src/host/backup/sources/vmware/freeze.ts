@@ -1,0 +1,63 @@
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { ownName, ownSnapshots } from '../../../vmware-hosts/ownThings.ts';
+import { type Reached, stateOnce, vmIn } from '../../../vmware-hosts/reach.ts';
+
+/** The disks of a VM at one moment. */
+export interface Frozen {
+  vm: VmwareVm;
+  /** Undefined for a VM that is off: its disks stand still, and independent ones can be read too. */
+  snapshot: string | undefined;
+  disks: readonly VmwareDisk[];
+  consistent: boolean;
+  whyCrash?: string;
+}
+
+const removalMs = 60_000;
+
+/** Starts the removal of our snapshots of this VM. Never rejects: the keeper removes what stays. */
+export async function thaw({ host, vmware, prefix }: Reached, uuid: string): Promise<void> {
+  try {
+    for (const vm of (await vmware.state()).vms.filter((each) => each.uuid === uuid))
+      for (const { id } of ownSnapshots(prefix, vm)) await vmware.removeSnapshot(vm.id, id);
+  } catch (error) {
+    host.log.warn({ error, uuid }, 'cannot remove a snapshot; the keeper retries');
+  }
+}
+
+/** The state once the VM has no snapshot of ours. Rejects with `busy` if the host takes long to remove one. */
+export async function withoutOurs(reached: Reached, uuid: string, signal?: AbortSignal): Promise<VmwareState> {
+  const { known, prefix, vmware } = reached;
+  const isFree = (state: VmwareState): boolean => ownSnapshots(prefix, vmIn(state, uuid, known.name)).length === 0;
+  const now = await vmware.state();
+  if (isFree(now)) return now;
+  // Most often its removal is under way.
+  const soon = await stateOnce(reached, isFree, { ms: 5000, signal });
+  if (soon !== undefined) return soon;
+  await thaw(reached, uuid);
+  const later = await stateOnce(reached, isFree, { ms: removalMs, signal });
+  if (later !== undefined) return later;
+  throw new MinimeError({
+    kind: 'busy',
+    message: `${known.name} is still removing the snapshot of the last backup of ${vmIn(now, uuid, known.name).name}.`,
+    remedy: 'Try again later. That takes long if the guest has written much.',
+  });
+}
+
+/** If it rejects, the caller must `thaw`: a snapshot may exist all the same. */
+export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean): Promise<Frozen> {
+  if (vm.power === 'off') return { vm, snapshot: undefined, disks: vm.disks, consistent: true };
+  const take = async (quiesce: boolean): Promise<Frozen> => {
+    const { id, disks } = await reached.vmware.snapshot(vm.id, ownName(reached.prefix, vm.uuid), quiesce);
+    return { vm, snapshot: id, disks, consistent: quiesce };
+  };
+  if (!mayQuiesce || !vm.hasTools || vm.power !== 'on') return await take(false);
+  try {
+    return await take(true);
+  } catch (error) {
+    const { kind, message, cause = '' } = toErrorInfo(error);
+    if (kind !== 'tool-failed') throw error;
+    await withoutOurs(reached, vm.uuid);
+    return { ...(await take(false)), whyCrash: `VMware Tools could not quiesce it. ${message} ${cause}`.trim() };
+  }
+}

@@ -1,0 +1,93 @@
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { hasPassed } from '../../../../contract/vmware/probe.ts';
+import type { Datastore, VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { oneAtATime } from '../../../../util/queue.ts';
+import type { DiskReader } from '../../../ports/vmware.ts';
+import { ownFolder, usableDatastores } from '../../../vmware-hosts/ownThings.ts';
+import type { Reached } from '../../../vmware-hosts/reach.ts';
+import { mustHaveRoom, reserveOf } from '../../../vmware-hosts/room.ts';
+
+export interface OpenDisk {
+  reader: DiskReader;
+  via: 'nfc' | 'clone' | 'ssh';
+}
+
+/** Opens the disks of one backup, each once, in the best way that works. */
+export class Readers {
+  readonly warnings: string[] = [];
+  /** Where the clones are, from just before the first is made. */
+  clonesOn: Datastore | undefined;
+  /** When a clone last made progress, by `clock.elapsed`. */
+  clonedAt = 0;
+  readonly #reached: Reached;
+  readonly #vm: VmwareVm;
+  readonly #open = new Map<number, Promise<OpenDisk>>();
+  readonly #ended = new AbortController();
+  /** Clones at the same time would only slow the guests down. */
+  readonly #inTurn = oneAtATime();
+
+  constructor(reached: Reached, vm: VmwareVm) {
+    this.#reached = reached;
+    this.#vm = vm;
+  }
+
+  of(disk: VmwareDisk): Promise<OpenDisk> {
+    const open = this.#open.get(disk.key) ?? this.#best(disk);
+    this.#open.set(disk.key, open);
+    return open;
+  }
+
+  /** Closes the disks and removes the clones. What stays is removed by the keeper. Never rejects. */
+  async close(): Promise<void> {
+    const { host, vmware } = this.#reached;
+    this.#ended.abort();
+    for (const open of await Promise.allSettled(this.#open.values()))
+      if (open.status === 'fulfilled') await open.value.reader.close();
+    if (this.clonesOn === undefined) return;
+    await vmware
+      .removeOwnFolder(ownFolder(this.#reached, this.clonesOn, this.#vm.uuid))
+      .catch((error: unknown) => host.log.warn({ error }, 'cannot remove a clone; the keeper retries'));
+  }
+
+  async #best(disk: VmwareDisk): Promise<OpenDisk> {
+    const { vmware, known } = this.#reached;
+    this.#ended.signal.throwIfAborted();
+    if (hasPassed(known.probe, 'nfc')) {
+      try {
+        return { reader: await vmware.openDisk(this.#vm.id, disk.file), via: 'nfc' };
+      } catch (error) {
+        const { kind, message, cause = '', remedy = '' } = toErrorInfo(error);
+        if (kind === 'host-key-changed' || !hasPassed(known.probe, 'clone')) throw error;
+        this.warnings.push(`${disk.slot} could not be read over NFC, and was read over SSH. ${message} ${cause} ${remedy}`.trim());
+      }
+    }
+    const { power, snapshots, needsConsolidation } = this.#vm;
+    if (power === 'off' && snapshots.length === 0 && !needsConsolidation && disk.kind === 'file')
+      return { reader: await vmware.openFlatDisk(disk.file), via: 'ssh' };
+    return { reader: await this.#inTurn(() => this.#clone(disk)), via: 'clone' };
+  }
+
+  async #clone(disk: VmwareDisk): Promise<DiskReader> {
+    const { host, vmware, known } = this.#reached;
+    const { signal } = this.#ended;
+    signal.throwIfAborted();
+    if (this.clonesOn === undefined) {
+      const [datastore] = usableDatastores(await vmware.state());
+      if (datastore === undefined)
+        throw new MinimeError({ kind: 'conflict', message: `${known.name} has no datastore for a clone.` });
+      // A thin clone may need far less than the size of its disk. `RoomGuard` ends it if it needs too much.
+      mustHaveRoom(datastore, reserveOf(datastore), `${this.#vm.name} cannot be cloned`);
+      this.clonesOn = datastore;
+      const folder = ownFolder(this.#reached, datastore, this.#vm.uuid);
+      await vmware.removeOwnFolder(folder);
+      await vmware.makeFolder(folder);
+    }
+    const clone = `${ownFolder(this.#reached, this.clonesOn, this.#vm.uuid)}/disk-${disk.key}.vmdk`;
+    const onShare = (): void => {
+      this.clonedAt = host.clock.elapsed();
+    };
+    onShare();
+    await vmware.cloneDisk(disk.file, clone, { signal, onShare });
+    return await vmware.openFlatDisk(clone);
+  }
+}

@@ -1,0 +1,162 @@
+import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmwareState.ts';
+import type { Area } from '../../../ports/vmware.ts';
+import { obstacleOf, whyLeftOut } from '../../../vmware-hosts/obstacles.ts';
+import { mustHaveProved, type Reached, vmIn } from '../../../vmware-hosts/reach.ts';
+import { mustNotDelayFailover, mustProgress } from '../guards.ts';
+import { excludedDisk, noDisks } from '../leftOut.ts';
+import type { Definition, DiskSnapshot, DiskView, SnapshotOptions } from '../source.ts';
+import { extentsOf, joined } from './areas.ts';
+import { type Frozen, freeze, thaw, withoutOurs } from './freeze.ts';
+import { Readers } from './readers.ts';
+import { RoomGuard } from './roomGuard.ts';
+import { changesOf, trackedOf, trackIfPossible } from './tracking.ts';
+import { readVmFiles } from './vmFiles.ts';
+
+const lookEveryMs = 2000;
+
+/** Freezes the disks of a VMware VM. Ending the snapshot closes `reached`. */
+export async function snapshotOf(
+  reached: Reached,
+  uuid: string,
+  options: SnapshotOptions,
+): Promise<{ snapshot: DiskSnapshot; definition: Definition }> {
+  const { host, known } = reached;
+  mustHaveProved(known, 'backup');
+  const state = await withoutOurs(reached, uuid);
+  const vm = vmIn(state, uuid, known.name);
+  const obstacle = obstacleOf(state, vm);
+  if (obstacle !== undefined) throw obstacle;
+  const room = new RoomGuard(vm.name);
+  const datastores = [vm.vmx, ...vm.disks.map(({ file }) => file)].flatMap((file) => datastoreOf(state, file) ?? []);
+  if (vm.power !== 'off') {
+    room.begin(datastores, host.clock.elapsed());
+    await trackIfPossible(reached, vm, state.freeLicence);
+  }
+  const { definition, targets, warnings } = await readVmFiles(reached, vm);
+  const { wanted, leftOut } = choose(vm, targets, options.excluded);
+  try {
+    const frozen = await freeze(reached, vm, options.freeze);
+    const disks = new Map([...wanted].map(([target, slot]) => [target, frozenDisk(frozen, slot)]));
+    const changes = new Map<string, Area[]>();
+    let doubt: string | undefined;
+    for (const [target, disk] of disks) {
+      const found = await changesOf(reached, frozen, disk, options.tracked.get(target));
+      if (typeof found === 'string') doubt ??= found;
+      else changes.set(target, found);
+    }
+    return { definition, snapshot: reading(reached, { frozen, disks, changes, room, warnings }, { leftOut, doubt }) };
+  } catch (error) {
+    await thaw(reached, uuid);
+    throw error;
+  }
+}
+
+/** `wanted`: slots by target. */
+function choose(
+  vm: Frozen['vm'],
+  targets: ReadonlyMap<string, string>,
+  excluded: readonly string[],
+): { wanted: Map<string, string>; leftOut: LeftOut[] } {
+  const wanted = new Map<string, string>();
+  const leftOut: LeftOut[] = [];
+  for (const disk of vm.disks) {
+    const target = targets.get(disk.slot);
+    const why = target === undefined ? 'its .vmx does not name it' : whyLeftOut(vm, disk);
+    if (target !== undefined && excluded.includes(target)) leftOut.push(excludedDisk(target));
+    else if (why !== undefined) leftOut.push({ target: target ?? disk.slot, kind: 'unsupported', why });
+    else if (target !== undefined) wanted.set(target, disk.slot);
+  }
+  if (wanted.size === 0) throw noDisks(leftOut);
+  return { wanted, leftOut };
+}
+
+function frozenDisk({ vm, disks }: Frozen, slot: string): VmwareDisk {
+  const disk = disks.find((each) => each.slot === slot);
+  if (disk !== undefined) return disk;
+  throw changed(vm.name, `Its disk ${slot} is missing in the snapshot.`);
+}
+
+interface Taken {
+  frozen: Frozen;
+  /** By target. */
+  disks: ReadonlyMap<string, VmwareDisk>;
+  changes: ReadonlyMap<string, readonly Area[]>;
+  room: RoomGuard;
+  warnings: readonly string[];
+}
+
+function reading(
+  reached: Reached,
+  { frozen, disks, changes, room, warnings }: Taken,
+  facts: Pick<DiskSnapshot, 'leftOut' | 'doubt'>,
+): DiskSnapshot {
+  const { host, vmware, known } = reached;
+  const { vm, snapshot } = frozen;
+  const readers = new Readers(reached, vm);
+  const confirm = async (): Promise<void> => {
+    const now = vmIn(await vmware.state(), vm.uuid, known.name);
+    const marks = ({ disks: all }: Frozen['vm']): string => JSON.stringify(all);
+    if (snapshot === undefined && (now.power !== 'off' || marks(now) !== marks(vm)))
+      throw changed(vm.name, 'It was started or changed meanwhile.');
+    if (snapshot !== undefined && !now.snapshots.some(({ id }) => id === snapshot))
+      throw changed(vm.name, 'Its snapshot was removed meanwhile.');
+  };
+  return {
+    ...facts,
+    disks: [...disks.keys()].map((target) => ({ target })),
+    incremental: new Set(changes.keys()),
+    checkpoint: null,
+    tracked: new Map(
+      [...disks].flatMap(([target, disk]) => {
+        const tracked = trackedOf(disk);
+        return tracked === undefined ? [] : [[target, tracked]];
+      }),
+    ),
+    consistent: frozen.consistent,
+    whyCrash: frozen.whyCrash,
+    open: async (target, what): Promise<DiskView> => {
+      const disk = disks.get(target);
+      if (disk === undefined) throw new RangeError(`no disk ${target} in this snapshot`);
+      const { reader, via } = await readers.of(disk);
+      const areas = (what === 'changes' ? changes.get(target) : undefined) ?? joined(await reader.allocated());
+      return {
+        size: reader.size,
+        via,
+        read: (offset, length) => reader.read(offset, length),
+        extents: async (offset, length) => extentsOf(areas, offset, length),
+        close: async () => undefined,
+        destroy: () => void reader.close(),
+      };
+    },
+    watch: async (lastProgress, signal) => {
+      for (;;) {
+        await host.clock.sleep(lookEveryMs, signal);
+        mustProgress(host.clock, Math.max(lastProgress(), readers.clonedAt));
+        await mustNotDelayFailover(host);
+        await confirm();
+        room.check((await vmware.state()).datastores, host.clock.elapsed(), readers.clonesOn?.id);
+      }
+    },
+    explain: async (error) => {
+      await confirm();
+      throw error;
+    },
+    confirm,
+    end: async () => {
+      await readers.close();
+      if (snapshot !== undefined) await thaw(reached, vm.uuid);
+      await vmware.close();
+    },
+    warnings: () => [...warnings, ...readers.warnings],
+  };
+}
+
+const changed = (name: string, cause: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The disks of ${name} could not be read as they were at one moment. There is no new restore point.`,
+    cause,
+    remedy: 'Back it up again.',
+  });

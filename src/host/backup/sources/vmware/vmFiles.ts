@@ -1,0 +1,58 @@
+import { posix } from 'node:path';
+import { toErrorInfo } from '../../../../contract/errors.ts';
+import { limits } from '../../../../contract/limits.ts';
+import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { domainName, domainOf } from '../../../../vmware/domain.ts';
+import { machineOf } from '../../../../vmware/machine.ts';
+import { parseVmx } from '../../../../vmware/vmx.ts';
+import type { Reached } from '../../../vmware-hosts/reach.ts';
+import { networksOf } from '../../../vmware-hosts/settings.ts';
+import { libvirtFiles } from '../libvirt/definition.ts';
+import type { Definition, PointFile } from '../source.ts';
+
+/** What a point of a VMware VM has beside the translation for libvirt. */
+export const vmwareFiles = {
+  vmx: 'vmware/vm.vmx',
+  nvram: 'vmware/vm.nvram',
+  descriptor: (target: string): string => `vmware/${target}.vmdk`,
+};
+
+export interface VmFiles {
+  definition: Definition;
+  /** The names of its disks in the point, by slot. */
+  targets: ReadonlyMap<string, string>;
+  warnings: string[];
+}
+
+/** Must be read before the snapshot, which rewrites the `.vmx`. */
+export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Promise<VmFiles> {
+  const vmx = await vmware.readFile(vm.vmx, limits.vmxFile.value);
+  const machine = { ...machineOf(parseVmx(vmx)), uuid: vm.uuid, name: vm.name };
+  const { xml, targets } = domainOf(machine, {
+    networks: await networksOf(host),
+    pathOf: (slot) => `/var/lib/libvirt/images/${domainName(vm.name)}-${slot.replace(':', '-')}.qcow2`,
+    format: 'qcow2',
+  });
+  const files: PointFile[] = [
+    { path: libvirtFiles.xml, bytes: Buffer.from(xml) },
+    { path: vmwareFiles.vmx, bytes: vmx },
+  ];
+  const warnings: string[] = [];
+  const add = async (path: string, from: string): Promise<void> => {
+    files.push({ path, bytes: await vmware.readFile(from, limits.pointFile.value) });
+  };
+  const nvram = posix.resolve(posix.dirname(vm.vmx), machine.nvram ?? vm.vmx.replace(/\.vmx$/i, '.nvram'));
+  await add(vmwareFiles.nvram, nvram).catch((error: unknown) => {
+    // There is none before its first start, and a BIOS boots without it.
+    const { kind, message } = toErrorInfo(error);
+    if (kind !== 'not-found' && machine.firmware === 'efi')
+      warnings.push(`Its UEFI variables are not in this restore point. ${message}`);
+  });
+  for (const { slot, file } of vm.disks) {
+    const target = targets.get(slot);
+    // Only for a restore by hand: Minime makes new ones.
+    if (target !== undefined) await add(vmwareFiles.descriptor(target), file).catch(() => undefined);
+  }
+  const { memory, vcpus } = machine;
+  return { definition: { kind: 'libvirt', memory, vcpus, disks: [...targets.values()], files }, targets, warnings };
+}

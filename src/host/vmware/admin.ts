@@ -1,0 +1,84 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
+import { noteEvent } from '../history/note.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { ownFolder, ownSnapshots, usableDatastores } from '../vmware-hosts/ownThings.ts';
+import { loginOf, type Reached, withHost } from '../vmware-hosts/reach.ts';
+import { changeHost, knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
+
+export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
+
+/** The host must have the key of `vmwareKey`. It is added only once its API has answered. */
+export async function addVmwareHost(host: Host, { host: address, by }: HostCallParams<'vmware.add'>): Promise<void> {
+  const { name } = address;
+  const { hosts } = await vmwareSettings.read(host.engine);
+  const same = hosts.find(({ hostKey }) => hostKey === address.hostKey);
+  if (same !== undefined && same.name !== name) throw taken(`This host is in the cluster already, as ${same.name}.`, 'Use that name.');
+  if ((await clusterHosts(host))?.hosts.includes(name)) throw taken(`A Linux host is called ${name}.`, 'Choose another name.');
+  const other = hosts.find((each) => each.name === name && each.hostKey !== address.hostKey && each.address !== address.address);
+  if (other !== undefined) throw taken(`The VMware host at ${other.address} is called ${name}.`, 'Choose another name, or remove that one first.');
+  const pinned = { ...address, ...(await withHost(host, address, ({ vmware }) => vmware.setUp())) };
+  const { product, version } = await withHost(host, pinned, ({ vmware }) => vmware.state());
+  const self = await nodeNameOf(host);
+  const added = { ...pinned, setUpAt: host.clock.now() };
+  await vmwareSettings.change(host.engine, (settings) => ({
+    ...settings,
+    home: settings.hosts.length === 0 ? self : settings.home,
+    hosts: settings.hosts.some((each) => each.name === name)
+      ? settings.hosts.map((each) => (each.name === name ? { ...each, ...added } : each))
+      : [...settings.hosts, added],
+  }));
+  await noteEvent(host, { kind: 'vmware', severity: 'info', by, text: `${name} (${product} ${version}) was set up.` });
+}
+
+export async function removeVmwareHost(host: Host, { name, force = false, by }: HostCallParams<'vmware.remove'>): Promise<void> {
+  const { moves } = await kvmMoves.read(host.engine);
+  const moving = moves.find(({ from, phase }) => from === name && phase !== 'moved' && phase !== 'failed');
+  if (moving !== undefined && !force) throw taken(`${moving.name} is being moved from ${name}.`, 'Finish or cancel that first.');
+  const known = knownHost(await vmwareSettings.read(host.engine), name);
+  const isUndone = await withHost(host, known, undo).then(
+    () => true,
+    (error: unknown) => (force ? false : Promise.reject(error as Error)),
+  );
+  await kvmMoves.change(host.engine, (all) =>
+    all.moves.some(({ from }) => from === name) ? { moves: all.moves.filter(({ from }) => from !== name) } : all,
+  );
+  await vmwareSettings.change(host.engine, (settings) => ({ ...settings, hosts: settings.hosts.filter((each) => each.name !== name) }));
+  const text = `${name} was removed.${isUndone ? '' : " It still has Minime's key and account."}`;
+  await noteEvent(host, { kind: 'vmware', severity: isUndone ? 'info' : 'warning', by, text });
+}
+
+/** Afterwards nobody could remove what is left. */
+async function undo(reached: Reached): Promise<void> {
+  const { vmware, known, prefix } = reached;
+  const state = await vmware.state();
+  const busy = state.vms.find((vm) => ownSnapshots(prefix, vm).length > 0 || vm.vmx.includes(`/${prefix}`));
+  const left = busy === undefined ? [] : [busy.name];
+  for (const datastore of usableDatastores(state))
+    for (const name of await vmware.list(datastore.path))
+      if (name.startsWith(prefix)) left.push(ownFolder(reached, datastore, name.slice(prefix.length)));
+  if (left.length > 0) {
+    throw new MinimeError({
+      kind: 'busy',
+      message: `Minime is working on ${known.name}, or cleaning up there: ${left.join(', ')}.`,
+      remedy: 'Try again when its backups, restores and probe have ended.',
+    });
+  }
+  await vmware.tearDown();
+}
+
+export async function askForProbe(host: Host, name: string): Promise<void> {
+  knownHost(await vmwareSettings.read(host.engine), name);
+  await changeHost(host, name, { probeWanted: true });
+}
+
+export async function setNetworks(host: Host, { networks }: HostCallParams<'vmware.networks'>): Promise<void> {
+  await vmwareSettings.change(host.engine, (settings) => ({
+    ...settings,
+    networks: Object.fromEntries(
+      Object.entries({ ...settings.networks, ...networks }).flatMap(([name, to]) => (to === null ? [] : [[name, to]])),
+    ),
+  }));
+}
+
+const taken = (message: string, remedy: string): MinimeError => new MinimeError({ kind: 'conflict', message, remedy });

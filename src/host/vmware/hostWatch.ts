@@ -1,0 +1,87 @@
+import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
+import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
+import { pause } from '../../util/time.ts';
+import { minuteMs } from '../../util/units.ts';
+import type { Reached } from '../vmware-hosts/reach.ts';
+import type { KeptFiles } from './keptFiles.ts';
+import { type Leftover, Leftovers } from './leftovers.ts';
+
+const lookEveryMs = 3000;
+const choresEveryMs = 2 * minuteMs;
+
+/** Follows one VMware host, in loops of its own, so that a slow host holds up no other. */
+export class HostWatch {
+  readonly reached: Reached;
+  /** What it last said, perhaps to an earlier keeper. */
+  state: VmwareState | undefined;
+  /** Set while the API does not answer. `since`: Unix milliseconds. */
+  silent: { since: number; error: ErrorInfo } | undefined;
+  /** False until this keeper has asked it once. */
+  isAsked = false;
+  copiedAt: number | undefined;
+  /** Why its files were not copied: most often, SSH is off. */
+  choreError: ErrorInfo | undefined;
+  readonly #files: KeptFiles;
+  readonly #leftovers: Leftovers;
+  readonly #end = new AbortController();
+  readonly #ended: Promise<void>;
+  #chores: Promise<void> | undefined;
+  #choresAt = Number.NEGATIVE_INFINITY;
+
+  constructor(reached: Reached, files: KeptFiles) {
+    this.reached = reached;
+    this.#files = files;
+    this.#leftovers = new Leftovers(reached);
+    this.#ended = this.#run();
+  }
+
+  /** Undefined unless it answers now. */
+  get live(): VmwareState | undefined {
+    return this.isAsked && this.silent === undefined ? this.state : undefined;
+  }
+
+  get leftovers(): Leftover[] {
+    return this.#leftovers.staying();
+  }
+
+  /** Does not wait for the host: it may hang, and the quorum disk must be free for the next keeper. */
+  async stop(): Promise<void> {
+    this.#end.abort();
+    await this.#files.close();
+    void this.#ended.then(() => this.reached.vmware.close());
+  }
+
+  async #run(): Promise<void> {
+    const { host, vmware, known } = this.reached;
+    const { signal } = this.#end;
+    this.state = await this.#files.lastState().catch(() => undefined);
+    while (!signal.aborted) {
+      const askedAt = host.clock.now();
+      try {
+        const state = await vmware.state();
+        [this.state, this.silent] = [state, undefined];
+        if (!signal.aborted) this.#chores ??= this.#doChores(state).finally(() => (this.#chores = undefined));
+      } catch (error) {
+        if (this.silent === undefined) host.log.warn({ error, host: known.name }, 'cannot reach a VMware host');
+        this.silent = { since: this.silent?.since ?? askedAt, error: toErrorInfo(error, { host: known.name }) };
+      }
+      this.isAsked = true;
+      await pause(host.clock, lookEveryMs, { signal });
+    }
+  }
+
+  async #doChores(state: VmwareState): Promise<void> {
+    const { clock } = this.reached.host;
+    const isDue = clock.elapsed() - this.#choresAt >= choresEveryMs;
+    if (isDue) this.#choresAt = clock.elapsed();
+    const results = await Promise.allSettled([
+      this.#files.keepState(state),
+      // What has failed waits for the next full round.
+      isDue || this.choreError === undefined ? this.#files.keepVmx(this.reached, state, isDue) : undefined,
+      this.#leftovers.remove(state, isDue),
+    ]);
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure !== undefined) this.choreError = toErrorInfo(failure.reason);
+    else if (isDue) [this.choreError, this.copiedAt] = [undefined, clock.now()];
+  }
+}

@@ -1,0 +1,124 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { toErrorInfo } from '../../contract/errors.ts';
+import { isAlone } from '../../contract/host-api/manifest.ts';
+import { limits } from '../../contract/limits.ts';
+import { type VmwareState, type VmwareVm, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
+import { oneAtATime } from '../../util/queue.ts';
+import type { Host } from '../host.ts';
+import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { makeFolder } from '../quorum-disk/room.ts';
+import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
+import { rm } from '../util/files.ts';
+import { namesIn } from '../util/filesIfThere.ts';
+import { isProbeVm } from '../vmware-hosts/ownThings.ts';
+import type { Reached } from '../vmware-hosts/reach.ts';
+
+const stateFile = 'state.json';
+const keptStateSchema = z.object({ format: z.literal(1), state: vmwareStateSchema });
+const copySchema = z.object({ format: z.literal(1), name: z.string(), path: z.string(), savedAt: z.number(), bytes: z.base64() });
+export type VmxCopy = z.infer<typeof copySchema>;
+
+/**
+ * The folder `vmware` on the quorum disk of `home`. Undefined while that is not mounted here. The quorum disk of a single
+ * host is lost at a boot, so it uses its system disk.
+ */
+export async function keeperDisk(host: Host, home: string): Promise<DiskKey | undefined> {
+  const disk = await diskOf(host, home);
+  if (disk === undefined) return undefined;
+  return { ...disk, folder: join(isAlone(await host.config()) ? host.paths.state : disk.folder, 'vmware') };
+}
+
+const withoutLoad = (state: VmwareState): string =>
+  JSON.stringify(state, (key, value: unknown) => (['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value));
+
+/** What the next keeper knows of a VMware host that does not answer: its last state, and a copy of each `.vmx`. */
+export class KeptFiles {
+  readonly #disk: DiskKey;
+  readonly #inTurn = oneAtATime();
+  #isClosed = false;
+  #state: { seen: VmwareState; text: string } | undefined;
+  /** By UUID. */
+  readonly #copied = new Map<string, { version: string; hash: string }>();
+
+  constructor(disk: DiskKey, name: string) {
+    this.#disk = { ...disk, folder: join(disk.folder, name) };
+  }
+
+  async lastState(): Promise<VmwareState | undefined> {
+    const found = await readSigned(this.#disk, stateFile, 'vmware', keptStateSchema);
+    return found.state === 'good' ? found.value.state : undefined;
+  }
+
+  async vmx(uuid: string): Promise<VmxCopy | undefined> {
+    const found = await readSigned(this.#disk, `${uuid}.json`, 'vmware', copySchema);
+    return found.state === 'good' ? found.value : undefined;
+  }
+
+  /** Writes only if more than the load has changed. */
+  async keepState(state: VmwareState): Promise<void> {
+    if (this.#state?.seen === state) return;
+    const text = withoutLoad(state);
+    if (this.#state?.text !== text) await this.#write(stateFile, keptStateSchema, { format: 1, state });
+    this.#state = { seen: state, text };
+  }
+
+  /** `all`: also those that the host has not reported as changed, and removes the copies of VMs that are gone. */
+  async keepVmx(reached: Reached, { vms }: VmwareState, all: boolean): Promise<void> {
+    for (const vm of vms) {
+      const isDue = all || this.#copied.get(vm.uuid)?.version !== vm.changeVersion;
+      if (this.#isClosed) return;
+      if (!isDue || !vm.valid || !/^[\da-f-]{36}$/.test(vm.uuid) || isProbeVm(vm)) continue;
+      // Of two VMs with one UUID, the first.
+      if (vms.find(({ uuid }) => uuid === vm.uuid) === vm) await this.#copy(reached, vm);
+    }
+    // An invalid VM has no UUID, and its copy may be all that is left of its .vmx.
+    if (!all || vms.some(({ valid }) => !valid)) return;
+    const wanted = new Set([stateFile, ...vms.map(({ uuid }) => `${uuid}.json`)]);
+    await this.#onDisk(async () => {
+      for (const name of await namesIn(this.#disk.folder)) {
+        if (wanted.has(name) || !/^[\da-f-]{36}\.json$/.test(name)) continue;
+        await rm(join(this.#disk.folder, name), { force: true });
+        this.#copied.delete(name.slice(0, 36));
+      }
+    });
+  }
+
+  /** Nothing is written once this has resolved. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#inTurn(async () => undefined);
+  }
+
+  async #copy({ host, vmware }: Reached, vm: VmwareVm): Promise<void> {
+    const before = this.#copied.get(vm.uuid);
+    let bytes: Buffer;
+    try {
+      bytes = await vmware.readFile(vm.vmx, limits.vmxFile.value);
+    } catch (error) {
+      // One file must not keep the others from being copied.
+      if (!['not-found', 'busy', 'invalid-input'].includes(toErrorInfo(error).kind)) throw error;
+      host.log.warn({ error, vm: vm.name }, 'cannot copy a .vmx');
+      this.#copied.set(vm.uuid, { version: vm.changeVersion, hash: before?.hash ?? '' });
+      return;
+    }
+    const hash = createHash('sha256').update(vm.vmx).update(bytes).digest('hex');
+    if (before?.hash !== hash) {
+      const copy = { format: 1 as const, name: vm.name, path: vm.vmx, savedAt: host.clock.now(), bytes: bytes.toString('base64') };
+      await this.#write(`${vm.uuid}.json`, copySchema, copy);
+    }
+    this.#copied.set(vm.uuid, { version: vm.changeVersion, hash });
+  }
+
+  #write<T>(name: string, schema: z.ZodType<T>, value: T): Promise<void> {
+    return this.#onDisk(async () => {
+      await makeFolder(this.#disk.folder);
+      await writeSigned(this.#disk, name, 'vmware', schema, value);
+    });
+  }
+
+  #onDisk(work: () => Promise<void>): Promise<void> {
+    return this.#inTurn(async () => (this.#isClosed ? undefined : await work()));
+  }
+}

@@ -1,0 +1,87 @@
+import { posix } from 'node:path';
+import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
+import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
+import { minuteMs } from '../../util/units.ts';
+import { idOf, lockOf, ownSnapshots, removeOwn, usableDatastores } from '../vmware-hosts/ownThings.ts';
+import type { Reached } from '../vmware-hosts/reach.ts';
+
+export interface Leftover {
+  /** "the snapshot … of web", or a folder. */
+  what: string;
+  error: ErrorInfo | undefined;
+}
+
+interface Thing {
+  what: string;
+  id: string;
+  remove(): Promise<void>;
+}
+
+/** Its maker most often removes it within this time, and must not find its lock taken. */
+const graceMs = 15_000;
+const retryMs = minuteMs;
+/** A large delta takes long to consolidate. */
+const reportMs = 30 * minuteMs;
+
+/** Removes the snapshots, clones, half-restored VMs and probe VMs that killed work has left on one host. */
+export class Leftovers {
+  readonly #reached: Reached;
+  /** By `what`. Times by `clock.elapsed`. `freeSince`: since when no one has been working on it. */
+  readonly #known = new Map<string, { next: number; freeSince?: number; error?: ErrorInfo | undefined }>();
+  #folders: string[] = [];
+
+  constructor(reached: Reached) {
+    this.#reached = reached;
+  }
+
+  /** Those that an admin must hear of. */
+  staying(): Leftover[] {
+    const now = this.#reached.host.clock.elapsed();
+    return [...this.#known].flatMap(([what, { freeSince = now, error }]) => (now - freeSince >= reportMs ? { what, error } : []));
+  }
+
+  /** `search`: list the datastores too, which takes SSH. */
+  async remove(state: VmwareState, search: boolean): Promise<void> {
+    const { host, vmware, prefix } = this.#reached;
+    if (search) {
+      const folders: string[] = [];
+      for (const { path } of usableDatastores(state))
+        for (const name of await vmware.list(path)) if (name.startsWith(prefix)) folders.push(`${path}/${name}`);
+      this.#folders = folders;
+    }
+    const things = this.#thingsIn(state);
+    for (const what of this.#known.keys()) if (!things.some((thing) => thing.what === what)) this.#known.delete(what);
+    for (const thing of things) {
+      const now = host.clock.elapsed();
+      const known = this.#known.get(thing.what) ?? { next: now + graceMs };
+      this.#known.set(thing.what, known);
+      if (now < known.next) continue;
+      const attempt = async (): Promise<void> => {
+        known.freeSince ??= now;
+        known.next = now + retryMs;
+        known.error = await thing.remove().then(() => undefined, toErrorInfo);
+      };
+      await host.exclusively(lockOf(thing.id), attempt, 0).catch(() => this.#known.set(thing.what, { next: now + graceMs }));
+    }
+  }
+
+  #thingsIn({ vms }: VmwareState): Thing[] {
+    const { vmware, prefix } = this.#reached;
+    const snapshots = vms.flatMap((vm) =>
+      ownSnapshots(prefix, vm).map(({ id, name }) => ({
+        what: `the snapshot ${name} (${id}) of ${vm.name}`,
+        id: vm.uuid,
+        remove: () => vmware.removeSnapshot(vm.id, id),
+      })),
+    );
+    const folders = [...new Set([...this.#folders, ...vms.map(({ vmx }) => posix.dirname(vmx))])].flatMap((folder) => {
+      const id = idOf(prefix, posix.basename(folder));
+      const remove = async (): Promise<void> => {
+        await removeOwn(this.#reached, folder);
+        this.#folders = this.#folders.filter((each) => each !== folder);
+      };
+      return id === undefined ? [] : { what: `the folder ${folder}`, id, remove };
+    });
+    return [...snapshots, ...folders];
+  }
+}

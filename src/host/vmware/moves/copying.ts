@@ -1,0 +1,146 @@
+import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { MiB } from '../../../util/units.ts';
+import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { whyLeftOut } from '../../vmware-hosts/obstacles.ts';
+import { vmIn, withHost } from '../../vmware-hosts/reach.ts';
+import { advance, tell } from './advance.ts';
+
+/** What the work of a phase gets. */
+export interface Step {
+  host: Host;
+  move: KvmMove;
+  signal: AbortSignal;
+  show(step: string, share?: number): void;
+}
+
+export async function repositoryOf({ host, move }: Pick<Step, 'host' | 'move'>): Promise<string> {
+  const found = (await readBackupSettings(host)).settings.repositories.find(
+    ({ name }) => name === move.repository,
+  );
+  if (found !== undefined) return found.folder;
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `There is no backup repository ${move.repository} any more.`,
+    remedy: 'Begin the move again, with another one.',
+  });
+}
+
+/** Backs the VM up, without the limits of jobs: all disks, at full speed, and nothing is deleted. Waits while it is busy. */
+export async function pass(
+  step: Step,
+  what: string,
+  freeze = true,
+): Promise<BackupWorkResult<'back-up'> & { seconds: number }> {
+  const { host, move, signal, show } = step;
+  const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze };
+  for (;;) {
+    show(what);
+    const start = host.clock.elapsed();
+    try {
+      const result = await host.backupWork.do('back-up', params, {
+        signal,
+        onProgress: ({ share }) => show(what, share),
+      });
+      return { ...result, seconds: (host.clock.elapsed() - start) / 1000 };
+    } catch (error) {
+      const { kind, message } = toErrorInfo(error);
+      if (kind !== 'busy') throw error;
+      show(message);
+      await host.clock.sleep(2000, signal);
+    }
+  }
+}
+
+/** To unregister the VM, and to define and start it on KVM. */
+const switchS = 5;
+
+/** Copies the VM while it runs, until little changes, and test-boots it. Changes nothing about the VM. */
+export async function copy(step: Step): Promise<void> {
+  const { host, move, signal, show } = step;
+  try {
+    const vm = await withHost(host, move.from, async ({ vmware }) =>
+      vmIn(await vmware.state(), move.uuid, move.from),
+    );
+    const lost = vm.disks.find((disk) => disk.shared || whyLeftOut({ power: 'off' }, disk) !== undefined);
+    if (lost !== undefined) {
+      throw new MinimeError({
+        kind: 'unsupported',
+        message: `The disk ${lost.slot} of ${vm.name} cannot be moved: it is a LUN, or other VMs share it.`,
+        remedy: 'Detach it, move the VM, and attach it on KVM.',
+      });
+    }
+    let last = await pass(step, 'Copying its disks');
+    const rate = last.read / last.seconds;
+    const whole = last.read;
+    for (
+      let round = 0;
+      round < 3 && (round === 0 || (last.read > 256 * MiB && last.read < whole / 2));
+      round++
+    )
+      last = await pass(step, 'Copying what has changed');
+    const at = { folder: await repositoryOf(step), vm: move.uuid, point: last.point.name };
+    const readsAll = (await host.backupWork.do('points', at, { signal })).points
+      .at(-1)
+      ?.disks.find(({ readAll }) => readAll)?.readAll;
+    const late = vm.power === 'off' ? [] : vm.disks.filter(({ independent }) => independent);
+    const notes = [
+      ...(readsAll === undefined
+        ? []
+        : [`Its disks are read whole while it is down, because ${readsAll.replace(/\.$/, '')}.`]),
+      ...late.map(({ slot }) => `${slot} is independent, so it is copied only while the VM is down.`),
+      ...(vm.hasTools || vm.power === 'off'
+        ? []
+        : ['It has no VMware Tools. After you switch, shut it down from within.']),
+      ...(await notesOfRestore(step, at)),
+    ];
+    show('Testing whether it boots');
+    const boot = await host.backupWork.do('test-boot', at, {
+      signal,
+      onProgress: ({ share }) => show('Testing whether it boots', share),
+    });
+    const lateS = late.reduce((sum, { size }) => sum + size, 0) / Math.max(rate, 20 * MiB);
+    await advance(host, move, {
+      phase: 'ready',
+      boot,
+      notes,
+      forecastS: Math.ceil(last.seconds + lateS + switchS),
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    await advance(host, move, { phase: 'failed', error: toErrorInfo(error) });
+    tell(
+      host,
+      `${move.name} could not be copied for its move to KVM. It is on ${move.from} as before.`,
+      toErrorInfo(error),
+    );
+  }
+}
+
+/** Also proves that the restore is possible, as far as this host can tell for another. */
+async function notesOfRestore(
+  { host, move, signal }: Step,
+  at: { folder: string; vm: string; point: string },
+): Promise<string[]> {
+  const params = { ...at, to: { kind: 'in-place', folder: move.folder, start: 'at-once' } as const };
+  try {
+    return (await host.backupWork.do('preview-restore', params, { signal })).notes;
+  } catch (error) {
+    if (move.to === (await nodeNameOf(host))) throw error;
+    return [];
+  }
+}
+
+/** Throws `storage` unless the point has every disk. */
+export function mustBeWhole({ point: { leftOut = [] } }: BackupWorkResult<'back-up'>): void {
+  const gap = leftOut.find(isGap);
+  if (gap !== undefined)
+    throw new MinimeError({
+      kind: 'storage',
+      message: leftOutText(gap),
+      remedy: 'Fix that, and begin the move again.',
+    });
+}

@@ -1,0 +1,139 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
+import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
+import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { findingOf } from '../util/findingOf.ts';
+import { isProbeVm } from '../vmware-hosts/ownThings.ts';
+import { unproved } from '../vmware-hosts/reach.ts';
+import type { HostWatch } from './hostWatch.ts';
+import { vmFindings } from './vmFindings.ts';
+
+type Watched = Pick<
+  HostWatch,
+  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers'
+>;
+
+export interface Situation {
+  watches: readonly Watched[];
+  moves: readonly KvmMove[];
+  /** See `OnKvm`. */
+  onKvm: ReadonlyMap<string, string>;
+  probing: string | undefined;
+  now: number;
+}
+
+/** A host that restarts its management agent is back by then. */
+const silentMs = 30_000;
+/** These stand only beside their VM: the backups report what they lack themselves. */
+const quiet: ReadonlySet<string> = new Set(['vmware-vm-unsupported', 'vmware-disk-left-out']);
+
+/** What consoles show of the VMware hosts. Pure. */
+export function keeperView({ watches, moves, onKvm, probing, now }: Situation): {
+  hosts: VmwareHostView[];
+  problems: Finding[];
+} {
+  const byUuid = new Map<string, VmwareVm[]>();
+  for (const vm of watches.flatMap(({ live }) => live?.vms ?? []))
+    byUuid.set(vm.uuid, [...(byUuid.get(vm.uuid) ?? []), vm]);
+  const moveOf = new Map(moves.map((move) => [move.uuid, move]));
+  const problems: Finding[] = [];
+  const hosts = watches.map((watch): VmwareHostView => {
+    const { reached, state, live, silent, copiedAt } = watch;
+    const { name } = reached.known;
+    problems.push(...hostProblems(watch, now));
+    const view = { name, silent, copiedAt, probing: probing === name || undefined };
+    if (state === undefined) return view;
+    const vms = state.vms
+      .filter((vm) => !isProbeVm(vm))
+      .map((vm) => {
+        const move = moveOf.get(vm.uuid);
+        const findings = vmFindings(vm, {
+          ...{ host: name, prefix: reached.prefix, state },
+          twin: live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.name,
+          onKvm:
+            live &&
+            (move === undefined
+              ? onKvm.get(vm.uuid)
+              : isOnKvm(move) && move.phase !== 'starting'
+                ? move.to
+                : undefined),
+        });
+        if (live !== undefined)
+          problems.push(...findings.filter(({ id, severity }) => severity !== 'info' && !quiet.has(id)));
+        return viewOf(vm, findings);
+      });
+    return { ...view, state: { ...state, vms } };
+  });
+  return { hosts, problems };
+}
+
+function viewOf(vm: VmwareVm, findings: Finding[]): VmwareVmView {
+  const { uuid, name, vmx, power, valid, memory, vcpus, cpuMhz, hasTools, tracksChanges, networks } = vm;
+  const size = vm.disks.reduce((sum, disk) => sum + disk.size, 0);
+  return {
+    uuid,
+    name,
+    vmx,
+    power,
+    valid,
+    memory,
+    vcpus,
+    cpuMhz,
+    hasTools,
+    tracksChanges,
+    networks,
+    size,
+    findings,
+  };
+}
+
+function hostProblems(
+  { reached: { known }, state, silent, choreError, leftovers }: Watched,
+  now: number,
+): Finding[] {
+  const of = { host: known.name };
+  if (silent !== undefined) {
+    const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
+    return isPassing
+      ? []
+      : [findingOf(new MinimeError(silent.error), { ...of, id: 'vmware-host-silent', severity: 'error' })];
+  }
+  const found = leftovers.map(
+    ({ what, error }): Finding => ({
+      ...of,
+      id: 'vmware-leftover',
+      severity: 'warning',
+      subject: what,
+      title: `Minime has not been able to remove ${what} on ${known.name}. It takes room.`,
+      cause: error?.message,
+      remedy: 'Minime keeps trying. Look at the tasks in the Host Client, or remove it there.',
+    }),
+  );
+  if (choreError !== undefined) {
+    const { message, cause = '', remedy } = choreError;
+    const title = `Minime cannot copy the .vmx files of ${known.name}. Backups may fail too.`;
+    found.push({
+      ...of,
+      id: 'vmware-files-not-copied',
+      severity: 'error',
+      title,
+      cause: `${message} ${cause}`.trim(),
+      remedy,
+    });
+  }
+  const refusal = known.probe && (unproved(known, 'backup') ?? unproved(known, 'restore'));
+  if (refusal !== undefined)
+    found.push(findingOf(refusal, { ...of, id: 'vmware-probe-failed', severity: 'error' }));
+  if (state !== undefined && !/^[78]\./.test(state.version)) {
+    const title = `${known.name} runs ${state.product} ${state.version}. Minime is made for 7 and 8.`;
+    found.push({
+      ...of,
+      id: 'vmware-version',
+      severity: 'warning',
+      title,
+      remedy: 'Restore a backup before you rely on it.',
+    });
+  }
+  return found;
+}

@@ -1,0 +1,81 @@
+import type { Finding } from '../../contract/finding.ts';
+import type { VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { findingOf } from '../util/findingOf.ts';
+import { obstacleOf, whyLeftOut } from '../vmware-hosts/obstacles.ts';
+import { ownSnapshots } from '../vmware-hosts/ownThings.ts';
+import { sameUuid } from '../vmware-hosts/reach.ts';
+
+export interface Surroundings {
+  host: string;
+  prefix: string;
+  state: VmwareState;
+  /** The name of another VM of VMware with its UUID. */
+  twin: string | undefined;
+  /** The Linux host that has a VM with its UUID, although none is being moved there. */
+  onKvm: string | undefined;
+}
+
+/** What an admin must know about a VM of VMware. Pure. */
+export function vmFindings(vm: VmwareVm, { host, prefix, state, twin, onKvm }: Surroundings): Finding[] {
+  const of = { host, subject: vm.name };
+  if (!vm.valid) {
+    return [
+      {
+        ...of,
+        id: 'vmware-vm-invalid',
+        severity: 'warning',
+        title: `${host} cannot read ${vm.vmx}, so that VM is not backed up there.`,
+        cause: 'Its datastore is gone, its .vmx is damaged, or it runs on another host.',
+        remedy: 'Repair that, or unregister it. Do not delete it: that deletes its files.',
+      },
+    ];
+  }
+  const obstacle = obstacleOf(state, vm);
+  const found: Finding[] = [];
+  if (obstacle !== undefined) found.push(findingOf(obstacle, { ...of, id: 'vmware-vm-unsupported', severity: 'error' }));
+  if (twin !== undefined) found.push(findingOf(sameUuid(vm.name, twin), { ...of, id: 'vmware-same-uuid', severity: 'error' }));
+  if (onKvm !== undefined) {
+    found.push({
+      ...of,
+      id: 'vmware-vm-twice',
+      severity: 'error',
+      title: `${vm.name} is on both ${host} and ${onKvm}${vm.power === 'on' ? `, and runs on ${host}` : ''}. Only the one on ${onKvm} is backed up.`,
+      cause: 'It was moved, restored or imported to KVM. The two have the same addresses, and different data.',
+      remedy: `Keep one: shut the other down, and unregister or undefine it.`,
+    });
+  }
+  if (vm.question !== undefined) {
+    const remedy = `Answer it in the Host Client of ${host}.`;
+    const title = `${vm.name} is halted by a question.`;
+    found.push({ ...of, id: 'vmware-vm-asks', severity: 'error', title, cause: vm.question.text, remedy });
+  }
+  if (vm.needsConsolidation) {
+    found.push({
+      ...of,
+      id: 'vmware-vm-unconsolidated',
+      severity: 'warning',
+      title: `${vm.name} still writes to the delta of a removed snapshot, which grows.`,
+      remedy: `Choose Snapshots, Consolidate disks in the Host Client of ${host}.`,
+    });
+  }
+  for (const disk of vm.disks) {
+    const why = whyLeftOut(vm, disk);
+    const title = `The disk ${disk.slot} of ${vm.name} is not backed up, because ${why}.`;
+    if (why !== undefined) found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });
+  }
+  const hasSnapshots = vm.snapshots.length > ownSnapshots(prefix, vm).length;
+  if (!vm.tracksChanges && (state.freeLicence || hasSnapshots)) {
+    found.push({
+      ...of,
+      id: 'vmware-vm-untracked',
+      severity: 'info',
+      title: `Each backup of ${vm.name} reads its disks whole: changed block tracking is off.`,
+      remedy: hasSnapshots ? 'Delete its snapshots, then choose Track changes.' : 'Choose Track changes. That restarts it once.',
+    });
+  }
+  if (hasSnapshots) {
+    const title = `${vm.name} has snapshots. Backups and moves take its present state, without them.`;
+    found.push({ ...of, id: 'vmware-vm-snapshots', severity: 'info', title });
+  }
+  return found;
+}
