@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
 import { pino } from 'pino';
-import { addBackupCommands } from '../../src/host/api/cli/backup/commands.ts';
+import { addBackupCommands, addImport } from '../../src/host/api/cli/backup/commands.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { vmclProgram } from '../../src/host/api/cli/program.ts';
 import { backupCommand } from '../../src/host/api/cli/runProgram.ts';
@@ -19,6 +19,7 @@ function wholeProgram(): Command {
   const finish = (): void => undefined;
   const program = vmclProgram(host, finish, terminal);
   addBackupCommands(backupCommand(program), { host, runner, terminal, finish });
+  addImport(program, { host, runner, terminal, finish });
   addScreenCommand(program, { runner, terminal, finish, clock: host.clock });
   return program;
 }

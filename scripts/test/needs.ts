@@ -10,6 +10,7 @@ const systemPackages = [
   ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
   ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
   ...['python3-aiosmtpd', 'openssl'],
+  ...['dosfstools', 'mtools', 'fdisk', 'libxml2-utils'],
 ];
 
 const findMissing: Record<Need, () => Promise<string[]>> = {

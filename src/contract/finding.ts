@@ -42,3 +42,7 @@ export const severityRank: Readonly<Record<Finding['severity'], number>> = {
   info: 2,
   ok: 3,
 };
+
+/** For a note in plain text. */
+export const inSentences = ({ title, cause, remedy }: Pick<Finding, 'title' | 'cause' | 'remedy'>): string =>
+  [`${title.replace(/\.$/, '')}.`, cause, remedy].filter(Boolean).join(' ');

@@ -84,6 +84,8 @@ export type FindingId =
   | 'vm-unreadable' | 'vms-not-backed-up' | 'vms-paused' | 'vms-stay-down' | 'vms-unprotected' | 'watchdog'
   | 'vmware-card-renamed' | 'vmware-card-replaced' | 'vmware-card-unconnected' | 'vmware-controller-replaced'
   | 'vmware-device-left-out' | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
+  | 'vmware-boot-loader-copied' | 'vmware-boot-loader-missing' | 'vmware-files-not-checked'
+  | 'vmware-ovf-properties' | 'vmware-snapshots-merged'
   | 'vmware-other-processor' | 'vmware-tpm'
   | 'section-vmware' | 'vmware-disk-left-out' | 'vmware-files-not-copied' | 'vmware-host-silent' | 'vmware-leftover'
   | 'vmware-move-failed' | 'vmware-probe-failed' | 'vmware-same-uuid' | 'vmware-version' | 'vmware-vm-asks'

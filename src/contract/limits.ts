@@ -34,6 +34,7 @@ export const limits = {
   diskDescriptor: bytes(1 * MiB, 'The descriptor of a VMDK disk. A larger one is refused.'),
   diskExtents: count(4096, 'Extents in the descriptor of a VMDK disk. More are refused.'),
   diskLinks: count(255, 'Snapshots below a VMDK disk that is imported. More are refused.'),
+  bootLoader: bytes(16 * MiB, 'A file of the UEFI boot loader of a VMware VM. A larger one is not copied.'),
   archiveFiles: count(1000, 'Files in an OVA. More are refused.'),
   xmlDepth: count(300, 'Levels of elements in an XML document. libvirt itself accepts fewer.'),
   peerMessages: bytes(

@@ -5,7 +5,7 @@ import { type DestinationStream, pino } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/hostPaths.ts';
 import { printable } from '../contract/printable.ts';
-import { backupCommand, emptyProgram, runProgram } from './api/cli/runProgram.ts';
+import { backupCommand, emptyProgram, importCommand, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
@@ -139,6 +139,8 @@ async function run(): Promise<void> {
     serveBackups: async (disk) => (await backups()).serveBackupDisk(context, disk),
     addMore: async (program) => {
       await addBackups(program);
+      if (argv.includes('import')) (await backups()).addImport(program, context);
+      else importCommand(program);
       addScreenCommand(program, { ...context, clock: mine.clock });
     },
   });

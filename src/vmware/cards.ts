@@ -1,5 +1,5 @@
 import type { Finding } from '../contract/finding.ts';
-import { element, type XmlElement } from '../util/xml.ts';
+import { attribute, children, element, findAll, type XmlElement } from '../util/xml.ts';
 import { bootsFromIde } from './drives.ts';
 import type { Card, Machine } from './machine.ts';
 
@@ -10,7 +10,7 @@ export type Networks = Readonly<Record<string, { kind: 'bridge' | 'network'; nam
  * Linux reads the number of a slot from its PCIe port only if ACPI does not manage that port. libvirt has no setting for
  * this, nor for the number. These arguments name nothing outside the VM.
  */
-export const slotArguments = ['-global', 'ICH9-LPC.acpi-pci-hotplug-with-bridge-support=off'];
+const slotArguments = ['-global', 'ICH9-LPC.acpi-pci-hotplug-with-bridge-support=off'];
 
 /** The number in `ens192`. From bit 10 on, VMware's number counts the functions of a bridge: 1184 is `ens161`. */
 const nameNumber = ({ pciSlot = 0 }: Card): number | undefined =>
@@ -30,6 +30,20 @@ const numbered = (card: Card): XmlElement =>
       element('qemu:property', { name: 'slot', type: 'unsigned', value: String(nameNumber(card)) }),
     ]),
   ]);
+
+/** True for a child of a domain that is one of the two with which cards keep their names, and holds nothing else. */
+export function onlyNumbersSlots(node: XmlElement): boolean {
+  if (node.tag === 'qemu:commandline') {
+    const given = children(node).map((one) => (one.tag === 'qemu:arg' ? attribute(one, 'value') : ''));
+    return given.length === slotArguments.length && given.every((value, at) => value === slotArguments[at]);
+  }
+  const properties = findAll(node, ({ tag }) => tag === 'qemu:property');
+  return (
+    node.tag === 'qemu:override' &&
+    properties.length > 0 &&
+    properties.every((one) => attribute(one, 'name') === 'slot' && attribute(one, 'type') === 'unsigned')
+  );
+}
 
 /** The network cards. `ofQemu`: children of the domain, with which the cards keep their names in the guest. */
 export function cardsOf(

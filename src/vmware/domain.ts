@@ -32,12 +32,14 @@ export function domainName(name: string): string {
 
 const on = (tag: string): XmlElement => element(tag, { state: 'on' });
 
-function osOf(machine: Machine): XmlElement {
+function osOf(machine: Machine, name: string): XmlElement {
   const type = element('type', { arch: 'x86_64', machine: bootsFromIde(machine) ? 'pc' : 'q35' }, 'hvm');
   if (machine.firmware === 'bios') return element('os', {}, [type]);
   const enabled = machine.secureBoot ? 'yes' : 'no';
-  const features = ['enrolled-keys', 'secure-boot'].map((name) => element('feature', { enabled, name }));
-  return element('os', { firmware: 'efi' }, [type, element('firmware', {}, features)]);
+  const features = ['enrolled-keys', 'secure-boot'].map((one) => element('feature', { enabled, name: one }));
+  // Where libvirt would put them anyway. Failover and backups take them along only if the definition says so.
+  const nvram = element('nvram', {}, `/var/lib/libvirt/qemu/nvram/${name}_VARS.fd`);
+  return element('os', { firmware: 'efi' }, [type, element('firmware', {}, features), nvram]);
 }
 
 function cpuOf({ vcpus, coresPerSocket }: Machine, hasKvm: boolean): XmlElement {
@@ -86,7 +88,7 @@ export function domainOf(
     machine.annotation === '' ? undefined : element('description', {}, xmlText(machine.annotation)),
     element('memory', { unit: 'KiB' }, String(machine.memory / 1024)),
     element('vcpu', {}, String(machine.vcpus)),
-    osOf(machine),
+    osOf(machine, name),
     element('features', {}, [
       element('acpi'),
       element('apic'),
@@ -97,6 +99,7 @@ export function domainOf(
     ]),
     cpuOf(machine, hasKvm),
     element('clock', { offset: machine.isWindows ? 'localtime' : 'utc' }),
+    element('on_reboot', {}, 'restart'),
     element('devices', {}, [...drives.devices, ...cards.devices, ...usualDevices]),
     ...cards.ofQemu,
   ]);

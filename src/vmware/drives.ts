@@ -77,6 +77,9 @@ export function drivesOf(
   const moved = disks.flatMap(({ slot, controller, place }) =>
     place.bus === 'sata' && controller !== 'sata' ? `${slot} (${controller})` : [],
   );
+  // UEFI looks only at the disks in this list, and VMware's own list stays behind.
+  const others = machine.firmware === 'efi' ? [...targets.keys()] : [];
+  const bootOrder = [...new Set([machine.bootDisk, ...others])];
   const cd = [...placed(`sd${letters(disks.length)}`, onSata()), element('readonly')];
   return {
     devices: [
@@ -85,7 +88,9 @@ export function drivesOf(
           element('driver', { name: 'qemu', type: options.format }),
           element('source', { file: options.pathOf(slot) }),
           ...placed(targets.get(slot), place),
-          slot === machine.bootDisk ? element('boot', { order: '1' }) : undefined,
+          bootOrder.includes(slot)
+            ? element('boot', { order: String(bootOrder.indexOf(slot) + 1) })
+            : undefined,
         ]),
       ),
       ...(machine.hasCdDrive ? [element('disk', { type: 'file', device: 'cdrom' }, cd)] : []),

@@ -235,6 +235,8 @@ export const backupTaskSchema = z.object({
   vm: z.object({ uuid: z.string(), name: z.string() }),
   /** Name of the repository. */
   repository: z.string(),
+  /** True for a `restore` that imports files of VMware. `repository` is then their path. */
+  isImport: z.boolean().optional(),
   /** The admin who requested it. Absent if it was scheduled. */
   by: z.string().optional(),
   /** How far it is. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
+import { vmImportSchema } from '../vmware/vmImport.ts';
 import { restoreTargetSchema } from './backupWork.ts';
 import { pointNameSchema } from './pointPlace.ts';
 
@@ -18,5 +19,7 @@ export const backupRequestSchema = z.discriminatedUnion('kind', [
   ofVm.extend({ kind: z.literal('verify'), point: pointNameSchema.optional() }),
   ofVm.extend({ kind: z.literal('test-boot'), point: pointNameSchema }),
   ofVm.extend({ kind: z.literal('restore'), point: pointNameSchema, to: restoreTargetSchema }),
+  /** `vm`: as its preview has named it. */
+  ofVm.omit({ repository: true }).extend({ kind: z.literal('import'), from: vmImportSchema }),
 ]);
 export type BackupRequest = z.infer<typeof backupRequestSchema>;

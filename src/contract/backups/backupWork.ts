@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { probeReportSchema } from '../vmware/probe.ts';
+import { importedVmSchema, vmImportSchema } from '../vmware/vmImport.ts';
 import {
   backupJobSchema,
   backupOptionsSchema,
@@ -332,6 +333,10 @@ export const backupWork = {
     params: ofPoint.extend({ to: restoreTargetSchema }),
     result: z.object({ notes: z.array(z.string()) }),
   },
+  /** Makes a VM from files of VMware, and leaves it off. `newUuid`: for one that does not keep its own. */
+  import: { params: vmImportSchema.extend({ newUuid: vmUuidSchema.optional() }), result: importedVmSchema },
+  /** What that import would make. Changes nothing. */
+  'preview-import': { params: vmImportSchema, result: importedVmSchema },
   /**
    * Copies the disks of a VM that was started directly from restore points, then verifies the points that it
    * read from. `folder`: the repository of the first of these.

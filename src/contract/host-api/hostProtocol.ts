@@ -303,6 +303,7 @@ export const hostCalls = {
   'backup.changes': backupWork.changes,
   'backup.screen': backupWork.screen,
   'backup.previewRestore': backupWork['preview-restore'],
+  'backup.previewImport': backupWork['preview-import'],
   'backup.keep': backupWork.keep,
   'backup.delete': backupWork.delete,
   /** Stops the moves that this host carries out. A VM that is being migrated stays here. */

@@ -20,6 +20,12 @@ export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Co
 export const backupCommand = (program: Command): Command =>
   program.command('backup').description('backups of VMs, as plain disk images');
 
+/** Without its options, which take as long to load as backups. */
+export const importCommand = (program: Command): Command =>
+  program
+    .command('import <path>')
+    .description('make a VM of this host from a VMware VM that is off: a .vmx, .ovf or .ova, or its folder');
+
 /**
  * Names come from guests, repositories and other hosts, and a terminal obeys escape sequences in them. So all text
  * that is written to this stream from now on is made printable, whichever command writes it. Protocols and the

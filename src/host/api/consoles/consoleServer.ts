@@ -154,6 +154,7 @@ export async function serve(
     'backup.screen': (params, { signal }) => host.backupWork.do('screen', params, { signal }),
     'backup.previewRestore': (params, { signal }) =>
       host.backupWork.do('preview-restore', params, { signal }),
+    'backup.previewImport': (params, { signal }) => host.backupWork.do('preview-import', params, { signal }),
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
     'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),
     'moves.cancel': () => done(host.agent.cancelMoves()),

@@ -87,6 +87,10 @@ export interface ForVms {
   secret(secret: XmlElement): Promise<string>;
   /** Undefined unless the storage pool exists and is a folder. */
   folderOfPool(pool: string): Promise<string | undefined>;
+  /** What a definition may ask of this host. `devices`: of QEMU, if it tells. `assumeKvm` saves the seconds of that test. */
+  abilities(options?: {
+    assumeKvm: boolean;
+  }): Promise<{ hasKvm: boolean; devices: ReadonlySet<string> | undefined }>;
   /** What the VM needs to start and this host lacks, in words. `made`: files that will be there by then. */
   lacks(xml: string, made: readonly string[]): Promise<string[]>;
 }

@@ -16,6 +16,7 @@ import type { ManifestDisk } from '../targets/repository/points/manifest.ts';
 import { storedDisk } from '../targets/repository/points/points.ts';
 import type { Repository, StoredDisk } from '../targets/repository/repository.ts';
 import { explainError, withExplainedErrors } from '../targets/repository/trouble.ts';
+import { type Patches, writePatches } from './patches.ts';
 
 /** A disk of a point, and the file it is restored to. */
 export interface DiskFile {
@@ -29,6 +30,8 @@ export interface DiskFile {
   /** The `<secret>` that opens it, and its value if the disk is encrypted while it is written. */
   encryptedWith?: XmlElement | undefined;
   secret?: string | undefined;
+  /** What it has other than the restore point. */
+  patches?: Patches | undefined;
 }
 
 interface NewFile {
@@ -64,26 +67,36 @@ export async function restoreFiles(
   wanted: readonly DiskFile[],
   onProgress: (progress: Progress) => void,
 ): Promise<void> {
-  const files = wanted.map((file) => ({ ...file, ...newFile(source.images.at(file.path)) }));
-  await mustHaveRoom(source, files);
   const { images, points, point, signal } = source;
+  const files = wanted.map((file) => ({ ...file, path: images.at(file.path) }));
+  await mustHaveRoom(source, files);
   const total = files.reduce((sum, { disk }) => sum + disk.size, 0);
   let read = 0;
+  await makeFiles(files, async ({ disk, format, below, secret, patches }, path) => {
+    const to = { path, format, secret };
+    if (below === undefined) {
+      await images.create(to, disk.size);
+      const from = { repository: point.repository, signal };
+      await copyChecked(from, storedDisk(points, point, disk), { images, to }, (bytes) => {
+        read += bytes;
+        onProgress({ disk: disk.target, share: read / total, read });
+      });
+    } else await images.layer?.({ ...to, backing: below }, disk.size);
+    await writePatches(images, to, patches);
+  });
+}
+
+/** `make` writes each file under a temporary name. All get their own together, or none remains. */
+export async function makeFiles<T extends { path: string }>(
+  wanted: readonly T[],
+  make: (file: T, partial: string) => Promise<void>,
+): Promise<void> {
+  const files = wanted.map((file) => ({ ...file, ...newFile(file.path) }));
   try {
-    for (const { disk, path, partial, format, below, secret } of files) {
-      await withExplainedErrors(dirname(path), async () => {
-        await removeLeftovers(path);
-        if (below !== undefined) {
-          await images.layer?.({ path: partial, format, secret, backing: below }, disk.size);
-          return;
-        }
-        const to = { path: partial, format, secret };
-        await images.create(to, disk.size);
-        const from = { repository: point.repository, signal };
-        await copyChecked(from, storedDisk(points, point, disk), { images, to }, (bytes) => {
-          read += bytes;
-          onProgress({ disk: disk.target, share: read / total, read });
-        });
+    for (const file of files) {
+      await withExplainedErrors(dirname(file.path), async () => {
+        await removeLeftovers(file.path);
+        await make(file, file.partial);
       });
     }
     await giveNames(files);
@@ -166,3 +179,12 @@ export async function dataBytes(repository: Repository, disk: StoredDisk): Promi
     await from.close();
   }
 }
+
+export const noFolder = (folder: string) => (error: NodeJS.ErrnoException) => {
+  const message = {
+    ENOENT: `There is no folder ${folder}.`,
+    ENOTDIR: `${folder} is not a folder.`,
+  }[error.code ?? ''];
+  if (message === undefined) throw explainError(error, folder);
+  throw new MinimeError({ kind: 'not-found', message, remedy: 'Create it, or choose another one.' });
+};

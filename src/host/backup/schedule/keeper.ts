@@ -190,13 +190,19 @@ export class BackupKeeper {
   /** Two calls at once would begin each request twice. */
   readonly #takeRequests = coalesce(async () => {
     const asked = await readRequests(this.#host);
-    await this.#learnRepositories(asked.map(({ request }) => request.repository));
+    await this.#learnRepositories(
+      asked.flatMap(({ request }) => (request.kind === 'import' ? [] : request.repository)),
+    );
     // The next agent takes them.
     if (this.#stopped) return;
     const known = new Set(this.#tasks.all().map(({ id }) => id));
     for (const { id, request, by } of asked.filter((each) => !known.has(each.id))) {
-      const { kind, vm, repository } = request;
-      const ended = this.#tasks.add({ kind, vm, repository, by }, this.#works.of(request), id);
+      const { kind, vm } = request;
+      const task =
+        request.kind === 'import'
+          ? { kind: 'restore' as const, repository: request.from.path, isImport: true }
+          : { kind: request.kind, repository: request.repository };
+      const ended = this.#tasks.add({ ...task, vm, by }, this.#works.of(request), id);
       void ended.then(async () => {
         // If libvirt does not answer, the next `look` does it.
         if (kind === 'restore' && !this.#stopped) await this.#lookAtRestores().catch(() => undefined);

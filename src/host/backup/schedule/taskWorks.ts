@@ -29,6 +29,7 @@ import {
   HasMoved,
   IsRestored,
   imagesText,
+  importedText,
   noCopies,
   notDue,
   restoredText,
@@ -61,6 +62,7 @@ export class TaskFactory {
 
   /** `isDue`: for scheduled work, which may wait for hours until it begins. */
   of(request: BackupRequest, isDue?: () => boolean): TaskWork {
+    if (request.kind === 'import') return this.#import({ ...request.from, newUuid: request.vm.uuid });
     const { vm, repository } = request;
     switch (request.kind) {
       case 'back-up':
@@ -83,6 +85,14 @@ export class TaskFactory {
           throw cannotStart(restored.vm.name, restored.obstacles, done);
         };
     }
+  }
+
+  #import(params: BackupWorkParams<'import'>): TaskWork {
+    return async (signal, onProgress) =>
+      importedText(
+        await this.#host.backupWork.do('import', params, { signal, onProgress }),
+        await nodeNameOf(this.#host),
+      );
   }
 
   /** Remembers whether the VM boots only if `point` is its latest one. */

@@ -26,7 +26,7 @@ export interface TasksOptions {
   onChange: (what: 'tasks' | 'progress') => void;
 }
 
-type NewTask = Pick<BackupTask, 'kind' | 'vm' | 'repository' | 'by'>;
+type NewTask = Pick<BackupTask, 'kind' | 'vm' | 'repository' | 'isImport' | 'by'>;
 
 interface Entry {
   task: BackupTask;
@@ -38,12 +38,13 @@ interface Entry {
   aside?: { goOn?: () => void };
 }
 
-const lanes: readonly (readonly BackupTask['kind'][])[] = [
+const lanes: readonly (readonly (BackupTask['kind'] | 'import')[])[] = [
   ['back-up'],
   ['copy'],
   ['verify', 'test-boot'],
   ['restore'],
   ['finish-restore'],
+  ['import'],
 ];
 /** Number of ended tasks to keep. */
 const keptTasks = 30;
@@ -115,7 +116,9 @@ export class Tasks {
 
   #begin(): void {
     for (const kinds of lanes) {
-      const lane = this.#entries.filter(({ task }) => kinds.includes(task.kind));
+      const lane = this.#entries.filter(({ task }) =>
+        kinds.includes(task.isImport === true ? 'import' : task.kind),
+      );
       if (lane.some(({ task, aside }) => task.state === 'running' && aside === undefined)) continue;
       const back = lane.find(({ aside }) => aside?.goOn !== undefined);
       if (back !== undefined) {

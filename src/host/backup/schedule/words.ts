@@ -1,6 +1,7 @@
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { inSentences } from '../../../contract/finding.ts';
 import { size } from '../../../util/words.ts';
 
 const points = (count: number): string => `${count} restore ${count === 1 ? 'point' : 'points'}`;
@@ -62,10 +63,25 @@ export const restoredText = ({ vm, started, replaced }: BackupWorkResult<'restor
 export const imagesText = ({ vm, disks }: BackupWorkResult<'restore'>, host: string): string =>
   `The disks of ${vm.name} are restored on ${host} as ${disks.join(', ')}.`;
 
-export const cannotStart = (name: string, obstacles: readonly string[], done: string): MinimeError =>
+/** Throws `conflict` if the VM cannot start. */
+export function importedText(
+  { vm, findings, obstacles = [] }: BackupWorkResult<'import'>,
+  host: string,
+): string {
+  const done = [`${vm.name} is imported on ${host}.`, ...findings.map(inSentences)].join(' ');
+  if (obstacles.length === 0) return done;
+  throw cannotStart(vm.name, obstacles, done, 'imported');
+}
+
+export const cannotStart = (
+  name: string,
+  obstacles: readonly string[],
+  done: string,
+  what = 'restored',
+): MinimeError =>
   new MinimeError({
     kind: 'conflict',
-    message: `${name} is restored, but cannot start.`,
+    message: `${name} is ${what}, but cannot start.`,
     cause: obstacles.join(' '),
     remedy: `Fix that, then start it. ${done}`,
   });

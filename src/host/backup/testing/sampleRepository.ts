@@ -7,6 +7,7 @@ import { copyDisk } from '../run/copyDisk.ts';
 import { Limiter } from '../run/limiter.ts';
 import { allBlocks, changedBlocks } from '../run/pieces.ts';
 import { filesOf } from '../sources/libvirt/definition.ts';
+import type { PointFile } from '../sources/source.ts';
 import { openFolder } from '../targets/repository/folder/folderRepository.ts';
 import { makeRepository } from '../targets/repository/folder/place.ts';
 import { readChecked } from '../targets/repository/images/readChecked.ts';
@@ -30,6 +31,9 @@ export class SampleRepository {
   static readonly diskSize = 3 * mib + 4096;
   readonly disk = new MemoryDisk(SampleRepository.diskSize);
   content: VmContent = { xml: '<domain/>', tpm: [] };
+  /** Beside those of `content`. */
+  moreFiles: PointFile[] = [];
+  target = 'vda';
   keys: SigningKeys = [randomBytes(32)];
   /** Time of the last point. Each is made an hour after the one before. */
   at = Date.parse('2026-12-17T02:00:00Z');
@@ -67,7 +71,7 @@ export class SampleRepository {
 
   async fill(writer: PointWriter, what: 'changes' | 'all'): Promise<ManifestDisk> {
     const from = this.disk.view(what);
-    const to = await writer.disk('vda', from.size);
+    const to = await writer.disk(this.target, from.size);
     const options = { limiter: new Limiter(0, systemClock), signal, onRead: () => undefined };
     await copyDisk(from, to.sink, what === 'changes' ? changedBlocks : allBlocks, options);
     this.disk.mark();
@@ -76,8 +80,16 @@ export class SampleRepository {
 
   async publish(writer: PointWriter, disk: ManifestDisk): Promise<Point> {
     this.at += 3600_000;
-    const facts = { vm: { uuid, name: 'web' }, host: 'n1', consistency: 'crash', checkpoint: null } as const;
-    return await writer.publish({ ...facts, at: this.at, disks: [disk] }, filesOf(this.content));
+    const facts = {
+      vm: { uuid, name: 'web' },
+      host: 'n1',
+      consistency: 'crash',
+      checkpoint: null,
+    } as const;
+    return await writer.publish({ ...facts, at: this.at, disks: [disk] }, [
+      ...filesOf(this.content),
+      ...this.moreFiles,
+    ]);
   }
 
   points(): Promise<Points> {

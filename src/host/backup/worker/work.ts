@@ -18,6 +18,7 @@ import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
 import { probe } from '../../vmware-hosts/probe/probe.ts';
+import { importVm } from '../import/importVm.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { needsOf } from '../restore/kvm/pointContent.ts';
@@ -255,6 +256,8 @@ export function workers(platform: Platform): Workers {
         notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true })).notes,
       };
     },
+    import: ({ newUuid, ...wanted }, options) => importVm(platform, wanted, { ...options, newUuid }),
+    'preview-import': (wanted, options) => importVm(platform, wanted, { ...options, preview: true }),
     'finish-restore': ({ folder: repository, vm }, options) =>
       finishRestore(platform, { repository, vm }, options),
     'end-uses': async ({ folder, vms, searched }) => {

@@ -24,6 +24,7 @@ const quickMs: { [K in BackupWorkName]?: number } = {
   changes: quickWorkMs,
   screen: quickWorkMs,
   'preview-restore': quickWorkMs,
+  'preview-import': quickWorkMs,
   'ssh-key': quickWorkMs,
   keep: quickWorkMs,
   delete: quickWorkMs,
@@ -83,7 +84,9 @@ function inProcess(
     const giveUp = (): void => {
       child.kill('SIGKILL');
       settle(() =>
-        reject(signal?.aborted === true ? cancelled() : silent(limitMs ?? cancelMs(request.name))),
+        reject(
+          signal?.aborted === true ? cancelled() : silent(request.name, limitMs ?? cancelMs(request.name)),
+        ),
       );
     };
     // The process ends when its standard input closes. That also covers the death of this program.
@@ -125,10 +128,10 @@ function yieldToOthers(pid: number, name: BackupWorkName): void {
 
 const cancelled = (): MinimeError => new MinimeError({ kind: 'cancelled', message: 'It was cancelled.' });
 
-const silent = (ms: number): MinimeError =>
+const silent = (name: BackupWorkName, ms: number): MinimeError =>
   new MinimeError({
     kind: 'timeout',
-    message: `The repository of backups gave no answer within ${ms / 1000} s.`,
+    message: `${name.endsWith('import') ? 'The storage of the VM' : 'The repository of backups'} gave no answer within ${ms / 1000} s.`,
     remedy: 'Check that it is mounted, and its server or disk.',
   });
 

@@ -8,6 +8,8 @@ export const libvirtPaths = {
   /** Holds `NAME.xml` for each active virtual network. */
   activeNetworks: '/run/libvirt/network',
   nvram: '/var/lib/libvirt/qemu/nvram',
+  /** Where disks are unless an admin chooses another folder. */
+  images: '/var/lib/libvirt/images',
   secrets: '/etc/libvirt/secrets',
   /** Definitions of storage pools. */
   pools: '/etc/libvirt/storage',

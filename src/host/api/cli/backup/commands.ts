@@ -12,6 +12,7 @@ import { addCopyCommand } from './copyCommand.ts';
 import { addBackupDiskCommands } from './diskCommands.ts';
 import { addFilesCommand } from './filesCommand.ts';
 import { addBrowseCommand, addServeVmCommand, addWorkCommand } from './hiddenCommands.ts';
+import { addImportCommand } from './importCommand.ts';
 import { addPointCommands } from './pointCommands.ts';
 import { addRemoteCommands } from './remoteCommands.ts';
 import { addRepositoryCommands } from './repositoryCommands.ts';
@@ -47,6 +48,10 @@ export function addBackupCommands(backup: Command, linux: LinuxContext): void {
     untilStopped(async () => open({ ...(await findSource(context.platform, where)), signal })),
   );
 }
+
+/** `vmcl import`, which is made of the same parts. */
+export const addImport = (program: Command, linux: LinuxContext): void =>
+  addImportCommand(program, { ...linux, platform: linuxPlatform(linux.host, linux.runner) });
 
 /** Serves the repository on a backup disk that this host holds to another host, which has connected for it. */
 export async function serveBackupDisk({ host, runner, terminal }: LinuxContext, name: string): Promise<void> {

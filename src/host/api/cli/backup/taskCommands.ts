@@ -70,10 +70,11 @@ const titles: Readonly<Record<BackupTask['kind'], string>> = {
   'test-boot': 'test boot',
 };
 
-function describe({ id, kind, vm, repository, state, share, waitsFor, result, error }: BackupTask): string {
+function describe(task: BackupTask): string {
+  const { id, kind, isImport, vm, repository, state, share, waitsFor, result, error } = task;
   const progress = share === undefined ? '' : ` (${Math.floor(100 * share)} %)`;
   return [
-    `${id.slice(0, shownId)}  ${vm.name}: ${titles[kind]}, ${repository}: ${state}${progress}`,
+    `${id.slice(0, shownId)}  ${vm.name}: ${isImport === true ? 'import' : titles[kind]}, ${repository}: ${state}${progress}`,
     ...[waitsFor, result, error?.message].filter((text) => text !== undefined),
   ].join('. ');
 }

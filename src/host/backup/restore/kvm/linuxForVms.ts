@@ -8,6 +8,8 @@ import { giveTo, isDenied, userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { qemuOwner } from '../../../linux/libvirt/state-files/stateFiles.ts';
 import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { lacksKvm } from '../../../linux/machine/kvm.ts';
+import { qemuDevices } from '../../../linux/machine/qemuDevices.ts';
 import type { VmSpec } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { ForVms } from '../../images/images.ts';
@@ -27,6 +29,10 @@ export const linuxForVms = (runner: Runner): ForVms => ({
   },
   secret: (secret) => secretValue(new Virsh(runner), secret),
   folderOfPool: (pool) => folderOfPool(new Virsh(runner), pool),
+  abilities: async (options) => ({
+    hasKvm: options?.assumeKvm === true || !(await lacksKvm(runner)),
+    devices: await qemuDevices(runner),
+  }),
   lacks: async (xml, made) => {
     const lacking: string[] = [];
     for (const { what, path } of needsOf(parseDomain(xml)))

@@ -16,13 +16,13 @@ import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
-import { explainError } from '../../targets/repository/trouble.ts';
-import { type DiskFile, fileExists, restoreConflict, restoreFiles } from '../diskFiles.ts';
+import { type DiskFile, fileExists, noFolder, restoreConflict, restoreFiles } from '../diskFiles.ts';
 import { storedDomain } from './definition.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition, withEncryption } from './planVm.ts';
 import { attachedOf, contentOf } from './pointContent.ts';
 import { onPoint, useRestored } from './useRestored.ts';
+import { type ContentHere, contentHere, isOfVmware } from './vmwareContent.ts';
 import { mustStartAgain, notStarted, whileOff } from './whileOff.ts';
 
 export interface RestoreOptions {
@@ -92,19 +92,24 @@ export async function planImages(source: Source, into: string, options: RestoreO
   };
 }
 
-/** The files as a VM gets them. `xmls`: its definition then, and now if it has one. */
+/** The files as a VM gets them. `presentXml`: its definition now, if it has one. */
 async function forVm(
   host: Host,
   source: Source,
   wanted: readonly DiskFile[],
-  xmls: readonly (string | undefined)[],
+  { here, presentXml }: { here: ContentHere; presentXml?: string | undefined },
   { instant, decrypt }: RestoreOptions,
 ): Promise<{ files: readonly DiskFile[]; notes: string[] }> {
-  const { files, notes } = await withEncryption(source, wanted, { xmls, decrypt });
+  const xmls = [here.content.xml, presentXml];
+  const patched = wanted.map((file) => ({ ...file, patches: here.patches.get(file.disk.target) }));
+  const { files, notes } = await withEncryption(source, patched, { xmls, decrypt });
   const readOnly = xmls
     .flatMap((xml) => (xml === undefined ? [] : disksIn(storedDomain(xml))))
     .flatMap((disk) => (disk.isReadOnly ? disk.target : []));
-  return { files: await onPoint(host, source, files, { instant, readOnly }), notes };
+  return {
+    files: await onPoint(host, source, files, { instant, readOnly }),
+    notes: [...here.notes, ...notes],
+  };
 }
 
 /**
@@ -120,12 +125,13 @@ export async function planNewVm(
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
     throw restoreConflict(`There is a VM ${name} already.`);
   const into = wanted ?? (await folderOfFirst(host, source));
-  const content = await contentOf(source.point);
+  const here = await contentHere(host, source);
+  const { content } = here;
   const { files, notes } = await forVm(
     host,
     source,
     await newFiles(source, into, options, name),
-    [content.xml],
+    { here },
     options,
   );
   const vm = { uuid: randomUUID(), name };
@@ -179,8 +185,11 @@ export async function planReplacement(
   const { vm } = source.point.manifest;
   const { turnOff = false } = options;
   await mustBeOff(host, vm, { mayRunHere: turnOff });
-  const present = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
+  const all = await host.hypervisor.vms();
+  const present = all.find(({ uuid }) => uuid === vm.uuid);
   const partly = options.disks !== undefined;
+  const isArriving = present === undefined && isOfVmware(source.point);
+  if (isArriving && all.some(({ name }) => name === vm.name)) throw nameInUse(vm.name);
   if (partly && present === undefined) throw gone(vm.name);
   const wanted: DiskFile[] = [];
   for (const disk of wantedDisks(source, options)) {
@@ -190,12 +199,13 @@ export async function planReplacement(
   }
   const presentContent = async (): Promise<VmContent | undefined> =>
     present && (await host.hypervisor.content(vm.uuid));
-  const stored = await contentOf(source.point);
+  const here = await contentHere(host, source);
+  const stored = here.content;
   const { files, notes } = await forVm(
     host,
     source,
     wanted,
-    [stored.xml, (await presentContent())?.xml],
+    { here, presentXml: (await presentContent())?.xml },
     options,
   );
   const oldNvram = present?.spec.nvramPath;
@@ -226,7 +236,7 @@ export async function planReplacement(
     disks: files.map(describe),
     vm,
     replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
-    notes: [...planned.notes, ...notes, ...kept],
+    notes: [...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
   };
   const carryOut = async (): Promise<void> => {
     // Before hours of copying.
@@ -355,18 +365,18 @@ const describe = ({ disk, path, format }: DiskFile): Restored['disks'][number] =
   format,
 });
 
-const noFolder = (folder: string) => (error: NodeJS.ErrnoException) => {
-  const message = {
-    ENOENT: `There is no folder ${folder}.`,
-    ENOTDIR: `${folder} is not a folder.`,
-  }[error.code ?? ''];
-  if (message === undefined) throw explainError(error, folder);
-  throw new MinimeError({ kind: 'not-found', message, remedy: 'Create it, or choose another one.' });
-};
-
 const gone = (name: string): MinimeError =>
   new MinimeError({
     kind: 'not-found',
     message: `There is no VM ${name} on this host any more, of which single disks could be set back.`,
     remedy: 'Restore the whole VM, or put the disks into a folder with --into alone.',
+  });
+
+const sameAddresses = 'It keeps the MAC addresses that it has on VMware, so only one of the two may run.';
+
+const nameInUse = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `This host has another VM that is called ${name}.`,
+    remedy: 'Nothing was changed. Rename that one, or choose another host.',
   });

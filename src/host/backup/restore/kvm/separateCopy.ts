@@ -9,6 +9,7 @@ import {
   without,
   type XmlElement,
 } from '../../../../util/xml.ts';
+import { onlyNumbersSlots } from '../../../../vmware/cards.ts';
 import { takesInterface } from '../../../linux/libvirt/definitions/domainDevices.ts';
 
 /** What a new VM gets instead of a device of the original: undefined for nothing. `what`: for the admin. */
@@ -138,7 +139,9 @@ export function separateCopy(domain: XmlElement): { domain: XmlElement; lacks: s
       : changed;
   };
   // They can name any file, socket or device.
-  const ofQemu = children(domain).flatMap(({ tag }) => (tag.endsWith(':commandline') ? tag : []));
+  const ofQemu = children(domain).flatMap((one) =>
+    one.tag.endsWith(':commandline') && !onlyNumbersSlots(one) ? one.tag : [],
+  );
   if (ofQemu.length > 0) lacks.add('its options for QEMU itself');
   const devices = (all: XmlElement): XmlElement => element('devices', {}, children(all).map(own));
   return { domain: change(without(domain, ...ofQemu, 'hwuuid'), { devices }), lacks: [...lacks] };

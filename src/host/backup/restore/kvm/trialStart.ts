@@ -1,4 +1,5 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
+import { inSentences } from '../../../../contract/finding.ts';
 import type { Host } from '../../../host.ts';
 
 /**
@@ -16,9 +17,7 @@ export async function trialStart(
       host.hypervisor.trials.run(content, { host: '', addresses: [] }, { signal }),
     );
     return {
-      obstacles: obstacles.map(({ title, cause, remedy }) =>
-        [`${title.replace(/\.$/, '')}.`, cause, remedy].filter(Boolean).join(' '),
-      ),
+      obstacles: obstacles.map(inSentences),
       notes: [],
     };
   } catch (error) {

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import type { Host } from '../../../host.ts';
 import { rm } from '../../../util/files.ts';
+import type { Images } from '../../images/images.ts';
 import type { Progress } from '../../progress.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { placeOfPoint } from '../../targets/repository/points/points.ts';
@@ -59,21 +60,43 @@ export async function useRestored(
   const before = await diskFilesOf(host, vm.uuid);
   const isNoted = files.some(({ below }) => below !== undefined) && (await repository.noteUse(at, vm));
   let isUsed = false;
+  const onKept = (): void => {
+    isUsed = true;
+  };
   try {
     await restoreFiles(source, files, onProgress);
-    const use = async (): Promise<void> => {
-      for (const { path } of files) await images.forVms?.handOver(xml, path);
-      await work();
-    };
-    await use().catch(async (error: unknown) => {
-      // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
-      const now = await diskFilesOf(host, vm.uuid).catch(() => undefined);
-      isUsed = now === undefined || files.some(({ path }) => now.includes(path) && !before.includes(path));
-      if (!isUsed) for (const { path } of files) await rm(images.at(path), { force: true });
-      throw error;
-    });
+    const paths = files.map(({ path }) => path);
+    await handOverFor({ host, images }, { uuid: vm.uuid, xml, paths, before, onKept }, work);
   } catch (error) {
     if (isNoted && !isUsed) await repository.endUse(at, vm.uuid);
+    throw error;
+  }
+}
+
+interface NewDisks {
+  uuid: string;
+  xml: string;
+  paths: readonly string[];
+  /** The files that the VM had until now. */
+  before: readonly string[];
+  /** Called if they stay although the work has failed. */
+  onKept?: () => void;
+}
+
+/** Gives new files to a VM, then runs `work`, which defines it. If that fails, deletes them unless the VM may have them. */
+export async function handOverFor(
+  { host, images }: { host: Host; images: Images },
+  { uuid, xml, paths, before, onKept }: NewDisks,
+  work: () => Promise<void>,
+): Promise<void> {
+  try {
+    for (const path of paths) await images.forVms?.handOver(xml, path);
+    await work();
+  } catch (error) {
+    // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
+    const now = await diskFilesOf(host, uuid).catch(() => undefined);
+    if (now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))) onKept?.();
+    else for (const path of paths) await rm(images.at(path), { force: true });
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { attribute, child, children, text, type XmlElement } from '../../../../util/xml.ts';
+import { onlyNumbersSlots } from '../../../../vmware/cards.ts';
 import type { HostThing } from '../../../ports/hypervisor.ts';
 import { paths, ports, type Row, selectors, table } from './table.ts';
 
@@ -46,11 +47,10 @@ const rowOf = (key: string): Row =>
  */
 export function hostThingsOf(domain: XmlElement): HostThing[] {
   const devices = elementsOf(child(domain, 'devices'));
-  // QEMU's own elements have a prefix that the definition chooses.
-  const outer = elementsOf(domain).map(([name, node]): [string, XmlElement] => [
-    name.replace(/^.*:/, ''),
-    node,
-  ]);
+  // QEMU's own elements have a prefix that the definition chooses. A trial has those that only number slots.
+  const outer = elementsOf(domain)
+    .filter(([, node]) => !onlyNumbersSlots(node))
+    .map(([name, node]): [string, XmlElement] => [name.replace(/^.*:/, ''), node]);
   const keys = [
     ...outer.map(([name]) => `domain/${name}`),
     ...elementsOf(child(domain, 'os')).map(([name]) => `os/${name}`),

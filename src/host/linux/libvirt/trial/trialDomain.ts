@@ -12,6 +12,7 @@ import {
   writeXml,
   type XmlElement,
 } from '../../../../util/xml.ts';
+import { onlyNumbersSlots } from '../../../../vmware/cards.ts';
 import { pageKibOf } from './judgeMemory.ts';
 import { trialDevices } from './trialDevices.ts';
 
@@ -51,10 +52,12 @@ const dropped = ['title', 'description', 'metadata', 'genid', 'seclabel', 'resou
 export function trialDomain(xml: string, places: TrialPlaces): TrialDomain {
   const whole = parseXml(xml, 'domain');
   // QEMU options can refer to any files, sockets and devices.
-  const ofQemu = children(whole).flatMap(({ tag }) => (tag.startsWith('qemu:') ? tag : []));
+  const ofQemu = children(whole).flatMap((one) =>
+    one.tag.startsWith('qemu:') && !onlyNumbersSlots(one) ? one.tag : [],
+  );
   const domain = withAttributes(without(whole, ...dropped, ...ofQemu), {
     id: undefined,
-    'xmlns:qemu': undefined,
+    'xmlns:qemu': children(whole).some(onlyNumbersSlots) ? whole.attributes['xmlns:qemu'] : undefined,
   });
   const { devices, disks, leftOut } = trialDevices(
     child(domain, 'devices'),

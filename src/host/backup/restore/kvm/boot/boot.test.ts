@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { domainOf } from '../../../../../vmware/domain.ts';
+import { sampleMachine } from '../../../../../vmware/testing/sampleVmx.ts';
 import { parseDomain } from '../../../../linux/libvirt/definitions/domainXml.ts';
 import { domain } from '../../../testing/domain.ts';
 import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
@@ -35,6 +37,17 @@ describe('a VM in a test boot', () => {
     expect(xml).toContain('<on_reboot>destroy</on_reboot>');
   });
 
+  it('keeps the cards of a VMware guest as it knows them, without a ROM, and with cables that lead nowhere', () => {
+    const networks = { 'VM Network': { kind: 'bridge', name: 'br0' } } as const;
+    const { xml: whole } = domainOf(sampleMachine(), { networks, pathOf: () => '/a', format: 'raw' });
+    const kept = emulatedDomain(isolatedDomain(whole, { ...own, disks, serialPath, deadEnd: 4000 }));
+    expect(kept).not.toContain('br0');
+    expect(kept).toMatch(
+      /"client"><mac address="00:50:56:aa:bb:01".*"127.0.0.1" port="4000"\/><rom enabled="no"/,
+    );
+    expect(kept).toMatch(/xmlns:qemu=.*name="slot" type="unsigned" value="192"/);
+  });
+
   it('has a channel for its guest agent, and a serial port for its login prompt', () => {
     expect(xml).toContain('<target type="virtio" name="org.qemu.guest_agent.0"/></channel>');
     expect(xml).toContain(`<serial type="file"><source path="${serialPath}"/>`);
@@ -63,6 +76,7 @@ describe('a VM in a test boot', () => {
     expect(verdictOf({ ...look, agentAnswers: true }, false).report?.outcome).toBe('booted');
     expect(verdictOf({ ...look, hasPrompt: true }, true).report?.outcome).toBe('booted');
     expect(verdictOf({ ...look, isRunning: false }, true).report?.outcome).toBe('failed');
+    expect(verdictOf({ ...look, isActive: true }, false).report?.outcome).toBe('booted');
     expect(verdictOf(look, false).report).toBeUndefined();
     expect(verdictOf({ ...look, seconds: 70 }, false).report?.outcome).toBe('unclear');
     expect(verdictOf({ ...look, seconds: 70, stillSince: 65 }, false).report).toBeUndefined();

@@ -1,13 +1,24 @@
 import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
 import type { VmContent } from '../../../../ports/hypervisor.ts';
 import type { LowerImage } from '../../../images/image.ts';
+import type { Patches } from '../../patches.ts';
+
+export interface BootedDisk {
+  /** What it reads from. */
+  below: LowerImage;
+  /** Bytes. */
+  size: number;
+  patches?: Patches | undefined;
+}
 
 export interface BootedVm {
   content: VmContent;
-  /** What its disks read from, by target, with their sizes in bytes. */
-  disks: ReadonlyMap<string, { below: LowerImage; size: number }>;
+  /** By target. */
+  disks: ReadonlyMap<string, BootedDisk>;
   /** True if its guest agent answered when it was backed up. */
   hadAgent: boolean;
+  /** It keeps its network cards, connected to nothing, since what it sends may be its only sign of life. */
+  keepsCards?: boolean;
 }
 
 export interface BootOptions {

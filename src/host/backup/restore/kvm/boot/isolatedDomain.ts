@@ -9,6 +9,7 @@ import {
   writeXml,
   type XmlElement,
 } from '../../../../../util/xml.ts';
+import { onlyNumbersSlots } from '../../../../../vmware/cards.ts';
 import { asCopy, storedDomain } from '../definition.ts';
 
 /**
@@ -31,6 +32,14 @@ const serialPort = (path: string): XmlElement =>
 /** Without it libvirt gives a VM no screen, unless its definition names a graphics card. It listens on no address. */
 const graphics = element('graphics', { type: 'vnc' }, [element('listen', { type: 'none' })]);
 
+/** The guest knows it by its MAC address and its slot. Without a ROM the firmware cannot use it, so only a system sends. */
+const cardTo = (port: number, card: XmlElement): XmlElement =>
+  element('interface', { type: 'client' }, [
+    ...['mac', 'model', 'address'].map((tag) => child(card, tag)),
+    element('source', { address: '127.0.0.1', port: String(port) }),
+    element('rom', { enabled: 'no' }),
+  ]);
+
 interface IsolatedVm {
   uuid: string;
   name: string;
@@ -38,6 +47,8 @@ interface IsolatedVm {
   disks: ReadonlySet<string>;
   /** Gets what the guest writes to its serial port. */
   serialPath: string;
+  /** If given, it keeps its network cards, and their cables end at this port of 127.0.0.1. */
+  deadEnd?: number | undefined;
 }
 
 /**
@@ -45,14 +56,25 @@ interface IsolatedVm {
  * agent channel, and a serial port whose output goes to a file. The VM ends instead of rebooting. Pure. Throws
  * `storage` if the XML is not a domain.
  */
-export function isolatedDomain(xml: string, { uuid, name, disks, serialPath }: IsolatedVm): string {
-  const domain = change(asCopy(storedDomain(xml), { uuid, name }), {
+export function isolatedDomain(xml: string, { uuid, name, disks, serialPath, deadEnd }: IsolatedVm): string {
+  const stored = storedDomain(xml);
+  const cards = children(child(stored, 'devices'), 'interface').flatMap((card) =>
+    deadEnd === undefined ? [] : cardTo(deadEnd, card),
+  );
+  const domain = change(asCopy(stored, { uuid, name }), {
     on_reboot: (one) => withText(one, 'destroy'),
     devices: (all) =>
-      element('devices', {}, [...devicesOf(all, disks), agentChannel, graphics, serialPort(serialPath)]),
+      element('devices', {}, [
+        ...devicesOf(all, disks),
+        ...cards,
+        agentChannel,
+        graphics,
+        serialPort(serialPath),
+      ]),
   });
-  const kept = children(domain).filter(({ tag }) => parts.has(tag));
-  return writeXml(element('domain', { type: domain.attributes.type ?? 'kvm' }, kept));
+  const kept = children(domain).filter((one) => parts.has(one.tag) || onlyNumbersSlots(one));
+  const { type = 'kvm', 'xmlns:qemu': namespace } = domain.attributes;
+  return writeXml(element('domain', { type, 'xmlns:qemu': namespace }, kept));
 }
 
 /** True if the VM is defined to run with KVM. */
@@ -65,7 +87,10 @@ export function emulatedDomain(xml: string): string {
     clock: (clock) => without(clock, 'timer'),
   });
   return writeXml(
-    element('domain', { type: 'qemu' }, [...domain.children, element('cpu', { mode: 'maximum' })]),
+    element('domain', { ...domain.attributes, type: 'qemu' }, [
+      ...domain.children,
+      element('cpu', { mode: 'maximum' }),
+    ]),
   );
 }
 

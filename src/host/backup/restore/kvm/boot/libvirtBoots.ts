@@ -18,9 +18,11 @@ import { withoutLinks } from '../../../../util/unfollowing.ts';
 import { isServed, type ServedImage } from '../../../images/image.ts';
 import type { Images } from '../../../images/images.ts';
 import { mustNotDelayFailover } from '../../../sources/guards.ts';
+import { writePatches } from '../../patches.ts';
 import { changeDefinition } from '../definition.ts';
 import { mustBeServed } from '../served/imageBelow.ts';
 import type { BootedVm, BootOptions, Boots } from './boots.ts';
+import { type DeadEnd, openDeadEnd } from './deadEnd.ts';
 import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
 import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';
 
@@ -47,14 +49,17 @@ export const libvirtBoots = (host: Host, runner: Runner, images: Images): Boots 
       await bootCleanup(uuid, leftoverPaths).run();
       const end = bootCleanup(uuid, leftoverPaths);
       const virsh = new Virsh(runner);
+      let deadEnd: DeadEnd | undefined;
       try {
-        const xml = await prepare(vm, { uuid, name, folder, runner, images });
+        if (vm.keepsCards === true) deadEnd = await openDeadEnd();
+        const xml = await prepare(vm, { uuid, name, folder, runner, images, deadEnd });
         const isEmulated = needsKvm(xml) && (await lacksKvm(runner));
         await withDocuments(virsh, ['create', '--validate'], [isEmulated ? emulatedDomain(xml) : xml]);
-        const result = await watch({ host, virsh, uuid, folder }, vm, options);
+        const result = await watch({ host, virsh, uuid, folder, deadEnd }, vm, options);
         return isEmulated ? { ...result, report: asEmulated(result.report) } : result;
       } finally {
         await end.run();
+        deadEnd?.close();
       }
     }),
 });
@@ -65,20 +70,25 @@ interface Place {
   folder: string;
   runner: Runner;
   images: Images;
+  deadEnd: DeadEnd | undefined;
 }
 
 /** Creates every file that the definition names, and resolves with the definition. */
-async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Place): Promise<string> {
+async function prepare(
+  vm: BootedVm,
+  { uuid, name, folder, runner, images, deadEnd }: Place,
+): Promise<string> {
   const { content, disks: all } = vm;
   // QEMU runs as its own user, the owner of this folder.
   const { uid, gid } = await stat(libvirtPaths.state);
   await mkdir(folder, { mode: 0o700 });
   await chown(folder, uid, gid);
   const disks = new Map<string, { path: string; format: 'qcow2'; below: ServedImage }>();
-  for (const [target, { below, size }] of all) {
+  for (const [target, { below, size, patches }] of all) {
     if (!isServed(below)) throw new Error('QEMU gets no files of a repository');
     const path = join(folder, `${target}.qcow2`);
     await images.layer?.({ path, format: 'qcow2', backing: below }, size);
+    await writePatches(images, { path, format: 'qcow2' }, patches);
     disks.set(target, { path, format: 'qcow2', below });
   }
   const isolated = isolatedDomain(content.xml, {
@@ -86,6 +96,7 @@ async function prepare(vm: BootedVm, { uuid, name, folder, runner, images }: Pla
     name,
     disks: new Set(disks.keys()),
     serialPath: serialPathIn(folder),
+    deadEnd: deadEnd?.port,
   });
   const nvramPath = join(folder, 'nvram.fd');
   const xml = changeDefinition(isolated, { disks, nvramPath });
@@ -106,11 +117,12 @@ interface Running {
   virsh: Virsh;
   uuid: string;
   folder: string;
+  deadEnd: DeadEnd | undefined;
 }
 
 /** Checks the VM regularly until it is clear whether it boots, or until the longest duration has passed. */
 async function watch(
-  { host, virsh, uuid, folder }: Running,
+  { host, virsh, uuid, folder, deadEnd }: Running,
   { hadAgent }: BootedVm,
   { signal, onProgress, seconds: longest }: BootOptions,
 ): Promise<{ report: Omit<BootReport, 'at'>; screen?: Buffer | undefined }> {
@@ -130,7 +142,8 @@ async function watch(
     const saidNow = await lastSaid(serialPathIn(folder));
     if (saidNow !== said) [said, stillSince] = [saidNow, seconds];
     const agentAnswers = isRunning && (await hypervisor.agentAnswers(uuid)) === true;
-    const state = { seconds, isRunning, agentAnswers, hasPrompt: hasLoginPrompt(said), stillSince };
+    const isActive = isRunning && deadEnd?.hasFrames() === true && (await hasWritten(virsh, uuid));
+    const state = { seconds, isRunning, agentAnswers, hasPrompt: hasLoginPrompt(said), isActive, stillSince };
     const { share, report } = verdictOf(state, hadAgent, longest);
     onProgress(share);
     if (report !== undefined) return { report, screen };
@@ -148,6 +161,12 @@ async function runs(virsh: Virsh, uuid: string): Promise<boolean> {
     if (error instanceof MinimeError && error.kind === 'tool-failed') return false;
     throw error;
   }
+}
+
+/** More than a boot loader, which may note its choice in a few sectors. */
+async function hasWritten(virsh: Virsh, uuid: string): Promise<boolean> {
+  const figures = await virsh.run(['domstats', '--block', uuid]).catch(() => '');
+  return [...figures.matchAll(/\.wr\.bytes=(\d+)/g)].some(([, bytes]) => Number(bytes) >= 64 * 1024);
 }
 
 /** Undefined if the VM has no screen, or none yet. */

@@ -1,12 +1,11 @@
 import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
-import type { LowerImage } from '../../../images/image.ts';
 import type { Storage } from '../../../targets/openRepository.ts';
 import type { Source } from '../../../targets/repository/images/readChecked.ts';
 import { noteBoot } from '../../../targets/repository/points/bootNotes.ts';
 import { imageOf } from '../../../targets/repository/points/points.ts';
-import { contentOf } from '../pointContent.ts';
 import { imageBelow } from '../served/imageBelow.ts';
-import type { BootOptions, Boots } from './boots.ts';
+import { contentHere, isOfVmware } from '../vmwareContent.ts';
+import type { BootedDisk, BootOptions, Boots } from './boots.ts';
 
 /** Starts a restore point to see whether it boots, and stores the result beside it. */
 export async function testBoot(
@@ -15,22 +14,24 @@ export async function testBoot(
   options: BootOptions,
 ): Promise<BootReport> {
   const { disks, consistency, checkpoint } = point.manifest;
-  const booted = new Map<string, { below: LowerImage; size: number }>();
+  const { content, patches, notes } = await contentHere(host, { images, points, point }, { isTest: true });
+  const booted = new Map<string, BootedDisk>();
   for (const disk of disks) {
     const below =
       images.layer === undefined
         ? imageOf(points, point, disk)
         : await imageBelow(host, { points, point }, disk);
-    booted.set(disk.target, { below, size: disk.size });
+    booted.set(disk.target, { below, size: disk.size, patches: patches.get(disk.target) });
   }
   const vm = {
-    content: await contentOf(point),
+    content,
     disks: booted,
     // A point of a VM that was off is also `clean`, but has no checkpoint.
-    hadAgent: consistency === 'clean' && checkpoint !== null,
+    hadAgent: consistency === 'clean' && checkpoint !== null && !isOfVmware(point),
+    keepsCards: isOfVmware(point),
   };
   const { report, screen } = await boots.run(vm, options);
-  const noted = { at: host.clock.now(), ...report };
+  const noted = { at: host.clock.now(), ...report, text: [report.text, ...notes].join(' ') };
   // Read-only repositories can be tested too.
   await noteBoot(point, noted, screen).catch(() => undefined);
   return noted;

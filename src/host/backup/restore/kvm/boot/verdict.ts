@@ -21,6 +21,11 @@ export interface BootState {
   agentAnswers: boolean;
   /** True if it asks for a login on its serial port. */
   hasPrompt: boolean;
+  /**
+   * True if it has sent on its network and written to its disks. Firmware does neither, a boot loader may only write, and a
+   * kernel that finds no disk may only send.
+   */
+  isActive?: boolean;
   /** When its screen last changed, or it last wrote to its serial port, in seconds since its start. */
   stillSince: number;
 }
@@ -38,7 +43,7 @@ const longestFor = (hadAgent: boolean): number => (hadAgent ? maxDurationS.withA
  * the longest duration. Pure.
  */
 export function verdictOf(
-  { seconds, isRunning, agentAnswers, hasPrompt, stillSince }: BootState,
+  { seconds, isRunning, agentAnswers, hasPrompt, isActive = false, stillSince }: BootState,
   hadAgent: boolean,
   longest = longestFor(hadAgent),
 ): { share: number; report?: Omit<BootReport, 'at'> } {
@@ -47,6 +52,7 @@ export function verdictOf(
   if (!isRunning) return report('failed', `It stopped within ${seconds} s.`);
   if (agentAnswers) return report('booted', `Its guest agent answered after ${seconds} s.`);
   if (hasPrompt) return report('booted', `It asked for a login after ${seconds} s.`);
+  if (isActive) return report('booted', `It wrote to its disks and used its network after ${seconds} s.`);
   if (hadAgent) {
     return share < 1
       ? { share }

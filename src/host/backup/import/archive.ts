@@ -1,0 +1,66 @@
+import { MinimeError } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
+import { damagedFile, lastPart, type SourceFile, type SourceFiles } from './sourceFile.ts';
+
+const block = 512;
+
+const textAt = (bytes: Buffer, start: number, length: number): string =>
+  bytes.toString('utf8', start, start + length).split('\0', 1)[0] ?? '';
+
+/** Octal, or from 8 GiB on binary. NaN if it is neither. */
+function numberAt(header: Buffer, start: number, length: number): number {
+  if (header[start] === 0x80) return Number(header.readBigUInt64BE(start + length - 8));
+  const digits = textAt(header, start, length).trim();
+  return /^[0-7]+$/.test(digits) ? Number.parseInt(digits, 8) : Number.NaN;
+}
+
+const hasChecksum = (header: Buffer): boolean =>
+  numberAt(header, 148, 8) === header.reduce((sum, byte, at) => sum + (at >= 148 && at < 156 ? 32 : byte), 0);
+
+interface Extended {
+  name?: string | undefined;
+  size?: string | undefined;
+}
+
+/** What a header of GNU's type `L` or POSIX's `x` says about the next member. */
+function extendedBy(type: string, content: Buffer): Extended {
+  const text = textAt(content, 0, content.length);
+  if (type === 'L') return { name: text };
+  return { name: /^\d+ path=(.*)$/m.exec(text)?.[1], size: /^\d+ size=(\d+)$/m.exec(text)?.[1] };
+}
+
+/** The ordinary files in an OVA, which is a tar archive. They are read where they are: nothing is unpacked. */
+export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
+  const members = new Map<string, SourceFile>();
+  let extended: Extended = {};
+  for (let at = 0, count = 0; at === 0 || at < archive.size; count++) {
+    if (count > limits.archiveFiles.value)
+      throw damagedFile(archive.name, `It has more than ${limits.archiveFiles.value} files.`);
+    const header = await archive.read(at, block);
+    if (header.every((byte) => byte === 0)) break;
+    const size = Number(extended.size ?? numberAt(header, 124, 12));
+    if (!hasChecksum(header) || Number.isNaN(size))
+      throw at === 0 ? noArchive(archive.name) : damagedFile(archive.name, `No file begins at byte ${at}.`);
+    const type = textAt(header, 156, 1);
+    const member = archive.part(lastPart(extended.name ?? textAt(header, 0, 100)), at + block, size);
+    extended = type === 'L' || type === 'x' ? extendedBy(type, await member.whole(limits.ovfFile)) : {};
+    if (type === '0' || type === '') {
+      if (members.has(member.name)) throw damagedFile(archive.name, `It has two files ${member.name}.`);
+      members.set(member.name, member);
+    }
+    at += block + Math.ceil(size / block) * block;
+  }
+  return {
+    place: archive.name,
+    names: [...members.keys()],
+    open: async (name) => members.get(name) ?? Promise.reject(damagedFile(archive.name, `It lacks ${name}.`)),
+  };
+}
+
+const noArchive = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'invalid-input',
+    message: `${name} is not an OVA.`,
+    cause: 'It is not a tar archive.',
+    remedy: 'If it is compressed, unpack it first.',
+  });

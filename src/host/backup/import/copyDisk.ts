@@ -1,0 +1,58 @@
+import { dirname } from 'node:path';
+import { MiB } from '../../../util/units.ts';
+import { blockBytes, isZero } from '../images/blocks.ts';
+import type { DiskImage, Image } from '../images/image.ts';
+import type { Images } from '../images/images.ts';
+import type { Reading } from './foreignVm.ts';
+import { mustHaveRoom } from './room.ts';
+import type { SourceDisk } from './vmdk/openVmdk.ts';
+
+const windowBytes = 2 * MiB;
+const parallel = 4;
+
+async function writeData(to: Image, offset: number, data: Buffer): Promise<void> {
+  let start = 0;
+  for (let at = 0; start < data.length; at += blockBytes) {
+    // Also true past the end.
+    if (!isZero(data.subarray(at, at + blockBytes))) continue;
+    if (start < at) await to.write(offset + start, data.subarray(start, at));
+    start = at + blockBytes;
+  }
+}
+
+/** Creates an image with the content of a disk. Zeros take no space in it. */
+export async function copyDisk(
+  from: SourceDisk,
+  { images, to }: { images: Images; to: DiskImage },
+  { signal, onRead }: Pick<Reading, 'signal' | 'onRead'>,
+): Promise<void> {
+  await images.create(to, from.size);
+  const image = await images.open(to, 'r+');
+  let next = 0;
+  const copy = async (): Promise<void> => {
+    const buffer = Buffer.alloc(windowBytes);
+    while (next < from.size) {
+      signal.throwIfAborted();
+      const offset = next;
+      next += windowBytes;
+      const data = buffer.subarray(0, from.size - offset);
+      if (await from.overlay(data, offset)) {
+        await mustHaveRoom(dirname(to.path));
+        await writeData(image, offset, data);
+        data.fill(0);
+      }
+      onRead(data.length);
+    }
+  };
+  try {
+    const copies = Array.from({ length: parallel }, copy);
+    await Promise.all(copies).finally(async () => {
+      // The others must have ended before their files are closed.
+      next = from.size;
+      await Promise.allSettled(copies);
+    });
+    await image.flush();
+  } finally {
+    await image.close();
+  }
+}

@@ -1,0 +1,268 @@
+import { execFileSync } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { VmImport } from '../../../contract/vmware/vmImport.ts';
+import { disksAt, sampleOvf, sampleVmx } from '../../../vmware/testing/sampleVmx.ts';
+import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import { FakeHost } from '../../testing/fakeHost.ts';
+import { images, mib, signal } from '../testing/sampleRepository.ts';
+import { makeUefiDisk, readUefiFile } from '../testing/uefiDisk.ts';
+import { type ImportOptions, importVm } from './importVm.ts';
+import { withSource } from './openSource.ts';
+import { seSparseDelta, vmfsSparseDelta } from './testing/deltas.ts';
+
+let from: string;
+let into: string;
+let fake: FakeHost;
+
+const run = (program: string, ...args: string[]): string =>
+  execFileSync(program, args, { cwd: from, encoding: 'utf8', stdio: 'pipe' });
+const put = (name: string, content: string | Uint8Array): void => fs.writeFileSync(join(from, name), content);
+const get = (name: string): Buffer => fs.readFileSync(join(from, name));
+const makeVmdk = (name: string, subformat: string): string =>
+  run('qemu-img', 'convert', '-O', 'vmdk', '-o', `subformat=${subformat}`, '../raw', name);
+const descriptor = (type: string, extent: string, more = 'CID=1\nparentCID=ffffffff'): string =>
+  `# Disk DescriptorFile\nversion=1\n${more}\ncreateType="${type}"\nRW 16384 ${extent}\n`;
+
+const imported = (wanted: Partial<VmImport> = {}, options: Partial<ImportOptions> = {}) =>
+  importVm(
+    { host: fake.host, images },
+    { path: from, folder: into, ...wanted },
+    { signal, onProgress: () => undefined, ...options },
+  );
+const mustEqual = (name: string): void =>
+  expect(run('qemu-img', 'compare', name, join(into, 'web-sda.qcow2'))).toContain('identical');
+
+async function mustRefuse(text: string, importing: Promise<unknown> = imported()): Promise<void> {
+  const error: unknown = await importing.catch((thrown: unknown) => thrown);
+  expect(error instanceof MinimeError ? JSON.stringify(error.info) : String(error)).toContain(text);
+  expect([fs.readdirSync(into), fake.vms.size]).toEqual([[], 0]);
+}
+
+beforeEach(() => {
+  const folder = fs.mkdtempSync(join(tmpdir(), 'minime-import-'));
+  [from, into] = [join(folder, 'from'), join(folder, 'into')];
+  for (const one of [from, into]) fs.mkdirSync(one);
+  const content = Buffer.alloc(8 * mib);
+  for (const at of [0, 2 * mib - 70_000, 8 * mib - 200_000]) randomBytes(200_000).copy(content, at);
+  put('../raw', content);
+  fake = new FakeHost(folder);
+  fake.config = undefined;
+  return () => fs.rmSync(folder, { recursive: true });
+});
+
+/** Reads a VM whose file has some bytes changed, among its first `within`. */
+async function fuzz(name: string, within: number): Promise<void> {
+  const whole = get(name);
+  const place = fc.oneof(fc.nat(160), fc.nat(within));
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(fc.tuple(place, fc.nat(255)), { minLength: 1, maxLength: 5 }),
+      async (edits) => {
+        const damaged = Buffer.from(whole);
+        for (const [at, byte] of edits) damaged[at] = byte;
+        put(name, damaged);
+        const reading = withSource(from, signal, async ({ disks }) =>
+          disks[0]?.content?.overlay(Buffer.alloc(mib), 0),
+        );
+        await reading.catch((error: unknown) => expect(error).toBeInstanceOf(MinimeError));
+      },
+    ),
+  );
+}
+
+describe('a folder with a .vmx', () => {
+  beforeEach(() => put('web.vmx', sampleVmx()));
+
+  it.each(['monolithicSparse', 'monolithicFlat', 'twoGbMaxExtentSparse', 'streamOptimized'])(
+    'becomes a VM with the content of a %s disk',
+    async (subformat) => {
+      makeVmdk('WEB.vmdk', subformat);
+      const { vm } = await imported({ networks: { 'VM Network': { kind: 'bridge', name: 'br0' } } });
+      mustEqual('../raw');
+      expect(fs.statSync(join(into, 'web-sda.qcow2')).size).toBeLessThan(2 * mib);
+      expect(parseDomain(fake.vms.get(vm.uuid)?.content.xml ?? '')).toMatchObject({
+        uuid: '02014d56-0403-0605-0708-090a0b0c0d0e',
+        nics: [{ kind: 'bridge', bridge: 'br0' }],
+      });
+    },
+  );
+
+  it('merges the snapshots of Workstation, unless one does not fit', async () => {
+    makeVmdk('base.vmdk', 'twoGbMaxExtentSparse');
+    run(
+      'qemu-img',
+      'create',
+      '-f',
+      'vmdk',
+      '-o',
+      'zeroed_grain=on',
+      '-F',
+      'vmdk',
+      '-b',
+      'base.vmdk',
+      'web.vmdk',
+    );
+    run('qemu-io', '-c', 'write -P 7 1000k 1200k', '-c', 'write -z 64k 64k', 'web.vmdk');
+    const base = get('base.vmdk');
+    put('base.vmdk', base.toString().replace(/^CID=.*/m, 'CID=1'));
+    await mustRefuse('was changed after this snapshot');
+    put('base.vmdk', base);
+    expect((await imported()).disks).toMatchObject([{ snapshots: 1 }]);
+    mustEqual('web.vmdk');
+  });
+
+  it.each([
+    ['vmfsSparse', vmfsSparseDelta, 512],
+    ['seSparse', seSparseDelta, 4096],
+  ])("reads ESXi's %s snapshots as QEMU does, and survives damaged ones", async (type, delta, grain) => {
+    fs.copyFileSync(join(from, '../raw'), join(from, 'base-flat.vmdk'));
+    put('base.vmdk', descriptor('vmfs', 'VMFS "base-flat.vmdk"'));
+    const parent = 'CID=2\nparentCID=1\nparentFileNameHint="base.vmdk"';
+    put('web.vmdk', descriptor(type, `${type.toUpperCase()} "delta.vmdk"`, parent));
+    put(
+      'delta.vmdk',
+      delta(16_384, new Map([9, 10, 3, 4].map((at) => [at, at === 4 ? undefined : randomBytes(grain)]))),
+    );
+    await imported();
+    mustEqual('web.vmdk');
+    await fuzz('delta.vmdk', 2700);
+  });
+
+  it.each(['monolithicSparse', 'streamOptimized'])(
+    'refuses a %s disk that is cut short or damaged',
+    async (subformat) => {
+      makeVmdk('web.vmdk', subformat);
+      const whole = get('web.vmdk');
+      put('web.vmdk', whole.subarray(0, -150_000));
+      await mustRefuse('damaged or incomplete');
+      put('web.vmdk', whole);
+      await fuzz('web.vmdk', 16_000);
+    },
+  );
+
+  it('reads no file outside its folder', async () => {
+    for (const path of ['../raw', join(from, '../raw')]) {
+      put('web.vmdk', descriptor('vmfs', `VMFS "${path}"`));
+      await mustRefuse('which is not in');
+    }
+    fs.symlinkSync('../raw', join(from, 'raw'));
+    await mustRefuse('symbolic link');
+  });
+
+  it('refuses two disks with one name, a chain without an end, and a device', async () => {
+    put('web.vmdk', descriptor('vmfs', 'ZERO', 'CID=1\nparentCID=1\nparentFileNameHint="web.vmdk"'));
+    await mustRefuse('one file twice');
+    put('web.vmdk', descriptor('vmfsRawDeviceMap', 'VMFSRDM "lun.vmdk"'));
+    await mustRefuse('not in files');
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    put('web.vmx', sampleVmx({ ...disksAt('scsi0:1'), 'scsi0:1.fileName': '/vmfs/volumes/b/web/web.vmdk' }));
+    await mustRefuse('two files that are called web.vmdk');
+  });
+
+  it('refuses a VM that runs, is suspended, or is written meanwhile', async () => {
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    await mustRefuse(
+      'changed during',
+      imported({}, { onProgress: () => fs.utimesSync(join(from, 'web.vmdk'), 1, 1) }),
+    );
+    put('web.vmx', sampleVmx({ 'checkpoint.vmState': 'web.vmss' }));
+    await mustRefuse('suspended');
+    fs.mkdirSync(join(from, 'web.vmdk.lck'));
+    put('web.vmdk.lck/M1.lck', '');
+    await mustRefuse('is running');
+  });
+
+  it('leaves nothing after a preview, a cancellation, a refusal of libvirt or a lack of room', async () => {
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    expect((await imported({}, { preview: true })).findings).toMatchObject([
+      { id: 'vmware-card-unconnected' },
+    ]);
+    await mustRefuse('no network card on', imported({ networks: { typo: { kind: 'bridge', name: 'br0' } } }));
+    const stop = new AbortController();
+    await mustRefuse('aborted', imported({}, { signal: stop.signal, onProgress: () => stop.abort() }));
+    fake.host.hypervisor.define = () => Promise.reject(new Error('refused'));
+    await mustRefuse('refused');
+    run('mount', '-t', 'tmpfs', '-o', 'size=20m', 'tmpfs', into);
+    await mustRefuse('too little room').finally(() => run('umount', into));
+  });
+
+  it('never replaces a VM, but makes a copy', async () => {
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    await imported();
+    await expect(imported({ name: 'two' })).rejects.toThrow('exists already');
+    await expect(imported({ asCopy: true })).rejects.toThrow('There is a file');
+    expect((await imported({ name: 'two', asCopy: true })).cards).toMatchObject([{ mac: undefined }]);
+    expect(fake.vms.size).toBe(2);
+  });
+
+  it('gives a UEFI guest the loader that it lacks', async () => {
+    const grub = randomBytes(5000);
+    const raw = join(from, '../raw');
+    fs.rmSync(raw);
+    makeUefiDisk(raw, { mib: 1, bits: 12, label: 'gpt' }, { 'debian/grubx64.efi': grub });
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    put('web.vmx', sampleVmx({ firmware: 'efi' }));
+    expect((await imported()).findings.at(-1)?.id).toBe('vmware-boot-loader-copied');
+    run('qemu-img', 'convert', join(into, 'web-sda.qcow2'), raw);
+    expect(readUefiFile(raw, 'BOOT/BOOTX64.EFI').equals(grub)).toBe(true);
+  });
+});
+
+describe('an export', () => {
+  const disk = `web ${'long '.repeat(25)}.vmdk`;
+  const pack = (...options: string[]): void => {
+    const sum = (name: string): string =>
+      `SHA256(${name})= ${createHash('sha256').update(get(name)).digest('hex')}\n`;
+    if (!fs.existsSync(join(from, 'web.mf'))) put('web.mf', sum('web.ovf') + sum(disk));
+    run('tar', '-cPf', 'web.ova', '--remove-files', ...options, 'web.ovf', 'web.mf', disk);
+  };
+
+  beforeEach(() => {
+    makeVmdk(disk, 'streamOptimized');
+    put('web.ovf', sampleOvf(`ovf:href="${encodeURIComponent(disk)}"`));
+  });
+
+  it.each(['gnu', 'posix'])('is read from a %s archive, whatever paths that has', async (format) => {
+    pack(`--format=${format}`, '--transform=s,^,../,');
+    const { disks, findings } = await imported({ path: join(from, 'web.ova') });
+    mustEqual('../raw');
+    expect(disks.map(({ size }) => size)).toEqual([8 * mib, mib]);
+    expect(findings.map(({ id }) => id)).toEqual(['vmware-card-unconnected']);
+    expect(fs.readdirSync(join(from, '..')).filter((name) => name.startsWith('web'))).toEqual([]);
+    await fuzz('web.ova', 8000);
+  });
+
+  it('is read as VMware writes it, with the place of its directory at the end', async () => {
+    const stream = get(disk);
+    const footer = Buffer.concat([Buffer.alloc(512), stream.subarray(0, 512), Buffer.alloc(512)]);
+    footer.writeUInt32LE(3, 12);
+    stream.writeBigInt64LE(-1n, 56);
+    put(disk, Buffer.concat([stream, Buffer.alloc(-stream.length & 511), footer]));
+    await imported();
+    mustEqual(disk);
+  });
+
+  it('is refused if a checksum is wrong', async () => {
+    put('web.mf', `SHA1(${disk})= ${'0'.repeat(40)}\n`);
+    pack();
+    await mustRefuse('not the one in the manifest');
+  });
+
+  it('may have a disk that is compressed and in chunks', async () => {
+    const packed = gzipSync(get(disk));
+    put('web.ovf', sampleOvf('ovf:href="d.gz" ovf:compression="gzip" ovf:chunkSize="9000"'));
+    put('d.gz.000000000', packed.subarray(0, 9000));
+    await mustRefuse('gzip');
+    put('d.gz.000000001', packed.subarray(9000));
+    await imported();
+    mustEqual('../raw');
+    expect(fs.readdirSync(into)).toEqual(['web-sda.qcow2', 'web-sdb.qcow2']);
+  });
+});

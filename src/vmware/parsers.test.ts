@@ -1,0 +1,98 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { MinimeError } from '../contract/errors.ts';
+import { parseXml } from '../util/xml.ts';
+import { parseDescriptor } from './descriptor.ts';
+import { domainOf } from './domain.ts';
+import { type Machine, machineOf } from './machine.ts';
+import { parseManifest, parseOvf } from './ovf.ts';
+import { sampleOvf, sampleVmx } from './testing/sampleVmx.ts';
+import { parseVmx } from './vmx.ts';
+
+const descriptor = `# Disk DescriptorFile
+CID=1A2b
+parentCID=00c0ffee
+createType="twoGbMaxExtentFlat"
+parentFileNameHint="C:\\VMs\\a b.vmdk"
+RW 8 FLAT "a=b-f001.vmdk" 4
+rw 2 zero
+ddb.adapterType = "lsilogic"
+\0\0RW 1 FLAT "left over"`;
+const manifest = `SHA256(a (1).vmdk)= ${'Ab'.repeat(32)}\r\nSHA1 (a.ovf) = ${'0'.repeat(40)}\n`;
+
+it('reads a descriptor', () => {
+  expect(parseDescriptor(Buffer.from(descriptor))).toMatchObject({
+    cid: '00001a2b',
+    parent: { file: 'C:\\VMs\\a b.vmdk', cid: '00c0ffee' },
+    extents: [{ type: 'FLAT', file: 'a=b-f001.vmdk', offset: 4 }, { type: 'ZERO' }],
+    size: 5120,
+    ddb: new Map([['adaptertype', 'lsilogic']]),
+  });
+});
+
+it.each([
+  descriptor.replace(/parentFile.*/, ''),
+  descriptor.replace('RW 8', 'RW 999999999999'),
+  descriptor.replace('"a=b-f001.vmdk"', ''),
+  descriptor.replace('rw 2 zero\n', 'rw 2 zero\n'.repeat(5000)),
+])('refuses a descriptor that would give a wrong or endless disk (%#)', (text) => {
+  expect(() => parseDescriptor(Buffer.from(text))).toThrow('cannot be read');
+});
+
+it('reads an .ovf and its manifest', () => {
+  const { machine, disks } = parseOvf(Buffer.from(sampleOvf()));
+  expect(machine).toMatchObject({
+    name: 'web',
+    memory: 2 ** 31,
+    vcpus: 2,
+    isWindows: true,
+    disks: [{ slot: 'scsi0:0', file: 'web-1.vmdk', controller: 'lsisas1068' }, { slot: 'scsi0:2' }],
+    cards: [{ model: 'vmxnet3', network: 'LAN', pciSlot: 160, mac: undefined }],
+  });
+  expect(disks.get('scsi0:2')).toMatchObject({ file: undefined, capacity: 2 ** 20 });
+  expect(parseManifest(Buffer.from(manifest))[0]).toEqual({
+    file: 'a (1).vmdk',
+    algorithm: 'sha256',
+    digest: 'ab'.repeat(32),
+  });
+});
+
+it.each([
+  ['several VMs', sampleOvf().replace('</Envelope>', '<VirtualSystem/></Envelope>')],
+  ['a place that VMware does not have', sampleOvf().replace('Parent>2<', 'Parent>99<')],
+  ['neither a file nor a size', sampleOvf().replace('fileRef="f"', 'fileRef="g"')],
+])('refuses an .ovf rather than lose a part of it: %s', (cause, text) => {
+  expect(() => parseOvf(Buffer.from(text))).toThrow(
+    expect.objectContaining({ info: expect.objectContaining({ cause: expect.stringContaining(cause) }) }),
+  );
+});
+
+const translate = (machine: Machine): unknown =>
+  parseXml(domainOf(machine, { networks: {}, pathOf: () => '/a', format: 'raw' }).xml, 'domain');
+const noise = fc.oneof(
+  fc.string({ unit: 'binary', maxLength: 4 }),
+  fc.constantFrom('', '"', '\n', '<', '|00', '%', '-1', '9'.repeat(30), '__proto__', 'constructor'),
+);
+
+it.each([
+  ['.vmx', Buffer.from(sampleVmx()).toString(), (bytes: Buffer) => translate(machineOf(parseVmx(bytes)))],
+  ['.ovf', sampleOvf(), (bytes: Buffer) => translate(parseOvf(bytes).machine)],
+  ['descriptor', descriptor, parseDescriptor],
+  ['manifest', manifest, parseManifest],
+])('gives a result or a clear error for any damaged %s', (_name, text, parse) => {
+  const words = text.split(/\b/);
+  const edits = fc
+    .array(fc.tuple(fc.nat(words.length - 1), noise), { maxLength: 4 })
+    .map((all) => new Map(all));
+  fc.assert(
+    fc.property(edits, (changed) => {
+      try {
+        parse(Buffer.from(words.map((word, at) => changed.get(at) ?? word).join('')));
+      } catch (error) {
+        expect(error).toBeInstanceOf(MinimeError);
+        expect(String(error)).toContain('cannot be read');
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
