@@ -68,6 +68,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   offAt: z.number().optional(),
   /** The restore point that it starts from. */
   point: z.string().optional(),
+  /** Set by `to` before it creates the VM. From then on the VM may have run there. */
+  claimed: z.literal(true).optional(),
   /** Seconds from `offAt` to its start on KVM. */
   downtimeS: z.number().optional(),
   /** Why it has failed. */

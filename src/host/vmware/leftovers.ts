@@ -37,7 +37,9 @@ export class Leftovers {
   /** Those that an admin must hear of. */
   staying(): Leftover[] {
     const now = this.#reached.host.clock.elapsed();
-    return [...this.#known].flatMap(([what, { freeSince = now, error }]) => (now - freeSince >= reportMs ? { what, error } : []));
+    return [...this.#known].flatMap(([what, { freeSince = now, error }]) =>
+      now - freeSince >= reportMs ? { what, error } : [],
+    );
   }
 
   /** `search`: list the datastores too, which takes SSH. */
@@ -46,11 +48,13 @@ export class Leftovers {
     if (search) {
       const folders: string[] = [];
       for (const { path } of usableDatastores(state))
-        for (const name of await vmware.list(path)) if (name.startsWith(prefix)) folders.push(`${path}/${name}`);
+        for (const name of await vmware.list(path))
+          if (name.startsWith(prefix)) folders.push(`${path}/${name}`);
       this.#folders = folders;
     }
     const things = this.#thingsIn(state);
-    for (const what of this.#known.keys()) if (!things.some((thing) => thing.what === what)) this.#known.delete(what);
+    for (const what of this.#known.keys())
+      if (!things.some((thing) => thing.what === what)) this.#known.delete(what);
     for (const thing of things) {
       const now = host.clock.elapsed();
       const known = this.#known.get(thing.what) ?? { next: now + graceMs };
@@ -61,7 +65,9 @@ export class Leftovers {
         known.next = now + retryMs;
         known.error = await thing.remove().then(() => undefined, toErrorInfo);
       };
-      await host.exclusively(lockOf(thing.id), attempt, 0).catch(() => this.#known.set(thing.what, { next: now + graceMs }));
+      await host
+        .exclusively(lockOf(thing.id), attempt, 0)
+        .catch(() => this.#known.set(thing.what, { next: now + graceMs }));
     }
   }
 
@@ -70,18 +76,20 @@ export class Leftovers {
     const snapshots = vms.flatMap((vm) =>
       ownSnapshots(prefix, vm).map(({ id, name }) => ({
         what: `the snapshot ${name} (${id}) of ${vm.name}`,
-        id: vm.uuid,
+        id: name.slice(prefix.length),
         remove: () => vmware.removeSnapshot(vm.id, id),
       })),
     );
-    const folders = [...new Set([...this.#folders, ...vms.map(({ vmx }) => posix.dirname(vmx))])].flatMap((folder) => {
-      const id = idOf(prefix, posix.basename(folder));
-      const remove = async (): Promise<void> => {
-        await removeOwn(this.#reached, folder);
-        this.#folders = this.#folders.filter((each) => each !== folder);
-      };
-      return id === undefined ? [] : { what: `the folder ${folder}`, id, remove };
-    });
+    const folders = [...new Set([...this.#folders, ...vms.map(({ vmx }) => posix.dirname(vmx))])].flatMap(
+      (folder) => {
+        const id = idOf(prefix, posix.basename(folder));
+        const remove = async (): Promise<void> => {
+          await removeOwn(this.#reached, folder);
+          this.#folders = this.#folders.filter((each) => each !== folder);
+        };
+        return id === undefined ? [] : { what: `the folder ${folder}`, id, remove };
+      },
+    );
     return [...snapshots, ...folders];
   }
 }

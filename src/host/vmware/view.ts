@@ -25,6 +25,7 @@ export interface Situation {
 
 /** A host that restarts its management agent is back by then. */
 const silentMs = 30_000;
+const checkHost = 'Check the host, its SSH service and the network. If it was reinstalled, set it up again.';
 /** These stand only beside their VM: the backups report what they lack themselves. */
 const quiet: ReadonlySet<string> = new Set(['vmware-vm-unsupported', 'vmware-disk-left-out']);
 
@@ -97,7 +98,13 @@ function hostProblems(
     const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
     return isPassing
       ? []
-      : [findingOf(new MinimeError(silent.error), { ...of, id: 'vmware-host-silent', severity: 'error' })];
+      : [
+          findingOf(new MinimeError({ remedy: checkHost, ...silent.error }), {
+            ...of,
+            id: 'vmware-host-silent',
+            severity: 'error',
+          }),
+        ];
   }
   const found = leftovers.map(
     ({ what, error }): Finding => ({
@@ -111,7 +118,7 @@ function hostProblems(
     }),
   );
   if (choreError !== undefined) {
-    const { message, cause = '', remedy } = choreError;
+    const { message, cause = '', remedy = checkHost } = choreError;
     const title = `Minime cannot copy the .vmx files of ${known.name}. Backups may fail too.`;
     found.push({
       ...of,

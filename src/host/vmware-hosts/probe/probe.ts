@@ -20,7 +20,9 @@ const bootMs = 90_000;
 
 /** Tries each step that Minime needs on a tiny VM of its own. Rejects only if the host does not answer, or if it is cancelled. */
 export const probe = (host: Host, name: string, options: ProbeOptions): Promise<ProbeReport> =>
-  host.exclusively(lockOf(`probe-${name}`), () => withHost(host, name, (reached) => new Probe(reached, options).run()));
+  host.exclusively(lockOf(`probe-${name}`), () =>
+    withHost(host, name, (reached) => new Probe(reached, options).run()),
+  );
 
 class Probe {
   readonly #reached: Reached;
@@ -28,7 +30,6 @@ class Probe {
   readonly #results = new Map<ProbeStep, ProbeReport['steps'][number]>();
   #folder = '';
   #vm = '';
-  #shots = 0;
 
   constructor(reached: Reached, options: ProbeOptions) {
     this.#reached = reached;
@@ -42,7 +43,10 @@ class Probe {
     const datastore = usable.find(({ id }) => id === this.#options.second?.datastore) ?? usable[0];
     if (datastore !== undefined) this.#folder = ownFolder(this.#reached, datastore, `probe-${known.name}`);
     try {
-      if ((await this.#step('write', () => this.#write(datastore))) && (await this.#step('start', () => this.#start()))) {
+      if (
+        (await this.#step('write', () => this.#write(datastore))) &&
+        (await this.#step('start', () => this.#start()))
+      ) {
         await this.#backups();
         await this.#failover();
       }
@@ -68,7 +72,10 @@ class Probe {
     const before = this.#results.get(step);
     if (before?.result === 'failed' || (this.#options.signal.aborted && step !== 'remove')) return false;
     const start = clock.elapsed() - (before?.milliseconds ?? 0);
-    const error = await work().then(() => undefined, (thrown: unknown) => toErrorInfo(thrown));
+    const error = await work().then(
+      () => undefined,
+      (thrown: unknown) => toErrorInfo(thrown),
+    );
     const milliseconds = Math.round(clock.elapsed() - start);
     this.#results.set(step, { step, result: error === undefined ? 'passed' : 'failed', milliseconds, error });
     return error === undefined;
@@ -77,7 +84,11 @@ class Probe {
   async #write(datastore: Datastore | undefined): Promise<void> {
     const { vmware, known, prefix } = this.#reached;
     if (datastore === undefined)
-      throw new MinimeError({ kind: 'storage', message: `${known.name} has no VMFS or NFS datastore.`, remedy: 'Add one.' });
+      throw new MinimeError({
+        kind: 'storage',
+        message: `${known.name} has no VMFS or NFS datastore.`,
+        remedy: 'Add one.',
+      });
     mustHaveRoom(datastore, 256 * MiB, `${known.name} cannot be probed`);
     await removeOwn(this.#reached, this.#folder);
     await vmware.makeFolder(this.#folder);
@@ -100,7 +111,9 @@ class Probe {
     let last = first;
     while (first !== undefined && last?.disk.equals(first.disk) === true) {
       if (host.clock.elapsed() > end) {
-        await this.#step('start', () => Promise.reject(wrong('The VM is on, but writes nothing to its disk.')));
+        await this.#step('start', () =>
+          Promise.reject(wrong('The VM is on, but writes nothing to its disk.')),
+        );
         return;
       }
       await host.clock.sleep(1000, this.#options.signal);
@@ -117,12 +130,17 @@ class Probe {
   }
 
   /** Takes a snapshot, reads it in both ways, and removes it. Undefined if it cannot be read. */
-  async #look(beforeRemoval?: (shot: Shot, disk: Buffer) => Promise<void>): Promise<{ shot: Shot; disk: Buffer } | undefined> {
-    const { vmware } = this.#reached;
+  async #look(
+    beforeRemoval?: (shot: Shot, disk: Buffer) => Promise<void>,
+  ): Promise<{ shot: Shot; disk: Buffer } | undefined> {
+    const { vmware, prefix, known } = this.#reached;
     const { signal } = this.#options;
     let shot: Shot | undefined;
     await this.#step('snapshot', async () => {
-      const { id, disks: [disk] } = await vmware.snapshot(this.#vm, `probe ${++this.#shots}`, false);
+      const {
+        id,
+        disks: [disk],
+      } = await vmware.snapshot(this.#vm, ownName(prefix, `probe-${known.name}`), false);
       if (disk === undefined) throw wrong('The snapshot has no disk.');
       shot = { id, disk };
     });
@@ -141,7 +159,10 @@ class Probe {
     await this.#step('snapshot', async () => {
       await vmware.removeSnapshot(this.#vm, taken.id);
       const isGone = ({ vms }: VmwareState): boolean =>
-        vms.some(({ id, snapshots, needsConsolidation }) => id === this.#vm && snapshots.length === 0 && !needsConsolidation);
+        vms.some(
+          ({ id, snapshots, needsConsolidation }) =>
+            id === this.#vm && snapshots.length === 0 && !needsConsolidation,
+        );
       if ((await stateOnce(this.#reached, isGone, { ms: 120_000, signal })) === undefined)
         throw wrong('The snapshot was not removed within two minutes.');
     });
@@ -172,7 +193,8 @@ class Probe {
         }
       });
     await this.#step('lock', async () => {
-      if (await tryThere()) throw wrong(`${second.host} has started the VM while it ran here: the datastore does not lock.`);
+      if (await tryThere())
+        throw wrong(`${second.host} has started the VM while it ran here: the datastore does not lock.`);
     });
     await this.#step('takeover', async () => {
       await vmware.powerOff(this.#vm);

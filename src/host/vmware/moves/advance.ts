@@ -9,11 +9,16 @@ import { kvmMoves } from '../../vmware-hosts/settings.ts';
 const isSamePhase = (one: KvmMove, other: KvmMove): boolean =>
   one.uuid === other.uuid && one.phase === other.phase && one.since === other.since;
 
-/** Records a step. Rejects with `cancelled` if an admin or another host has ended that phase. */
-export async function advance(host: Host, move: KvmMove, change: Partial<KvmMove>): Promise<void> {
+/** Records a step. Rejects with `cancelled` if an admin or another host has ended that phase, or `holds` no longer does. */
+export async function advance(
+  host: Host,
+  move: KvmMove,
+  change: Partial<KvmMove>,
+  holds: (now: KvmMove) => boolean = () => true,
+): Promise<void> {
   const since = change.phase === undefined ? {} : { since: host.clock.now() };
   await kvmMoves.change(host.engine, ({ moves }) => {
-    if (!moves.some((each) => isSamePhase(each, move)))
+    if (!moves.some((each) => isSamePhase(each, move) && holds(each)))
       throw new MinimeError({ kind: 'cancelled', message: 'The move was changed.' });
     return {
       moves: moves.map((each) => (each.uuid === move.uuid ? { ...each, ...change, ...since } : each)),

@@ -49,6 +49,7 @@ export class Arrivals {
         tell(host, `${move.name} is on ${this.#self}, but may be down.`, problem.info);
       return await this.#arrived(move, { error: problem?.info });
     }
+    await advance(host, move, { claimed: true });
     try {
       const to = { kind: 'in-place', folder: move.folder, start: isRunning ? 'at-once' : 'no' } as const;
       const params = {

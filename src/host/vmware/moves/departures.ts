@@ -3,19 +3,25 @@ import type { KeeperView } from '../../../contract/host-api/vmwareSection.ts';
 import type { Host } from '../../host.ts';
 import { advance, Lane } from './advance.ts';
 import { copy, type Step } from './copying.ts';
-import { leaveKvm, returnToVmware } from './returning.ts';
+import { awaitArrival, leaveKvm, returnToVmware } from './returning.ts';
 import { switchOver } from './switching.ts';
 
 /** The keeper's part of the moves to KVM. */
 export class Departures {
   readonly #host: Host;
-  readonly #lanes: Record<'copying' | 'switching' | 'stopping' | 'returning', Lane>;
+  readonly #lanes: Record<'copying' | 'switching' | 'starting' | 'stopping' | 'returning', Lane>;
   readonly #progress = new Map<string, KeeperView['progress'][string]>();
 
   constructor(host: Host, wake: () => void) {
     this.#host = host;
     const lane = (): Lane => new Lane(host, wake);
-    this.#lanes = { copying: lane(), switching: lane(), stopping: lane(), returning: lane() };
+    this.#lanes = {
+      copying: lane(),
+      switching: lane(),
+      starting: lane(),
+      stopping: lane(),
+      returning: lane(),
+    };
   }
 
   look(moves: readonly KvmMove[]): void {
@@ -24,8 +30,9 @@ export class Departures {
       moves
         .filter(({ phase }) => phase === wanted)
         .sort((one, other) => Number(one.stuck !== undefined) - Number(other.stuck !== undefined));
-    const { copying, switching, stopping, returning } = this.#lanes;
+    const { copying, switching, starting, stopping, returning } = this.#lanes;
     copying.look(inPhase('copying'), this.#shown(copy));
+    starting.look(inPhase('starting'), this.#shown(awaitArrival));
     stopping.look(inPhase('stopping'), this.#shown(leaveKvm));
     returning.look(inPhase('returning'), this.#shown(returnToVmware));
     // The next VM goes down only when the one before it runs again.

@@ -4,8 +4,36 @@ import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
 import { withHost } from '../../vmware-hosts/reach.ts';
 import { kvmMoves } from '../../vmware-hosts/settings.ts';
 import { becomesOff, shutdownMs } from '../actions.ts';
-import { advance } from './advance.ts';
+import { advance, tell } from './advance.ts';
 import type { Step } from './copying.ts';
+
+const arrivalMs = 60_000;
+
+/** Makes sure that a VM does not stay down in silence because the host that was to start it has failed. */
+export async function awaitArrival({ host, move, signal, show }: Step): Promise<void> {
+  show(`Starting it on ${move.to}`);
+  await host.clock.sleep(arrivalMs, signal);
+  const { moves } = await kvmMoves.read(host.engine);
+  const message = `${move.to} has not started ${move.name} within a minute.`;
+  if (moves.find(({ uuid }) => uuid === move.uuid)?.claimed !== true) {
+    const error = {
+      kind: 'timeout' as const,
+      message,
+      remedy: `Check ${move.to}, and begin the move again.`,
+    };
+    await advance(host, move, { phase: 'returning', error }, ({ claimed }) => claimed !== true);
+    return tell(host, `${move.name} goes back to ${move.from}.`, error);
+  }
+  // A failover may have taken it to another host.
+  if ((await vmsOnKvm(host)).running.has(move.uuid))
+    return await advance(host, move, { phase: 'moved', stuck: undefined });
+  throw new MinimeError({
+    kind: 'timeout',
+    message,
+    cause: 'It may have run there for a moment, so it does not go back by itself.',
+    remedy: `Bring ${move.to} back, which continues the move. Or restore the VM on another host from its last restore point.`,
+  });
+}
 
 /** Waits until every Linux host says that it does not have the VM. One that is silent could start it when it is back. */
 export async function leaveKvm({ host, move, signal, show }: Step): Promise<void> {
