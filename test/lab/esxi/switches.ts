@@ -1,0 +1,123 @@
+/** What nobody could tell us about a real ESXi. The product must work with each of these both ways. */
+export const likely = {
+  /** The API refuses arguments that are not in the order of the schema. */
+  argumentOrderMatters: true,
+  /** DiskRandomRead, GetVmFiles and ChangeTracking are enough. Otherwise a ticket for NFC needs DiskRandomAccess. */
+  threePrivilegesSuffice: true,
+  /** A lapsed login is HTTP 200 with `missingSet`, instead of a SOAP fault. */
+  lapsedLoginLooksFine: true,
+  /** The prefix of `type` attributes is `xsi`. */
+  usualPrefix: true,
+  /** Before 8.0, the free licence allows NFC and changed areas. */
+  oldFreeLicenceReads: true,
+  /** NFC opens disks on NFS 4.1. */
+  nfcOnNfs41: true,
+  /** The shell cannot read a frozen disk on NFS, as on VMFS 6. */
+  frozenIsBusyOnNfs: true,
+  /** A reset of tracking changes the part of a changeId before its slash. */
+  resetChangesId: true,
+  /** `power.off` resets tracking, as a power cut does. */
+  powerOffResetsTracking: true,
+  /** Growing a disk resets tracking. Otherwise its new part is never reported as changed. */
+  growthResetsTracking: true,
+  /** Changed areas are multiples of 64 KiB. */
+  areasAreAligned: true,
+  /** A thin disk that is written at offsets stays thin. */
+  offsetWritesStayThin: true,
+  /** A clone has the CID of its source. */
+  cloneKeepsCid: true,
+  /** `snapshot.create` and `snapshot.remove` return only when they are done. */
+  snapshotCommandsWait: true,
+  /** Quiescing without Tools gives a snapshot that is not quiesced, instead of failing. */
+  quiescingIsOptional: true,
+  /** `vim-cmd` exits with 1 when it has failed, instead of 0. */
+  failuresExitNonZero: true,
+  /** A `.vmx` that another host has locked cannot be read, so its VM is invalid. */
+  lockedVmIsInvalid: true,
+  /** A start waits for the locks of a dead host to lapse, instead of failing until they have. */
+  startWaitsForLocks: true,
+  /** A VM that comes from another host or folder asks whether it was moved or copied. */
+  asksMovedOrCopied: true,
+  /** "Moved" is choice 1, and questions have numbers. */
+  usualChoices: true,
+  /** A VM whose start is halted by a question counts as on. */
+  haltedStartShowsOn: true,
+  /** A copy that has lost its locks waits for an answer, instead of powering off. */
+  lockLostWaits: true,
+  /** The `.vmx` has `cleanShutdown`. */
+  marksCleanShutdown: true,
+};
+
+type Unsure = typeof likely;
+
+export const unsureSwitches = Object.keys(likely) as (keyof Unsure)[];
+
+/** The opposite of `likely` in every respect. */
+export const unlikely = Object.fromEntries(unsureSwitches.map((name) => [name, !likely[name]])) as Unsure;
+
+export const versions = {
+  '6.7': { version: '6.7.0', build: '17700523', api: '6.7.3', update: 3, hardware: 15, nfc: 2 },
+  '7.0': { version: '7.0.0', build: '15843807', api: '7.0.0.0', update: 0, hardware: 17, nfc: 5 },
+  '7.0.3': { version: '7.0.3', build: '24784741', api: '7.0.3.0', update: 3, hardware: 19, nfc: 9 },
+  '8.0': { version: '8.0.3', build: '24677879', api: '8.0.3.0', update: 3, hardware: 21, nfc: 11 },
+};
+
+/** All can be changed while a host runs. */
+export interface Switches extends Unsure {
+  /** Also decides the version of NFC: 2, 5, 9 or 11. */
+  version: keyof typeof versions;
+  freeLicence: boolean;
+  /** False: the port refuses connections. */
+  ssh: boolean;
+  nfc: boolean;
+  /** False: a path may share the TLS record of its request, as one open client sends it to ESXi 8. */
+  nfcWantsPathApart: boolean;
+  /** The API and `vim-cmd` take requests, and answer none until this is false again. */
+  hostdHangs: boolean;
+  /** What answers with nonsense. */
+  garbage: 'nothing' | 'api' | 'nfc' | 'commands';
+  /** Writes are left out of the changed areas. */
+  trackingLies: boolean;
+  /** A removed snapshot leaves its deltas. */
+  consolidationFails: boolean;
+  /** What each `vim-cmd` takes. About 1000 on a real host. */
+  vimCmdMs: number;
+  /** Delay of each answer of the API, and of each batch of reads over NFC. */
+  answerMs: number;
+  snapshotMs: number;
+  consolidationMs: number;
+  cloneMs: number;
+  /** After how long the locks of a dead host lapse. Null: 16 s on VMFS, 35 s on NFS 3, 90 s on NFS 4.1. */
+  lockLapseMs: number | null;
+  /** After how long an unused login lapses. */
+  sessionMs: number;
+  /** How long five wrong passwords lock an account. */
+  lockoutMs: number;
+  /** The most objects in an answer of the property collector. */
+  objectsPerPage: number;
+  /** The most changed areas in an answer. */
+  areasPerPage: number;
+}
+
+export const defaultSwitches: Switches = {
+  ...likely,
+  version: '8.0',
+  freeLicence: false,
+  ssh: true,
+  nfc: true,
+  nfcWantsPathApart: true,
+  hostdHangs: false,
+  garbage: 'nothing',
+  trackingLies: false,
+  consolidationFails: false,
+  vimCmdMs: 0,
+  answerMs: 0,
+  snapshotMs: 20,
+  consolidationMs: 20,
+  cloneMs: 0,
+  lockLapseMs: null,
+  sessionMs: 30 * 60_000,
+  lockoutMs: 15 * 60_000,
+  objectsPerPage: 100,
+  areasPerPage: 2000,
+};
