@@ -35,6 +35,8 @@ const defaultTimes = {
   disk: 60_000,
   /** Between calls that keep the login while a disk is read. It lapses after 30 minutes, and reads do not count. */
   keepAlive: 60_000,
+  /** Until the locks of a dead host have lapsed: 16, 35 and 90 s, and a margin. */
+  locks: { vmfs: 20_000, nfs: 45_000, nfs41: 100_000 },
 };
 
 export interface EsxiOptions {

@@ -118,7 +118,9 @@ export function resultOf(
   if (response === undefined || status !== 200)
     throw garbled(service, `It answered ${method} with HTTP status ${status}, and without a result.`);
   const missing = body.includes('missingSet') ? findAll(response, ({ tag }) => tag === 'missingSet') : [];
-  const types = new Set(missing.map((one) => typeOf(child(one, 'fault', 'fault'))));
+  // A host may keep its licence from an account that cannot change it.
+  const needed = missing.filter((one) => valueOf(one, 'path') !== 'licenses');
+  const types = new Set(needed.map((one) => typeOf(child(one, 'fault', 'fault'))));
   const refusal = ['NotAuthenticated', 'NoPermission'].find((type) => types.has(type));
   if (refusal !== undefined) throw new Fault(service, method, refusal, '');
   return child(response, 'returnval');

@@ -17,6 +17,8 @@ const keysFile = '/etc/ssh/keys-root/authorized_keys';
 const everywhere = 'vim.Folder:ha-folder-root';
 const privileges = [
   'VirtualMachine.Provisioning.DiskRandomRead',
+  // VMware does not say which of these two a ticket for NFC needs.
+  'VirtualMachine.Provisioning.DiskRandomAccess',
   'VirtualMachine.Provisioning.GetVmFiles',
   'VirtualMachine.Config.ChangeTracking',
 ];

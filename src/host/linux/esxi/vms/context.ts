@@ -16,6 +16,7 @@ export interface Context {
   ownPrefix: string;
   shell: Shell;
   jobs: Jobs;
+  times: { locks: Record<'vmfs' | 'nfs' | 'nfs41', number> };
   readonly api: Api;
   readonly inventory: Inventory;
 }

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { datastoreOf, type VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { systemClock } from '../../../ports/clock.ts';
 import { must, pathWord } from '../shell/files.ts';
 import { cannot, troubleIn, worldsOf } from '../shell/output.ts';
 import { commandOf } from '../shell/shell.ts';
@@ -10,6 +11,7 @@ import { argument, type Context, change, findVm, notInTime, order, showsMs, unti
 import { carryOut } from './task.ts';
 
 const startMs = 300_000;
+const retryMs = 1000;
 const powerOffMs = 60_000;
 
 export async function answer(context: Context, id: string, question: string, choice: string): Promise<void> {
@@ -57,7 +59,7 @@ async function mustBeValid(context: Context, { id, vmx }: VmwareVm): Promise<voi
   throw cannot(context.name, `read ${vmx}`, said || 'It is damaged, or another host has locked it.', trouble);
 }
 
-export async function start(context: Context, id: string): Promise<void> {
+async function tryToStart(context: Context, id: string): Promise<void> {
   const before = await vmOf(context, id);
   if (!before.valid) await mustBeValid(context, before);
   // An earlier start may wait at its question.
@@ -80,6 +82,31 @@ export async function start(context: Context, id: string): Promise<void> {
       return (await outcomeOf(context.shell, script)).said;
     },
   });
+}
+
+/** How long the locks of a dead host may last on the datastores of this VM. */
+async function lapseMsOf(context: Context, id: string): Promise<number> {
+  const { vmx, disks } = await vmOf(context, id);
+  const state = await context.inventory.state();
+  const { locks } = context.times;
+  const types = [vmx, ...disks.map(({ file }) => file)].map((file) => datastoreOf(state, file)?.type);
+  return Math.max(...types.map((type) => (type === 'nfs' || type === 'nfs41' ? locks[type] : locks.vmfs)));
+}
+
+/** A host may wait for the locks of a dead one, or fail until they have lapsed. Only a lock that outlasts that holds. */
+export async function start(context: Context, id: string): Promise<void> {
+  const began = performance.now();
+  for (;;) {
+    const tried = performance.now();
+    try {
+      return await tryToStart(context, id);
+    } catch (error) {
+      const isLocked = error instanceof MinimeError && error.kind === 'busy';
+      const leftMs = isLocked ? began + (await lapseMsOf(context, id)) - tried : 0;
+      if (leftMs <= 0 || performance.now() - began > startMs) throw error;
+      await systemClock.sleep(Math.min(retryMs, leftMs));
+    }
+  }
 }
 
 export async function shutdown(context: Context, id: string): Promise<void> {
