@@ -3,7 +3,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { datastoreOf, type VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import { systemClock } from '../../../ports/clock.ts';
 import { must, pathWord } from '../shell/files.ts';
-import { cannot, troubleIn, worldsOf } from '../shell/output.ts';
+import { cannot, worldsOf } from '../shell/output.ts';
 import { commandOf } from '../shell/shell.ts';
 import { outcomeOf, vimCmd } from '../shell/tools.ts';
 import { failure } from '../wire/failures.ts';
@@ -52,11 +52,10 @@ async function answerMoved(context: Context, { id, name, question }: VmwareVm): 
 async function mustBeValid(context: Context, { id, vmx }: VmwareVm): Promise<void> {
   await outcomeOf(context.shell, vimCmd('vmsvc/reload', argument(id)));
   if ((await vmOf(context, id)).valid) return;
-  const word = pathWord(vmx);
-  const script = `cat ${word} >/dev/null || exit; for lock in ${word}.lck ${pathWord(posix.dirname(vmx))}/.lck-*; do [ ! -e "$lock" ] || exit 70; done`;
-  const { code, said } = await outcomeOf(context.shell, script);
-  const trouble = code === 70 ? 'busy' : troubleIn(said);
-  throw cannot(context.name, `read ${vmx}`, said || 'It is damaged, or another host has locked it.', trouble);
+  const what = `read ${vmx}`;
+  await must(context.shell, what, `cat ${pathWord(vmx)} >/dev/null`);
+  // The shell may be able to read a file that hostd finds locked.
+  throw cannot(context.name, what, 'Another host has locked it, or it is damaged.', 'busy');
 }
 
 async function tryToStart(context: Context, id: string): Promise<void> {

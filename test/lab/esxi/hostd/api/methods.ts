@@ -189,6 +189,8 @@ export const methods: Record<string, Method> = {
     on: 'PropertyCollector',
     run: (_, session, self) => collectorOf(session, self).cancel(),
   },
+  // Its figures are always current here.
+  RefreshDatastore: { on: 'Datastore', run: (_, session, self) => void session.require(self) },
   QueryConfigOptionDescriptor: {
     on: 'EnvironmentBrowser',
     run: () => {
