@@ -60,6 +60,8 @@ const faults = new Map<string | undefined, Trouble>([
 /** Each ends a line of BusyBox or vmkfstools, so the name of a file before it is not mistaken for one. */
 const endings: [string, Trouble][] = [
   ['Device or resource busy|Failed to lock the file', 'busy'],
+  // For a `.vmx` that another host has locked.
+  ['^cat: .*: Invalid argument', 'busy'],
   ['No such file or directory|nonexistent directory|cannot find the file specified', 'not-found'],
   ['File exists|The file already exists', 'conflict'],
   ['No space left on device|not enough space on the file system for the selected operation', 'storage'],

@@ -44,6 +44,7 @@ test.each([
   ['Failed to clone disk: The file already exists (39).', 'conflict'],
   ['cat: write error: No space left on device', 'storage'],
   ['Failed to login: Connection reset by peer', 'unreachable'],
+  ["cat: can't open '/a/a.vmx': Invalid argument", 'busy'],
   ['Power on failed', 'tool-failed'],
 ])('"%s" means %s', (said, trouble) => {
   expect(troubleIn(said)).toBe(trouble);
