@@ -20,21 +20,29 @@ chroot "$root" depmod "$version"
 
 # --- The initial RAM disk: it loads the drivers of the disk, and mounts it.
 tree=$LAB_OUT/initramfs
-mkdir -p "$tree/bin" "$tree/dev" "$tree/root" "$tree/modules"
+mkdir -p "$tree/bin" "$tree/dev" "$tree/root" "$tree/modules" "$tree/vmware"
 cp "$unpacked/usr/bin/busybox" "$tree/bin/"
 cat >"$tree/init" <<'INIT'
 #!/bin/busybox sh
 busybox mount -t devtmpfs dev /dev
 for module in /modules/*; do busybox insmod "$module"; done
-until [ -b /dev/vda1 ]; do busybox sleep 0.1; done
-busybox mount -t ext4 -o ro /dev/vda1 /root
+[ -b /dev/vda ] || for module in /vmware/*; do busybox insmod "$module"; done
+until [ -b /dev/vda1 ] || [ -b /dev/sda1 ]; do busybox sleep 0.1; done
+for disk in /dev/vda1 /dev/sda1; do [ -b $disk ] && busybox mount -t ext4 -o ro $disk /root && break; done
 exec busybox switch_root /root /sbin/init
 INIT
 chmod 755 "$tree/init"
 # Numbered, because a module needs those before it.
-chroot "$root" modprobe --all --show-depends --set-version "$version" virtio_pci virtio_blk virtio_console ext4 |
-  awk '$1 == "insmod" && !seen[$2]++ { print 10 + NR, $2 }' |
-  while read -r number module; do xz --decompress --stdout --force "$root$module" >"$tree/modules/$number.ko"; done
+add_modules() {
+  folder=$1
+  shift
+  chroot "$root" modprobe --all --show-depends --set-version "$version" "$@" |
+    awk '$1 == "insmod" && !seen[$2]++ { print 10 + NR, $2 }' |
+    while read -r number module; do xz --decompress --stdout --force "$root$module" >"$tree/$folder/$number.ko"; done
+}
+add_modules modules virtio_pci virtio_blk virtio_console ext4
+# On a simulated ESXi host, and on KVM after a move from there.
+add_modules vmware vmw_pvscsi sd_mod
 (cd "$tree" && bin/busybox find . | bin/busybox cpio -o -H newc) >"$root/boot/initrd"
 
 # --- The boot loader. no_timer_check: on a busy machine the kernel takes the emulated timer for broken, and panics.
@@ -50,7 +58,7 @@ cp "$root$grub/boot.img" "$LAB_OUT/"
 rm -rf "$tree" "$unpacked" "$root/tmp/debs"
 
 # --- The system.
-echo '/dev/vda1 / ext4 defaults 0 1' >"$root/etc/fstab"
+echo 'LABEL=root / ext4 defaults 0 1' >"$root/etc/fstab"
 echo guest >"$root/etc/hostname"
 : >"$root/etc/resolv.conf"
 echo "root:$LAB_PASSWORD" | chroot "$root" chpasswd
