@@ -10,6 +10,8 @@ const systemPackages = [
   ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
   ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
   ...['python3-aiosmtpd', 'openssl'],
+  // For simulated ESXi hosts.
+  ...['busybox', 'gcc', 'libc6-dev', 'nasm', 'openssh-server', 'qemu-system-x86'],
   ...['dosfstools', 'mtools', 'fdisk', 'libxml2-utils'],
 ];
 
@@ -20,6 +22,7 @@ const findMissing: Record<Need, () => Promise<string[]>> = {
   chromium: () => notInstalled(chromiumPackages),
   // Reads the file systems in restore points.
   guestfish: () => notInstalled(['guestfish', 'qemu-utils', 'fdisk', 'kmod']),
+  pyvmomi: () => notInstalled(['python3-pyvmomi']),
   machines: () => notInstalled(machinePackages),
   // VMware's simulator of its API, which Debian has only as a library.
   vcsim: () => notInstalled(['golang-go', 'golang-github-vmware-govmomi-dev']),

@@ -1,5 +1,5 @@
 /** What a suite needs from the operating system, besides Node and npm. */
-export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines' | 'vcsim';
+export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines' | 'pyvmomi' | 'vcsim';
 
 /** A command counts as one test. A run of vitest counts its tests. */
 export type Run =
@@ -135,6 +135,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     runs: [lab('storageLocks', 'realGuest')],
     minutes: 3,
     guards: ['test/lab/machine', 'test/lab/real-guest', 'test/lab/guests.ts'],
+  },
+  {
+    name: 'vmware',
+    needs: ['lab', 'pyvmomi'],
+    runs: [lab('esxi/alone', 'esxi/inLab')],
+    minutes: 3,
+    guards: ['test/lab/esxi', 'test/lab/real-guest'],
   },
   {
     name: 'demo',

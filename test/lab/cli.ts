@@ -4,13 +4,15 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { type DiskTrouble, diskTroubles } from './brokenDisks.ts';
 import { drill } from './drill.ts';
+import type { EsxiHost } from './esxi/host.ts';
+import { EsxiSite } from './esxi/site.ts';
 import type { GuestOptions } from './guestXml.ts';
 import { ensureImage } from './image/image.ts';
 import { Lab } from './lab.ts';
 import { Bmcs } from './machine/bmc.ts';
 import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
 import { laySerialCable, serialPortTo } from './machine/serialCable.ts';
-import { labPassword, labUsers, type Release, releases } from './names.ts';
+import { labPassword, labUsers, maximumHosts, type Release, releases } from './names.ts';
 import { labNetworks } from './network.ts';
 import { installPrerequisites, requirePrerequisites } from './prerequisites.ts';
 import { listLabs, readState } from './state.ts';
@@ -26,15 +28,29 @@ const program = new Command('lab')
 let named: string | undefined;
 const labName = (): string => named ?? program.opts<{ lab: string }>().lab;
 const attach = (): Promise<Lab> => Lab.attach(labName());
+/** Undefined unless it is a simulated ESXi host. */
+const esxi = async (host: string): Promise<EsxiHost | undefined> =>
+  (await EsxiSite.attach({ name: labName() })).find(host);
 
 program
   .command('up')
   .description('bring the lab up, or finish and repair it')
   .option('--hosts <number>', 'how many hosts (1 to 32)', toNumber, 3)
+  .option('--esxi <number>', 'how many simulated ESXi hosts beside them (up to 32)', toNumber)
   .addOption(releaseOption())
   .addOption(keepLocksOption())
-  .action(async (wanted: { hosts: number; release?: Release; keepLocks?: KeepLocks }) => {
+  .action(async (wanted: { hosts: number; esxi?: number; release?: Release; keepLocks?: KeepLocks }) => {
+    const { esxi: count = 0 } = wanted;
+    if (count < 0 || count > maximumHosts) program.error(`A lab has up to ${maximumHosts} ESXi hosts.`);
     const lab = await Lab.up({ ...wanted, name: labName(), onProgress: say });
+    const { hosts } = await EsxiSite.attach(lab);
+    if (hosts.length === 0 && count > 0) await EsxiSite.start({ hosts: count, lab });
+    else if (count > 0 && count !== hosts.length) {
+      program.error(
+        `Lab ${lab.name} has ${hosts.length} ESXi hosts. To change their number, bring it down first.`,
+      );
+    }
+    for (const host of hosts) await host.boot();
     await printStatus(lab.name);
   });
 
@@ -78,7 +94,7 @@ program
   .description('run a program in a host as root, not over SSH')
   .passThroughOptions()
   .action(async (name: string, argv: string[]) => {
-    const result = await (await attach()).run(name, argv);
+    const result = await ((await esxi(name))?.run(argv) ?? (await attach()).run(name, argv));
     process.stdout.write(result.stdout);
     process.stderr.write(result.stderr);
     process.exitCode = result.exitCode;
@@ -88,22 +104,22 @@ program
   .command('kill <host>')
   .description("cut the host's power")
   .addOption(keepLocksOption())
-  .action(async (host: string, options: { keepLocks?: KeepLocks }) =>
-    (await attach()).cutPower([host], options),
+  .action(
+    async (host: string, options: { keepLocks?: KeepLocks }) =>
+      (await esxi(host))?.powerCut() ?? (await attach()).cutPower([host], options),
   );
 
 program
   .command('boot <host>')
   .description('switch the host on and wait until it answers')
-  .action(async (host: string) => (await attach()).boot(host));
+  .action(async (host: string) => (await esxi(host))?.boot() ?? (await attach()).boot(host));
 
 program
   .command('bmc')
   .description('management controllers that speak IPMI, for fence agents, until Ctrl-C')
   .action(async () => {
-    const lab = await attach();
-    const bmcs = await Bmcs.start(lab);
-    for (const { name } of lab.hosts) {
+    const bmcs = await Bmcs.start(await attach());
+    for (const name of bmcs.hosts) {
       const parameters = Object.entries(bmcs.parameters(name)).map(([key, value]) => `${key}=${value}`);
       say(`  ${name}  fence_ipmilan  ${parameters.join(' ')}`);
     }
@@ -198,6 +214,11 @@ vm.command('add <host> <name>')
   .option('--autostart', 'let libvirt start it with the host')
   .option('--start', 'start it now')
   .action(async (host: string, name: string, flags: VmFlags) => {
+    const simulated = await esxi(host);
+    if (simulated !== undefined) {
+      await simulated.addVm(esxiVmOptions(name, flags), say);
+      return;
+    }
     const lab = await attach();
     await lab.addVm(host, guestOptions(name, flags), say);
     if (flags.start === true) await lab.startVm(host, name);
@@ -218,7 +239,7 @@ vm.command('remove <host> <name>')
 vm.command('rows <host> <name>')
   .description('wait until a real guest writes, check its database, and show its last row')
   .action(async (host: string, name: string) => {
-    const database = (await attach()).guests.database(host, name);
+    const database = (await esxi(host))?.database(name) ?? (await attach()).guests.database(host, name);
     const committed = await database.untilWriting();
     await database.check(committed);
     say(`The database of ${name} is intact, and has the rows 1 to ${committed.last}.`);
@@ -234,6 +255,11 @@ vm.command('list')
       for (const name of await lab.guests.list(host.name, 'all')) {
         say(`${host.name}  ${running.includes(name) ? 'running' : 'off    '}  ${name}`);
       }
+    }
+    for (const host of (await EsxiSite.attach(lab)).hosts) {
+      if (!(await host.isPowered())) continue;
+      for (const { on, name } of await host.vms())
+        say(`${host.name}  ${on ? 'running' : 'off    '}  ${name}`);
     }
   });
 
@@ -274,6 +300,20 @@ function guestOptions(name: string, flags: VmFlags): GuestOptions {
   };
 }
 
+function esxiVmOptions(name: string, flags: VmFlags): Parameters<EsxiHost['addVm']>[0] {
+  if (flags.bridge !== undefined || flags.nvram === true)
+    program.error('A VM on ESXi takes neither --bridge nor --nvram.');
+  return {
+    name,
+    guest: flags.real === true ? 'real' : 'records',
+    datastore: flags.local === true ? 'datastore1' : 'shared',
+    ...(flags.memory === undefined ? {} : { memoryMiB: flags.memory }),
+    vcpus: flags.vcpus ?? 1,
+    autostart: flags.autostart === true,
+    start: flags.start === true,
+  };
+}
+
 async function printStatus(name: string): Promise<void> {
   const lab = await Lab.attach(name);
   const { cutLinks, partition } = await lab.faults();
@@ -289,6 +329,10 @@ async function printStatus(name: string): Promise<void> {
     const power = (await lab.isPowered(host.name)) ? 'on ' : 'off';
     const addresses = [host.address, ...host.heartbeatAddresses].join('  ');
     say(`  ${host.name}  ${power}  ${addresses}  ${host.hostKeyFingerprint}  ${faults.join(', ')}`.trimEnd());
+  }
+  for (const host of (await EsxiSite.attach(lab)).hosts) {
+    const power = (await host.isPowered()) ? 'on ' : 'off';
+    say(`  ${host.name}  ${power}  ${host.address}  ${host.hostKeyFingerprint}  simulated ESXi`);
   }
 }
 

@@ -22,6 +22,14 @@ const programs: readonly (readonly [program: string, debianPackage: string])[] =
   ['losetup', 'mount'],
   ['ipmi_sim', 'openipmi'],
   ['ipmitool', 'ipmitool'],
+  // For simulated ESXi hosts.
+  ['busybox', 'busybox'],
+  ['gcc', 'gcc'],
+  ['/usr/include/stdio.h', 'libc6-dev'],
+  ['openssl', 'openssl'],
+  ['pgrep', 'procps'],
+  ['qemu-system-x86_64', 'qemu-system-x86'],
+  ['sshd', 'openssh-server'],
 ];
 
 const systemPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];

@@ -175,8 +175,12 @@ export class EsxiSite {
     return new EsxiSite(folder, await Promise.all(hosts));
   }
 
+  find(name: string): EsxiHost | undefined {
+    return this.hosts.find((one) => one.name === name);
+  }
+
   host(name: string): EsxiHost {
-    const host = this.hosts.find((one) => one.name === name);
+    const host = this.find(name);
     if (host === undefined) throw new Error(`There is no simulated ESXi host ${name}.`);
     return host;
   }

@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { run } from '../command.ts';
+import { EsxiSite } from '../esxi/site.ts';
 import type { Lab } from '../lab.ts';
 import { labPassword } from '../names.ts';
 
@@ -28,6 +29,9 @@ const firmwareS = 5;
  */
 export class Bmcs {
   readonly #lab: Lab;
+  /** The lab's Linux hosts, then its simulated ESXi hosts. */
+  readonly hosts: readonly string[];
+  readonly #esxi: EsxiSite;
   readonly #folder: string;
   readonly #chassis: Server;
   readonly #simulators: ChildProcess[] = [];
@@ -39,8 +43,10 @@ export class Bmcs {
    */
   readonly orders: string[] = [];
 
-  private constructor(lab: Lab, folder: string) {
+  private constructor(lab: Lab, esxi: EsxiSite, folder: string) {
     this.#lab = lab;
+    this.#esxi = esxi;
+    this.hosts = [...lab.hosts, ...esxi.hosts].map(({ name }) => name);
     this.#folder = folder;
     this.#chassis = createServer((socket) => {
       const lines = createInterface({ input: socket });
@@ -59,12 +65,12 @@ export class Bmcs {
   }
 
   static async start(lab: Lab): Promise<Bmcs> {
-    const bmcs = new Bmcs(lab, await mkdtemp(join(tmpdir(), 'minime-bmc-')));
+    const bmcs = new Bmcs(lab, await EsxiSite.attach(lab), await mkdtemp(join(tmpdir(), 'minime-bmc-')));
     try {
       bmcs.#chassis.listen(bmcs.#socket);
       await once(bmcs.#chassis, 'listening');
-      for (const { name } of lab.hosts) await bmcs.#simulate(name);
-      await Promise.all(lab.hosts.map(({ name }) => bmcs.#untilAnswers(name)));
+      for (const name of bmcs.hosts) await bmcs.#simulate(name);
+      await Promise.all(bmcs.hosts.map((name) => bmcs.#untilAnswers(name)));
       return bmcs;
     } catch (error) {
       await bmcs.stop();
@@ -107,7 +113,7 @@ export class Bmcs {
   }
 
   #port(host: string): number {
-    return firstPort + 1 + this.#lab.hosts.findIndex(({ name }) => name === this.#lab.host(host).name);
+    return firstPort + 1 + this.hosts.indexOf((this.#esxi.find(host) ?? this.#lab.host(host)).name);
   }
 
   async #simulate(host: string): Promise<void> {
@@ -164,7 +170,8 @@ export class Bmcs {
   async #obey([host = '', verb = '', what = '', value = '']: readonly string[]): Promise<string> {
     if (what !== 'power') return `error: there is no ${what} to ${verb}\n`;
     if (verb === 'get') {
-      const powered = this.#starting.has(host) || (await this.#lab.isPowered(host));
+      const powered =
+        this.#starting.has(host) || (await (this.#esxi.find(host)?.isPowered() ?? this.#lab.isPowered(host)));
       return `power:${powered ? 1 : 0}\n`;
     }
     const order = [host, verb, what, value].join(' ');
@@ -177,7 +184,7 @@ export class Bmcs {
   async #cutPower(host: string): Promise<void> {
     clearInterval(this.#starting.get(host));
     this.#starting.delete(host);
-    await this.#lab.kill(host);
+    await (this.#esxi.find(host)?.powerCut() ?? this.#lab.kill(host));
   }
 
   #givePower(host: string): void {
@@ -187,7 +194,7 @@ export class Bmcs {
       if (--leftS > 0) return;
       clearInterval(this.#starting.get(host));
       try {
-        await this.#lab.powerOn(host);
+        await (this.#esxi.find(host)?.boot() ?? this.#lab.powerOn(host));
       } catch (error) {
         process.stderr.write(`A management controller could not start ${host}: ${String(error)}\n`);
       } finally {

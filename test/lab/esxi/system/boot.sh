@@ -2,6 +2,9 @@
 # Process 1 of a simulated host, in namespaces of its own: when it is killed, all else ends with it.
 # usage: boot.sh SITE HOST NODE
 set -eu
+# A new namespace has a copy of every mount, which would keep the disks and networks of other tests in use.
+awk -v used="$1/ $3" '$2 != "/" && !index(used, $2 "/") && ($1 ~ /^\/dev\/loop/ || $3 ~ /^(nsfs|overlay|fuse)/) { print $2 }' /proc/mounts |
+  xargs -r umount --lazy --no-canonicalize --internal-only 2>/dev/null || true
 cd "$1/hosts/$2/root"
 rm -rf tmp/* var/run/* ../run
 mkdir ../run var/run/sshd

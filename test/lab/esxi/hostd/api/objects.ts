@@ -161,7 +161,13 @@ function datastoreProperties(datastore: Datastore): Fields {
       },
       ...{ multipleHostAccess: shared, type: type === 'vsan' ? type : type.toUpperCase() },
     }),
-    info: data('DatastoreInfo', { name, url: path, freeSpace: long(free), maxFileSize: long(2 ** 46) }),
+    info: data('DatastoreInfo', {
+      name,
+      url: path,
+      freeSpace: long(free),
+      maxFileSize: long(2 ** 46),
+      maxMemoryFileSize: long(2 ** 46),
+    }),
     host: list('DatastoreHostMount', [data('DatastoreHostMount', { key: hostRef, mountInfo })]),
   };
 }

@@ -58,15 +58,13 @@ export function datastoreRows(): {
   capacity: number;
   free: number;
 }[] {
-  return record.datastores
-    .filter(isAccessible)
-    .map((one) => ({
-      path: pathOf(one),
-      name: one.name,
-      id: one.id,
-      type: typeNames[one.type],
-      ...spaceOf(one),
-    }));
+  return record.datastores.filter(isAccessible).map((one) => ({
+    path: pathOf(one),
+    name: one.name,
+    id: one.id,
+    type: typeNames[one.type],
+    ...spaceOf(one),
+  }));
 }
 
 const commands: Record<

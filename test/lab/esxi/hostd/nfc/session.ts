@@ -31,6 +31,17 @@ class Refusal extends Error {}
 
 const u64 = (bytes: Buffer, offset: number): number => Number(bytes.readBigUInt64LE(offset));
 
+function framed(type: number, number: number, payload: Buffer): Buffer {
+  const head = Buffer.from(Uint32Array.of(magic, type, payload.length, number).buffer);
+  return Buffer.concat([switches.garbage === 'nfc' ? randomBytes(16) : head, payload]);
+}
+
+interface Read {
+  number: number;
+  payload: Buffer;
+  disk: Disk;
+}
+
 async function shakeHands(tls: TLSSocket, records: Records): Promise<void> {
   const hear = async (type: number): Promise<Buffer> => {
     const message = await records.take(264);
@@ -66,7 +77,8 @@ class Session {
   readonly #vm: Vm;
   readonly #open = new Map<number, ReturnType<typeof openForReading>>();
   /** Reads that are not answered yet. */
-  readonly #reads: { number: number; payload: Buffer; disk: Disk }[] = [];
+  readonly #reads: Read[] = [];
+  readonly #spare: Buffer[] = [];
   #answering: Promise<void> | undefined;
   #bufferSize = 0;
   #memory = 0;
@@ -114,8 +126,7 @@ class Session {
   }
 
   #send(type: number, number: number, payload: Buffer, extra?: Buffer): void {
-    const head = Buffer.from(Uint32Array.of(magic, type, payload.length, number).buffer);
-    this.#tls.write(Buffer.concat([switches.garbage === 'nfc' ? randomBytes(16) : head, payload]));
+    this.#tls.write(framed(type, number, payload));
     if (extra !== undefined) this.#tls.write(extra);
   }
 
@@ -125,7 +136,12 @@ class Session {
     if (type === types.begin) {
       this.#bufferSize = payload.readUInt32LE(4) || 65_536;
       const memory = this.#bufferSize * (payload.readUInt32LE(8) || 4);
-      if (this.#bufferSize > 2 * MiB || memory >= 32 * MiB || inUse.memory + memory > 48 * MiB)
+      if (
+        this.#bufferSize % 512 !== 0 ||
+        this.#bufferSize > 2 * MiB ||
+        memory >= 32 * MiB ||
+        inUse.memory + memory > 48 * MiB
+      )
         throw new Refusal();
       this.#memory = memory;
       inUse.memory += memory;
@@ -209,19 +225,28 @@ class Session {
       const [read] = this.#reads.splice(batch - 1, 1);
       if (read === undefined) break;
       inUse.reads--;
-      const { number, payload, disk } = read;
-      const bytes = disk.read(u64(payload, 16), payload.readUInt32LE(24));
-      counts.nfcBytes += bytes.length;
-      const size = this.#bufferSize;
-      for (let place = Math.floor((bytes.length - 1) / size) * size; place >= 0; place -= size) {
-        const piece = bytes.subarray(place, place + size);
-        payload.writeUInt32LE(place, 28);
-        for (const field of [32, 36]) payload.writeUInt32LE(piece.length, field);
-        this.#send(types.read, number, payload, piece);
-      }
+      this.#answerRead(read);
       if (this.#tls.writableLength > 2 * MiB) await new Promise((resolve) => this.#tls.write('', resolve));
     }
     this.#answering = undefined;
+  }
+
+  /** In one write, from a buffer that is used again: benchmarks are to measure the client. */
+  #answerRead({ number, payload, disk }: Read): void {
+    const [offset, length, size] = [u64(payload, 16), payload.readUInt32LE(24), this.#bufferSize];
+    const frames =
+      this.#spare.pop() ?? Buffer.allocUnsafe(MiB + Math.ceil(MiB / size) * (16 + payload.length));
+    let end = 0;
+    for (let place = Math.floor((length - 1) / size) * size; place >= 0; place -= size) {
+      const piece = Math.min(size, length - place);
+      payload.writeUInt32LE(place, 28);
+      for (const field of [32, 36]) payload.writeUInt32LE(piece, field);
+      end += framed(types.read, number, payload).copy(frames, end);
+      disk.top.read(frames.subarray(end, end + piece), offset + place);
+      end += piece;
+    }
+    counts.nfcBytes += length;
+    this.#tls.write(frames.subarray(0, end), () => this.#spare.push(frames));
   }
 }
 
