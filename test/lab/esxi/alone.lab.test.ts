@@ -1,7 +1,11 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { noteProgress } from '../../support/progress.ts';
 import { type CommandResult, must, run } from '../command.ts';
@@ -123,6 +127,101 @@ test.for([{ ...likely }, { ...unlikely, snapshotCommandsWait: true, areasAreAlig
     expect(host.refused()).toEqual(['unknown method VirtualMachine.PowerOffVM_Task']);
   },
 );
+
+describe('the API', () => {
+  /** Logs in. The result calls a method of `TYPE:ID`, and returns the status and the answer as one text. */
+  async function logIn(host: EsxiHost, user = 'root', password = host.password) {
+    let cookie = '';
+    const call = async (method: string, self: string, args: string): Promise<string> => {
+      const [type, id] = self.split(':');
+      const body = `<${method} xmlns="urn:vim25"><_this type="${type}">${id}</_this>${args}</${method}>`;
+      const headers = { cookie, SOAPAction: '"urn:vim25/6.7"' };
+      const sent = request(`https://${host.address}:${host.apiPort}/sdk`, {
+        method: 'POST',
+        headers,
+        rejectUnauthorized: false,
+      });
+      sent.end(`<Envelope xmlns="http://schemas.xmlsoap.org/soap/envelope/"><Body>${body}</Body></Envelope>`);
+      const [response] = (await once(sent, 'response')) as [IncomingMessage];
+      cookie = response.headers['set-cookie']?.[0] ?? cookie;
+      return `${response.statusCode} ${await text(response)}`;
+    };
+    await call(
+      'Login',
+      'SessionManager:ha-sessionmgr',
+      `<userName>${user}</userName><password>${password}</password>`,
+    );
+    const property = (path: string): Promise<string> => {
+      const spec = `<propSet><type>VirtualMachine</type><pathSet>${path}</pathSet></propSet><objectSet><obj type="VirtualMachine">1</obj></objectSet>`;
+      return call(
+        'RetrievePropertiesEx',
+        'PropertyCollector:ha-property-collector',
+        `<specSet>${spec}</specSet><options/>`,
+      );
+    };
+    const changes = (changeId: string): Promise<string> =>
+      call(
+        'QueryChangedDiskAreas',
+        'VirtualMachine:1',
+        `<deviceKey>2000</deviceKey><startOffset>0</startOffset><changeId>${changeId}</changeId>`,
+      );
+    return { call, property, changes };
+  }
+
+  test('tracking outlasts a shutdown, but not a power cut', async () => {
+    const [host] = await start();
+    await host.addVm({ name: 'web', start: false });
+    const liveOnce = async (offset: number): Promise<void> => {
+      await vimCmd(host, 'vmsvc/power.on', '1');
+      await host.write('web', slot, offset, Buffer.from('x'));
+      await vimCmd(host, 'vmsvc/power.shutdown', '1');
+      await expect.poll(async () => (await host.vm('web')).on).toBe(false);
+    };
+    const { property, changes } = await logIn(host);
+    expect(await changes('*')).toContain('FileFault');
+    await liveOnce(0);
+    const [, changeId = ''] = /<changeId>(.*?)</.exec(await property('config.hardware.device')) ?? [];
+    await liveOnce(MiB);
+    await host.set({ trackingLies: true });
+    await liveOnce(2 * MiB);
+    expect((await changes(changeId)).match(/<start>\d+/g)).toEqual([`<start>${MiB}`]);
+    await vimCmd(host, 'vmsvc/power.on', '1');
+    await host.powerCut();
+    await host.boot();
+    await liveOnce(0);
+    expect(await (await logIn(host)).changes(changeId)).toContain('FileFault');
+  });
+
+  test('it refuses a wrong order, unknown properties, missing privileges, the free licence and lapsed logins', async () => {
+    const [host] = await start({ switches: { freeLicence: true } });
+    await host.addVm({ name: 'web' });
+    const password = 'aB3-efgh';
+    await host.exec(['esxcli', 'system', 'account', 'add', '-i', 'own', '-p', password, '-c', password]);
+    await vimCmd(host, 'vimsvc/auth/role_add', 'own', 'VirtualMachine.Config.ChangeTracking');
+    await vimCmd(
+      host,
+      'vimsvc/auth/entity_permission_add',
+      'vim.Folder:ha-folder-root',
+      'own',
+      'false',
+      'own',
+      'true',
+    );
+    const { call, property, changes } = await logIn(host, 'own', password);
+    const reversed = '<recursive>true</recursive><container type="Folder">ha-folder-root</container>';
+    expect(await call('CreateContainerView', 'ViewManager:ViewManager', reversed)).toContain(
+      'InvalidRequest',
+    );
+    expect(await property('runtime.power')).toContain('InvalidProperty');
+    expect(await changes('*')).toContain('NoPermission');
+    const spec = '<spec><changeTrackingEnabled>true</changeTrackingEnabled></spec>';
+    expect(await call('ReconfigVM_Task', 'VirtualMachine:1', spec)).toContain('RestrictedVersion');
+    await host.lapseLogins();
+    expect(await property('name')).toMatch(/^200 .*<missingSet>.*NotAuthenticated/s);
+    await host.set({ lapsedLoginLooksFine: false });
+    expect(await property('name')).toMatch(/^500 .*NotAuthenticatedFault/s);
+  });
+});
 
 test('qemu-img finds in snapshots, clones and consolidated disks what the guest wrote', async () => {
   const [host] = await start();
