@@ -8,7 +8,18 @@ import { EsxiSite } from './site.ts';
 
 const name = 'sim';
 const cli = (...args: string[]): Promise<string> =>
-  must([process.execPath, '--import', 'tsx', join(import.meta.dirname, '../cli.ts'), '--lab', name, ...args]);
+  must([
+    'npm',
+    'run',
+    '--silent',
+    '--prefix',
+    join(import.meta.dirname, '../../..'),
+    'lab',
+    '--',
+    '--lab',
+    name,
+    ...args,
+  ]);
 
 afterAll(() => Lab.down(name));
 
