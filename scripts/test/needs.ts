@@ -11,7 +11,7 @@ const systemPackages = [
   ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
   ...['python3-aiosmtpd', 'openssl'],
   // For simulated ESXi hosts.
-  ...['busybox', 'gcc', 'libc6-dev', 'nasm', 'openssh-server', 'qemu-system-x86'],
+  ...['busybox', 'gcc', 'libc6-dev', 'nasm', 'openssh-server', 'qemu-system-x86', 'iputils-ping'],
   ...['dosfstools', 'mtools', 'fdisk', 'libxml2-utils'],
 ];
 

@@ -138,10 +138,10 @@ export const longSuites = (seed: number): LongSuite[] => [
   },
   {
     name: 'vmware',
-    needs: ['lab', 'pyvmomi'],
-    runs: [lab('esxi/alone', 'esxi/inLab')],
-    minutes: 3,
-    guards: ['test/lab/esxi', 'test/lab/real-guest'],
+    needs: ['system', 'lab', 'pyvmomi'],
+    runs: [lab('esxi/alone', 'esxi/adapter', 'esxi/inLab')],
+    minutes: 5,
+    guards: ['src/host/linux/esxi', 'test/lab/esxi', 'test/lab/real-guest'],
   },
   {
     name: 'demo',

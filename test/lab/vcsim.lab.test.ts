@@ -38,7 +38,7 @@ async function build(program: string): Promise<void> {
     said = line;
     noteProgress(`compiled ${line}`);
   });
-  expect((await once(go, 'close'))[0], said).toBe(0);
+  if ((await once(go, 'close'))[0] !== 0) throw new Error(`Go cannot build vcsim: ${said}`);
 }
 
 beforeAll(async () => {
@@ -175,7 +175,8 @@ test('refuses another certificate, and reports a wrong password', async () => {
 
 test('says that a host cannot tell what has changed', async () => {
   const host = open();
-  const [{ id = '', disks: [disk] = [] } = {}] = (await host.state()).vms;
+  const id = await idOf(host, 0);
+  const disk = (await host.state()).vms[0]?.disks[0];
   if (disk === undefined) throw new Error('The VM has no disk.');
   await expect(host.changedAreas(id, undefined, { ...disk, size: 2 ** 20 }, '*')).rejects.toMatchObject({
     kind: 'unsupported',

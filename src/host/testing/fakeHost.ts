@@ -10,10 +10,10 @@ import { noEngine } from '../linux/pacemaker/compose.ts';
 import type { EngineEvent, EngineState } from '../ports/clusterEngine.ts';
 import type { Mount, ThinPool } from '../ports/machine.ts';
 import type { Mail, PostBody } from '../ports/messenger.ts';
-import { noVmware } from '../ports/noVmware.ts';
 import type { MountedDisk } from '../ports/quorumDisks.ts';
 import { mountOf } from '../util/proc.ts';
 import { FakeHypervisor } from './fakeHypervisor.ts';
+import { noVmware } from './noVmware.ts';
 
 /** A host whose environment is scripted by a test. Its quorum disk is a folder. */
 export class FakeHost extends FakeHypervisor {

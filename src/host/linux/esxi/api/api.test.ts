@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { vmwareStateSchema } from '../../../../contract/vmware/vmwareState.ts';
 import { children, parseXml, type XmlElement } from '../../../../util/xml.ts';
 import { changedAreas } from './changedAreas.ts';
 import { applyUpdate, Inventory } from './inventory.ts';
@@ -125,6 +126,18 @@ test('a lapsed login is a fault, also within an answer that looks good', () => {
   );
 });
 
+test('only the licence may be kept from the account', () => {
+  const without = (path: string) => () => {
+    const missing = `<missingSet><path>${path}</path><fault><fault i:type="NoPermission"/></fault></missingSet>`;
+    resultOf(service, 'M', {
+      status: 200,
+      body: soap(`<MResponse><returnval>${missing}</returnval></MResponse>`),
+    });
+  };
+  expect(without('licenses')).not.toThrow();
+  expect(without('runtime.powerState')).toThrow('refused');
+});
+
 test('arguments stay text', () => {
   expect(envelope('M', { type: 'T', id: '<' }, [field('a', '</a>&')])).toContain(
     '<M xmlns="urn:vim25"><_this type="T">&lt;</_this><a>&lt;/a&gt;&amp;</a></M>',
@@ -242,11 +255,13 @@ test('any damaged answer gives a state, or a clear error', () => {
     fc.property(fc.array(fc.tuple(place, junk), { maxLength: 6 }), (changes) => {
       const changed = new Map(changes);
       const body = tokens.map((token, at) => changed.get(at) ?? token).join('');
+      let result: unknown;
       try {
-        stateFrom(resultOf(service, 'M', { status: 200, body }));
+        result = stateFrom(resultOf(service, 'M', { status: 200, body }));
       } catch (error) {
-        mustBeClear(error);
+        result = error;
       }
+      expect(result instanceof MinimeError || vmwareStateSchema.safeParse(result).success).toBe(true);
     }),
     { numRuns: 200 },
   );

@@ -29,10 +29,10 @@ export class Https {
     this.#endpoint = endpoint;
     const { service, address, port, certificate } = endpoint;
     // The agent gets a connection only after its certificate was compared.
-    const createConnection = (_: unknown, done: (error: unknown, socket?: Duplex) => void): void =>
+    const createConnection = (_: unknown, handOver: (error: unknown, socket?: Duplex) => void): void =>
       void openTcp(address, port, service)
         .then((socket) => pinnedTls(socket, certificate, service))
-        .then((socket) => done(null, socket), done);
+        .then((socket) => handOver(null, socket), handOver);
     Object.assign(this.#agent, { createConnection });
   }
 

@@ -129,13 +129,12 @@ test('any damaged message gives the right bytes, or a clear error', async () => 
         if (request.id === id && at < honest.length) honest.writeUInt8(honest.readUInt8(at) ^ bits, at);
         return honest;
       };
-      try {
+      const readsRight = async (): Promise<boolean> => {
         const reader = await open(change, 25);
         await reader.allocated();
-        expect((await reader.read(512, 2048)).equals(content.subarray(512, 2560))).toBe(true);
-      } catch (error) {
-        expect(error).toBeInstanceOf(MinimeError);
-      }
+        return (await reader.read(512, 2048)).equals(content.subarray(512, 2560));
+      };
+      expect(await readsRight().catch((error: unknown) => error instanceof MinimeError)).toBe(true);
     }),
     { numRuns: 300 },
   );

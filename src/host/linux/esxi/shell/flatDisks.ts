@@ -89,8 +89,9 @@ export class FlatDisks {
     const { parent, extents, size, isEncrypted } = parseDescriptor(
       await readFile(this.#shell, descriptor, limits.diskDescriptor.value),
     );
-    const [{ type = '', file = '/', offset = 0 } = {}, second] = extents;
-    const isFlat = ['VMFS', 'FLAT'].includes(type) && offset === 0 && second === undefined;
+    const [first] = extents;
+    const file = first?.file ?? '/';
+    const isFlat = extents.length === 1 && first?.offset === 0 && ['VMFS', 'FLAT'].includes(first.type);
     if (isFlat && parent === undefined && !isEncrypted && !file.includes('/'))
       return { path: `${posix.dirname(descriptor)}/${file}`, size };
     throw failure(

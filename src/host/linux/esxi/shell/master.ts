@@ -106,17 +106,17 @@ export async function logIn({ address, privateKey, folder: all }: MasterOptions)
   const { stop } = master;
   void master.ended.then(() => rm(folder, { recursive: true, force: true })).catch(() => undefined);
   const refusal = await new Promise<MinimeError | undefined>((resolve) => {
-    const done = (error?: MinimeError): void => {
+    const finish = (error?: MinimeError): void => {
       limit.cancel();
       resolve(error);
     };
-    const limit = timeLimit(loginMs, () => done(tooSlow(sshOf(address), loginMs)));
+    const limit = timeLimit(loginMs, () => finish(tooSlow(sshOf(address), loginMs)));
     let output = '';
     master.process.stdout.on('data', (chunk: Buffer) => {
       output = `${output}${chunk.toString()}`.slice(-200);
-      if (output.includes(greeting)) done();
+      if (output.includes(greeting)) finish();
     });
-    void master.ended.then(({ said }) => done(sshFailure(address, said)));
+    void master.ended.then(({ said }) => finish(sshFailure(address, said)));
   });
   await rm(join(folder, 'key'), { force: true });
   if (refusal !== undefined) {

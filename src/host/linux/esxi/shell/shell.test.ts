@@ -107,7 +107,8 @@ test('any answers of SFTP fill a read, or give a clear error', async () => {
         const sftp = await Sftp.over('esx1', { input, output, stop: () => output.destroy() }, 25);
         await (await sftp.open('/a', 'read')).read(Buffer.alloc(4), 0);
       };
-      await read().catch((error: unknown) => expect(error).toBeInstanceOf(MinimeError));
+      const error = await read().catch((thrown: unknown) => thrown);
+      expect(error === undefined || error instanceof MinimeError).toBe(true);
     }),
   );
 });

@@ -9,8 +9,9 @@ const stallMs = 6 * 3_600_000;
 
 export async function cloneDisk(
   context: Context,
-  ...[file, to, { signal, onShare }]: Parameters<VmwareHost['cloneDisk']>
+  ...[file, to, options]: Parameters<VmwareHost['cloneDisk']>
 ): Promise<void> {
+  const { signal } = options;
   const what = `clone ${file}`;
   const mustGoOn = (): void => {
     if (signal.aborted)
@@ -32,7 +33,7 @@ export async function cloneDisk(
     const share = code === 0 ? 1 : clonedShare(said);
     if (share > progress.share) {
       progress = { share, at: performance.now() };
-      onShare(share);
+      options.onShare(share);
     }
     if (performance.now() - progress.at > stallMs)
       throw notInTime(context, `get on with the clone of ${file}`, stallMs);

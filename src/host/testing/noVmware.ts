@@ -1,5 +1,5 @@
 import { MinimeError } from '../../contract/errors.ts';
-import type { VmwareHosts } from './vmware.ts';
+import type { VmwareHosts } from '../ports/vmware.ts';
 
 function refuse(): never {
   throw new MinimeError({ kind: 'unsupported', message: 'This host cannot reach VMware hosts.' });
