@@ -27,6 +27,11 @@ it('keeps the order and the names of disks, whichever controllers the host has',
   expect(few.ids).toEqual(['vmware-controller-replaced', 'vmware-card-replaced']);
 });
 
+it('gives each disk on SAS an address, without which Linux does not see it', () => {
+  const { xml } = translated({ 'scsi0.virtualDev': 'lsisas1068', ...disksAt('scsi0:1') });
+  expect(new Set(xml.match(/<wwn>5[\da-f]{15}</g)).size).toBe(2);
+});
+
 it('boots UEFI from SATA, and an IDE disk from IDE', () => {
   expect(translated({ firmware: 'efi' }).buses).toEqual(['sata']);
   const old = translated(disksAt('ide0:0'));

@@ -49,6 +49,10 @@ const placed = (dev: string | undefined, { bus, controller, target, unit }: Plac
   }),
 ];
 
+/** On SAS, the firmware boots from a disk without an address, but Linux does not see it. */
+const wwnOf = ({ uuid = '0'.repeat(12) }: Machine, index: number): XmlElement =>
+  element('wwn', {}, `5${uuid.slice(-12)}${index.toString(16).padStart(3, '0')}`);
+
 /** Disks, their controllers, and an empty CD drive. A disk stays on its kind of controller if it can; otherwise SATA. */
 export function drivesOf(
   machine: Machine,
@@ -83,11 +87,12 @@ export function drivesOf(
   const cd = [...placed(`sd${letters(disks.length)}`, onSata()), element('readonly')];
   return {
     devices: [
-      ...disks.map(({ slot, place }) =>
+      ...disks.map(({ slot, controller, place }, index) =>
         element('disk', { type: 'file', device: 'disk' }, [
           element('driver', { name: 'qemu', type: options.format }),
           element('source', { file: options.pathOf(slot) }),
           ...placed(targets.get(slot), place),
+          controller === 'lsisas1068' && place.bus === 'scsi' ? wwnOf(machine, index) : undefined,
           bootOrder.includes(slot)
             ? element('boot', { order: String(bootOrder.indexOf(slot) + 1) })
             : undefined,

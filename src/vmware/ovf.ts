@@ -99,6 +99,16 @@ function cardSettings(item: XmlElement, index: number): Setting[] {
   return Object.entries(settings).map(([key, value]) => [`ethernet${index}.${key}`, value]);
 }
 
+/** `${KEY}` stands for the value of a property. */
+function filledIn(envelope: XmlElement, written: string): string {
+  const key = /^\$\{(.*)\}$/.exec(written)?.[1];
+  if (key === undefined) return written;
+  return attribute(
+    findAll(envelope, (one) => one.tag === 'Property' && attribute(one, 'key') === key)[0],
+    'value',
+  );
+}
+
 function diskOf(envelope: XmlElement, item: XmlElement): OvfDisk {
   const [, kind, id = ''] = /\/(disk|file)\/(.*)$/.exec(field(item, 'HostResource')) ?? [];
   const disk = children(child(envelope, 'DiskSection'), 'Disk').find(
@@ -107,7 +117,8 @@ function diskOf(envelope: XmlElement, item: XmlElement): OvfDisk {
   const fileId = kind === 'file' ? id : disk?.attributes.fileRef;
   const file = children(child(envelope, 'References'), 'File').find((one) => attribute(one, 'id') === fileId);
   const capacity =
-    (wholeNumber(attribute(disk, 'capacity')) ?? 0) * bytesIn(attribute(disk, 'capacityAllocationUnits'), 1);
+    (wholeNumber(filledIn(envelope, attribute(disk, 'capacity'))) ?? 0) *
+    bytesIn(attribute(disk, 'capacityAllocationUnits'), 1);
   const name = field(item, 'ElementName').slice(0, 100) || id.slice(0, 100);
   if ((fileId === undefined ? capacity === 0 : file === undefined) || capacity > 2 ** 46)
     throw unreadable(what, `The disk "${name}" has neither a file nor a size of up to 64 TiB.`);

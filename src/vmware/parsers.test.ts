@@ -57,6 +57,14 @@ it('reads an .ovf and its manifest', () => {
   });
 });
 
+it('takes the size of a disk from a property', () => {
+  const text = sampleOvf()
+    .replace('"1048576"', `"\${size}"`)
+    .replace('<VirtualH', '<ProductSection><Property ovf:key="size" ovf:value="4096"/></ProductSection>$&');
+  const { disks, machine } = parseOvf(Buffer.from(text));
+  expect([disks.get('scsi0:2')?.capacity, machine.findings[0]?.id]).toEqual([4096, 'vmware-ovf-properties']);
+});
+
 it.each([
   ['several VMs', sampleOvf().replace('</Envelope>', '<VirtualSystem/></Envelope>')],
   ['a place that VMware does not have', sampleOvf().replace('Parent>2<', 'Parent>99<')],

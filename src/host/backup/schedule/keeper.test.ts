@@ -119,6 +119,34 @@ describe('the backup keeper', () => {
     expect((await shown()).vms).toMatchObject([{ name: 'web', points: 2, failures: 0, late: false }]);
   });
 
+  it('imports a VM as a task that no restore has to wait for', async () => {
+    const work = fake.backupWork;
+    const vm = { uuid: '11111111-2222-4333-8444-555555555555', name: 'db' };
+    const from = { path: '/srv/db.ova', folder: '/srv/vms' };
+    let [asked, onRestore]: [unknown, () => void] = [undefined, () => undefined];
+    const restoring = new Promise<void>((resolve) => {
+      onRestore = resolve;
+    });
+    fake.backupWork = async (name, params) => {
+      if (name === 'restore') onRestore();
+      if (name !== 'import') return await work(name, params);
+      asked = params;
+      await restoring;
+      return { vm, findings: [{ title: 'Its TPM stays behind' }] };
+    };
+    const id = await askForBackup(fake.host, { kind: 'import', vm, from }, 'anna');
+    await keeper.takeRequests();
+    const to = { kind: 'in-place', start: 'no' } as const;
+    await askForBackup(fake.host, { kind: 'restore', vm, repository: 'Main', point: pointName, to }, 'anna');
+    await look();
+    expect(asked).toEqual({ ...from, newUuid: vm.uuid });
+    expect((await shown()).tasks.find((task) => task.id === id)).toMatchObject({
+      isImport: true,
+      repository: from.path,
+      result: expect.stringMatching(/^db is imported on .*Its TPM stays behind\.$/),
+    });
+  });
+
   it('learns what another host has backed up, even after the clock was set back', async () => {
     await look();
     pass(11 * 60_000);
