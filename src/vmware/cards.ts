@@ -48,7 +48,7 @@ export function onlyNumbersSlots(node: XmlElement): boolean {
 /** The network cards. `ofQemu`: children of the domain, with which the cards keep their names in the guest. */
 export function cardsOf(
   machine: Machine,
-  { networks, has }: { networks: Networks; has(device: string): boolean },
+  { networks, has }: { networks: Networks; has: (device: string) => boolean },
 ): { devices: XmlElement[]; ofQemu: XmlElement[]; findings: Finding[] } {
   const { name, cards } = machine;
   const named = cards.filter((card) => nameNumber(card) !== undefined);

@@ -92,14 +92,17 @@ it.each([
   const edits = fc
     .array(fc.tuple(fc.nat(words.length - 1), noise), { maxLength: 4 })
     .map((all) => new Map(all));
+  const outcomeOf = (changed: ReadonlyMap<number, string>): string => {
+    try {
+      parse(Buffer.from(words.map((word, at) => changed.get(at) ?? word).join('')));
+      return 'read';
+    } catch (error) {
+      return error instanceof MinimeError ? error.message : `crash: ${String(error)}`;
+    }
+  };
   fc.assert(
     fc.property(edits, (changed) => {
-      try {
-        parse(Buffer.from(words.map((word, at) => changed.get(at) ?? word).join('')));
-      } catch (error) {
-        expect(error).toBeInstanceOf(MinimeError);
-        expect(String(error)).toContain('cannot be read');
-      }
+      expect(outcomeOf(changed)).toMatch(/^read$|^The .* cannot be read\.$/);
     }),
     { numRuns: 300 },
   );

@@ -35,7 +35,7 @@ it('changes only the lines that it must, in the encoding of the file', () => {
 
 it('keeps any value as text', () => {
   fc.assert(
-    fc.property(fc.string({ unit: fc.constantFrom(...'"|#=\n\r\0 22$(ü😀\\') }), (value) => {
+    fc.property(fc.string({ unit: fc.constantFrom(...Array.from('"|#=\n\r\0 22$(ü😀\\')) }), (value) => {
       const vmx = parseVmx(editVmx(latin('a = "1"'), { b: value }));
       expect([vmx.keys, vmx.get('b')]).toEqual([['a', 'b'], value]);
     }),

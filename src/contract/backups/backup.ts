@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
+import { folderSchema } from '../folder.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { isDiskPlace, parseDiskPlace } from './backupDisk.ts';
 import { leftOutSchema } from './leftOut.ts';
@@ -16,14 +17,7 @@ const time = z.number().int().nonnegative();
 const bytes = z.number().int().nonnegative();
 const count = z.number().int().nonnegative();
 
-/** An absolute path on a host. */
-export const folderSchema = z
-  .string()
-  .trim()
-  .max(500)
-  .regex(/^\/[^\0\n]*$/, 'Enter an absolute path, which starts with /.')
-  .refine((path) => !path.split('/').includes('..'), 'Enter the path without "..".')
-  .transform((path) => path.replace(/\/+/g, '/').replace(/(?<=.)\/$/, ''));
+export { folderSchema };
 
 export const placeForms =
   'Enter an absolute path such as /srv/backup, another machine as ssh://USER@MACHINE/FOLDER, or a disk of the cluster as disk://NAME.';

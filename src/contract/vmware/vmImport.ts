@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { folderSchema } from '../backups/backup.ts';
 import { findingSchema } from '../finding.ts';
+import { folderSchema } from '../folder.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { kvmNetworkSchema } from './vmwareSettings.ts';
 

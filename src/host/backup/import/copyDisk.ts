@@ -44,15 +44,14 @@ export async function copyDisk(
       onRead(data.length);
     }
   };
+  const copies = Array.from({ length: parallel }, copy);
   try {
-    const copies = Array.from({ length: parallel }, copy);
-    await Promise.all(copies).finally(async () => {
-      // The others must have ended before their files are closed.
-      next = from.size;
-      await Promise.allSettled(copies);
-    });
+    await Promise.all(copies);
     await image.flush();
   } finally {
+    // After an error, the others must have ended before their files are closed.
+    next = from.size;
+    await Promise.allSettled(copies);
     await image.close();
   }
 }

@@ -36,10 +36,10 @@ const imported = (wanted: Partial<VmImport> = {}, options: Partial<ImportOptions
     { path: from, folder: into, ...wanted },
     { signal, onProgress: () => undefined, ...options },
   );
-const mustEqual = (name: string): void =>
+const expectSameAs = (name: string): void =>
   expect(run('qemu-img', 'compare', name, join(into, 'web-sda.qcow2'))).toContain('identical');
 
-async function mustRefuse(text: string, importing: Promise<unknown> = imported()): Promise<void> {
+async function expectRefusal(text: string, importing: Promise<unknown> = imported()): Promise<void> {
   const error: unknown = await importing.catch((thrown: unknown) => thrown);
   expect(error instanceof MinimeError ? JSON.stringify(error.info) : String(error)).toContain(text);
   expect([fs.readdirSync(into), fake.vms.size]).toEqual([[], 0]);
@@ -71,7 +71,9 @@ async function fuzz(name: string, within: number): Promise<void> {
         const reading = withSource(from, signal, async ({ disks }) =>
           disks[0]?.content?.overlay(Buffer.alloc(mib), 0),
         );
-        await reading.catch((error: unknown) => expect(error).toBeInstanceOf(MinimeError));
+        await reading.catch((error: unknown) =>
+          error instanceof MinimeError ? undefined : Promise.reject(error),
+        );
       },
     ),
   );
@@ -85,7 +87,7 @@ describe('a folder with a .vmx', () => {
     async (subformat) => {
       makeVmdk('WEB.vmdk', subformat);
       const { vm } = await imported({ networks: { 'VM Network': { kind: 'bridge', name: 'br0' } } });
-      mustEqual('../raw');
+      expectSameAs('../raw');
       expect(fs.statSync(join(into, 'web-sda.qcow2')).size).toBeLessThan(2 * mib);
       expect(parseDomain(fake.vms.get(vm.uuid)?.content.xml ?? '')).toMatchObject({
         uuid: '02014d56-0403-0605-0708-090a0b0c0d0e',
@@ -112,10 +114,10 @@ describe('a folder with a .vmx', () => {
     run('qemu-io', '-c', 'write -P 7 1000k 1200k', '-c', 'write -z 64k 64k', 'web.vmdk');
     const base = get('base.vmdk');
     put('base.vmdk', base.toString().replace(/^CID=.*/m, 'CID=1'));
-    await mustRefuse('was changed after this snapshot');
+    await expectRefusal('was changed after this snapshot');
     put('base.vmdk', base);
     expect((await imported()).disks).toMatchObject([{ snapshots: 1 }]);
-    mustEqual('web.vmdk');
+    expectSameAs('web.vmdk');
   });
 
   it.each([
@@ -131,7 +133,7 @@ describe('a folder with a .vmx', () => {
       delta(16_384, new Map([9, 10, 3, 4].map((at) => [at, at === 4 ? undefined : randomBytes(grain)]))),
     );
     await imported();
-    mustEqual('web.vmdk');
+    expectSameAs('web.vmdk');
     await fuzz('delta.vmdk', 2700);
   });
 
@@ -141,7 +143,7 @@ describe('a folder with a .vmx', () => {
       makeVmdk('web.vmdk', subformat);
       const whole = get('web.vmdk');
       put('web.vmdk', whole.subarray(0, -150_000));
-      await mustRefuse('damaged or incomplete');
+      await expectRefusal('damaged or incomplete');
       put('web.vmdk', whole);
       await fuzz('web.vmdk', 16_000);
     },
@@ -150,33 +152,33 @@ describe('a folder with a .vmx', () => {
   it('reads no file outside its folder', async () => {
     for (const path of ['../raw', join(from, '../raw')]) {
       put('web.vmdk', descriptor('vmfs', `VMFS "${path}"`));
-      await mustRefuse('which is not in');
+      await expectRefusal('which is not in');
     }
     fs.symlinkSync('../raw', join(from, 'raw'));
-    await mustRefuse('symbolic link');
+    await expectRefusal('symbolic link');
   });
 
   it('refuses two disks with one name, a chain without an end, and a device', async () => {
     put('web.vmdk', descriptor('vmfs', 'ZERO', 'CID=1\nparentCID=1\nparentFileNameHint="web.vmdk"'));
-    await mustRefuse('one file twice');
+    await expectRefusal('one file twice');
     put('web.vmdk', descriptor('vmfsRawDeviceMap', 'VMFSRDM "lun.vmdk"'));
-    await mustRefuse('not in files');
+    await expectRefusal('not in files');
     makeVmdk('web.vmdk', 'monolithicSparse');
     put('web.vmx', sampleVmx({ ...disksAt('scsi0:1'), 'scsi0:1.fileName': '/vmfs/volumes/b/web/web.vmdk' }));
-    await mustRefuse('two files that are called web.vmdk');
+    await expectRefusal('two files that are called web.vmdk');
   });
 
   it('refuses a VM that runs, is suspended, or is written meanwhile', async () => {
     makeVmdk('web.vmdk', 'monolithicSparse');
-    await mustRefuse(
+    await expectRefusal(
       'changed during',
       imported({}, { onProgress: () => fs.utimesSync(join(from, 'web.vmdk'), 1, 1) }),
     );
     put('web.vmx', sampleVmx({ 'checkpoint.vmState': 'web.vmss' }));
-    await mustRefuse('suspended');
+    await expectRefusal('suspended');
     fs.mkdirSync(join(from, 'web.vmdk.lck'));
     put('web.vmdk.lck/M1.lck', '');
-    await mustRefuse('is running');
+    await expectRefusal('is running');
   });
 
   it('leaves nothing after a preview, a cancellation, a refusal of libvirt or a lack of room', async () => {
@@ -184,13 +186,16 @@ describe('a folder with a .vmx', () => {
     expect((await imported({}, { preview: true })).findings).toMatchObject([
       { id: 'vmware-card-unconnected' },
     ]);
-    await mustRefuse('no network card on', imported({ networks: { typo: { kind: 'bridge', name: 'br0' } } }));
+    await expectRefusal(
+      'no network card on',
+      imported({ networks: { typo: { kind: 'bridge', name: 'br0' } } }),
+    );
     const stop = new AbortController();
-    await mustRefuse('aborted', imported({}, { signal: stop.signal, onProgress: () => stop.abort() }));
+    await expectRefusal('aborted', imported({}, { signal: stop.signal, onProgress: () => stop.abort() }));
     fake.host.hypervisor.define = () => Promise.reject(new Error('refused'));
-    await mustRefuse('refused');
+    await expectRefusal('refused');
     run('mount', '-t', 'tmpfs', '-o', 'size=20m', 'tmpfs', into);
-    await mustRefuse('too little room').finally(() => run('umount', into));
+    await expectRefusal('too little room').finally(() => run('umount', into));
   });
 
   it('never replaces a VM, but makes a copy', async () => {
@@ -232,7 +237,7 @@ describe('an export', () => {
   it.each(['gnu', 'posix'])('is read from a %s archive, whatever paths that has', async (format) => {
     pack(`--format=${format}`, '--transform=s,^,../,');
     const { disks, findings } = await imported({ path: join(from, 'web.ova') });
-    mustEqual('../raw');
+    expectSameAs('../raw');
     expect(disks.map(({ size }) => size)).toEqual([8 * mib, mib]);
     expect(findings.map(({ id }) => id)).toEqual(['vmware-card-unconnected']);
     expect(fs.readdirSync(join(from, '..')).filter((name) => name.startsWith('web'))).toEqual([]);
@@ -246,23 +251,23 @@ describe('an export', () => {
     stream.writeBigInt64LE(-1n, 56);
     put(disk, Buffer.concat([stream, Buffer.alloc(-stream.length & 511), footer]));
     await imported();
-    mustEqual(disk);
+    expectSameAs(disk);
   });
 
   it('is refused if a checksum is wrong', async () => {
     put('web.mf', `SHA1(${disk})= ${'0'.repeat(40)}\n`);
     pack();
-    await mustRefuse('not the one in the manifest');
+    await expectRefusal('not the one in the manifest');
   });
 
   it('may have a disk that is compressed and in chunks', async () => {
     const packed = gzipSync(get(disk));
     put('web.ovf', sampleOvf('ovf:href="d.gz" ovf:compression="gzip" ovf:chunkSize="9000"'));
     put('d.gz.000000000', packed.subarray(0, 9000));
-    await mustRefuse('gzip');
+    await expectRefusal('gzip');
     put('d.gz.000000001', packed.subarray(9000));
     await imported();
-    mustEqual('../raw');
+    expectSameAs('../raw');
     expect(fs.readdirSync(into)).toEqual(['web-sda.qcow2', 'web-sdb.qcow2']);
   });
 });
