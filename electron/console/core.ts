@@ -39,6 +39,8 @@ import { streamOpeners } from './streams/openers.ts';
 import { type ConnectStreams, createStreams } from './streams/streams.ts';
 import { createSupportCalls } from './support/supportCalls.ts';
 import { createVmCalls } from './vms/vmCalls.ts';
+import { findEsxiHosts } from './vmware/foundHosts.ts';
+import { createVmwareCalls } from './vmware/vmwareCalls.ts';
 
 /** How long operations may take to end cleanly when the core is closed. */
 const CANCEL_MS = 10_000;
@@ -134,6 +136,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
   });
 
   const members = createMembers({ inventory, sessions, events, logger });
+  const found = findEsxiHosts({ inventory, sessions, links, events, logger });
   const downloads = async () => options.downloadsFolder ?? (await defaultDownloadsFolder());
 
   const handlers = {
@@ -146,6 +149,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
       operations: operations.list(),
       readiness: readiness.list(),
       embedded: embedded.view(),
+      foundEsxi: found.list(),
     }),
     async 'settings.set'(change) {
       const changed = await settings.set(change);
@@ -169,6 +173,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createNotificationCalls({ sessions, editor }),
     ...createVirtualIpCalls({ sessions, editor }),
     ...createBackupCalls({ sessions, editor }),
+    ...createVmwareCalls({ sessions, found, editor }),
     ...createDiskCalls({ sessions, editor }),
     ...createMachineCalls({ sessions, links, program: () => readFile(resources.hostProgram) }),
     ...createFileCalls({ sessions, operations, folder: downloads }),
@@ -208,6 +213,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
       await Promise.race([operations.dispose(), delay(CANCEL_MS, undefined, { ref: false })]);
       endRemembering();
       members.dispose();
+      found.dispose();
       readiness.dispose();
       records.dispose();
       sessions.dispose();

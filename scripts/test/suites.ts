@@ -89,7 +89,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['chromium'],
     runs: [
       e2e('backup-screens', 'embedded-deployment', 'embedded-screens'),
-      e2e('priorities', 'small-windows', 'vm-list'),
+      e2e('embedded-vmware', 'priorities', 'small-windows', 'vm-list'),
     ],
     minutes: 6,
     guards: ['src/ui', 'test/e2e', 'test/ui'],

@@ -20,7 +20,7 @@ describe('the first minute', { concurrent: false }, () => {
     await openTab(page, 'Backups');
     await page.getByRole('button', { name: 'Set up backups' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
-    await page.getByText('12 of 12 VMs up to date').waitFor();
+    await page.getByText('17 of 17 VMs up to date').waitFor();
   });
 
   test('the VMs of a killed host restart on the others', async () => {

@@ -23,6 +23,8 @@ export interface Sessions {
   /** Creates a session for the host without connecting. */
   open(entry: HostEntry): HostSession;
   close(hostId: string): void;
+  /** Like `close`, but the session stays connected, and is the caller's to disconnect. */
+  detach(hostId: string): void;
   get(hostId: string): HostSession;
   has(hostId: string): boolean;
   /** Restarts vmcl on a host. Does nothing if the host is no longer in the inventory. */
@@ -59,11 +61,15 @@ export function createSessions(options: SessionsOptions): Sessions {
     return found;
   };
 
-  const close = (hostId: string) => {
-    open.get(hostId)?.disconnect();
+  const detach = (hostId: string) => {
     open.delete(hostId);
     loads.get(hostId)?.cancel();
     loads.delete(hostId);
+  };
+
+  const close = (hostId: string) => {
+    open.get(hostId)?.disconnect();
+    detach(hostId);
   };
 
   return {
@@ -102,6 +108,7 @@ export function createSessions(options: SessionsOptions): Sessions {
       return session;
     },
     close,
+    detach,
     get: find,
     has: (hostId) => open.has(hostId),
     refreshIfThere: (hostId) => open.get(hostId)?.refresh(),

@@ -20,6 +20,8 @@ export interface SshLinks {
   open(entry: HostEntry): HostLink;
   /** Logs in to a machine that is not in the inventory, for one task, without root access. */
   visit<T>(address: HostAddress, work: (machine: VisitedMachine) => Promise<T>): Promise<T>;
+  /** Where a connection of `open` leads, and which key that machine has shown. */
+  describe(entry: HostEntry, remote: RemoteHost): Promise<VisitedMachine>;
   /**
    * Deletes the host's own secrets from the storage. Secrets of keys and jump hosts stay, since other hosts
    * may use them.
@@ -73,6 +75,11 @@ export function createSshLinks(options: {
       } finally {
         connection.disconnect();
       }
+    },
+    async describe(entry, remote) {
+      const { user, hostname, port } = await resolveTarget(entry, environmentOf(entry));
+      const hostKey = remote instanceof HostConnection ? remote.hostKey : null;
+      return { remote, hostKey: hostKey ?? Buffer.alloc(0), user, hostname, port };
     },
     async forgetSecrets(entry) {
       try {

@@ -43,7 +43,8 @@ const DIAL_ERRORS: Record<string, { cause: string; remedy: string }> = {
   },
   ECONNREFUSED: {
     cause: 'The host is there but nothing listens on that port.',
-    remedy: 'Check that sshd is running on the host, and the port number.',
+    remedy:
+      'Check that sshd is running on the host, and the port number. On ESXi, SSH is off at first: in its Host Client, choose Manage, Services, start TSM-SSH, and set its policy to start and stop with the host.',
   },
   EHOSTUNREACH: {
     cause: 'There is no route to the host, or it is switched off.',

@@ -91,7 +91,10 @@ async function logIn(
         await settleHostKey(target, error, ignored, deps.prompter, signal);
       } else if (error instanceof LoginInterrupted) {
         const further = error.why !== 'unknown' && authenticator.progress > progress;
-        if (!further || connection === MAX_CONNECTIONS) throw interrupted(target, error);
+        if (!further || connection === MAX_CONNECTIONS) {
+          authenticator.brokenOff();
+          throw interrupted(target, error);
+        }
         deps.logger.debug({ reason: error.message }, 'the host broke the login off; connecting again');
         await authenticator.startAgain(error.why === 'attempts');
       } else {

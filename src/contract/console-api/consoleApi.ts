@@ -9,6 +9,7 @@ import { deployCalls } from './calls/deployCalls.ts';
 import { hostCalls } from './calls/hostCalls.ts';
 import { clusterId, hostId, nothing, operationStarted } from './calls/shapes.ts';
 import { vmCalls } from './calls/vmCalls.ts';
+import { foundEsxiSchema, vmwareCalls } from './calls/vmwareCalls.ts';
 import { embeddedActionSchema, embeddedOptionsSchema, embeddedSiteSchema } from './embedded.ts';
 import { connectionSchema, hostEntrySchema, promptSchema, settingsSchema } from './inventory.ts';
 import { operationSchema, operationStepSchema } from './operation.ts';
@@ -59,6 +60,7 @@ export const snapshotSchema = z.object({
   readiness: z.array(clusterReadinessSchema),
   /** Null if there is no embedded cluster. */
   embedded: embeddedSiteSchema.nullable(),
+  foundEsxi: z.array(foundEsxiSchema).optional(),
 });
 export type Snapshot = z.infer<typeof snapshotSchema>;
 
@@ -95,6 +97,7 @@ export const consoleCalls = {
   ...clusterCalls,
   ...vmCalls,
   ...backupCalls,
+  ...vmwareCalls,
 } as const;
 
 /** Events only report state. They never trigger actions. */
@@ -116,6 +119,8 @@ export const consoleEvents = {
   'cluster.readinessRemoved': clusterId,
   /** The complete state, after every change. Null if the embedded cluster was removed. */
   'embedded.changed': z.object({ site: embeddedSiteSchema.nullable() }),
+  /** All ESXi hosts that wait for their cluster, after every change. */
+  'vmware.found': z.object({ hosts: z.array(foundEsxiSchema) }),
 } as const;
 
 export type ConsoleCallName = keyof typeof consoleCalls;

@@ -28,3 +28,6 @@ export type VmwareAddress = z.infer<typeof vmwareAddressSchema>;
  * ever removed there, so two clusters can look after one host.
  */
 export const ownPrefix = (clusterId: string): string => `minime-${clusterId.replace(/\W/g, '').slice(0, 8)}-`;
+
+/** The SSH keys that are root on an ESXi host. */
+export const esxiKeysFile = '/etc/ssh/keys-root/authorized_keys';

@@ -4,6 +4,7 @@ export type ClusterTab =
   | 'vms'
   | 'priorities'
   | 'backups'
+  | 'vmware'
   | 'history'
   | 'notifications'
   | 'drill';
@@ -34,6 +35,7 @@ const tabs: readonly ClusterTab[] = [
   'vms',
   'priorities',
   'backups',
+  'vmware',
   'history',
   'notifications',
   'drill',

@@ -5,6 +5,7 @@ const tabs = {
   vms: 'Virtual machines',
   priorities: 'Priorities',
   backups: 'Backups',
+  vmware: 'VMware',
   drill: 'Fire drill',
   history: 'History',
   notifications: 'Notifications',

@@ -9,6 +9,7 @@ import { PromptDialog } from '../features/prompts/PromptDialog.tsx';
 import { TasksBar } from '../features/tasks/TasksBar.tsx';
 import { TourCard } from '../features/tour/TourCard.tsx';
 import { TourProvider } from '../features/tour/TourContext.tsx';
+import { FoundEsxiDialog } from '../features/vmware/hosts/FoundEsxiDialog.tsx';
 import type { Route } from '../routes/routes.ts';
 import { useRoute } from '../routes/useRoute.ts';
 import { ConsoleProvider, useConsole } from '../store/ConsoleContext.tsx';
@@ -73,6 +74,7 @@ function Shell() {
         </ErrorBoundary>
       </main>
       <TasksBar />
+      <FoundEsxiDialog />
       <PromptDialog />
       <TourCard />
       <Announcer />

@@ -19,6 +19,7 @@ import { HostTerminalScreen } from '../features/terminal/HostTerminalScreen.tsx'
 import { VmViewScreen } from '../features/vm-view/VmViewScreen.tsx';
 import { VmPage } from '../features/vms/page/VmPage.tsx';
 import { VmsScreen } from '../features/vms/VmsScreen.tsx';
+import { VmwareScreen } from '../features/vmware/VmwareScreen.tsx';
 import type { ClusterTab } from '../routes/routes.ts';
 import { UnknownPlace } from '../routes/UnknownPlace.tsx';
 import { useRoute } from '../routes/useRoute.ts';
@@ -87,6 +88,8 @@ function ClusterScreen({ clusterKey, tab }: { clusterKey: string; tab: ClusterTa
       return <PrioritiesScreen cluster={cluster} />;
     case 'backups':
       return <BackupsScreen cluster={cluster} />;
+    case 'vmware':
+      return <VmwareScreen cluster={cluster} />;
     case 'drill':
       return <DrillScreen cluster={cluster} />;
     case 'notifications':

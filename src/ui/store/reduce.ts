@@ -34,6 +34,7 @@ export function applySnapshot(state: ConsoleState, snapshot: Snapshot): ConsoleS
     operations: snapshot.operations.toSorted(newestFirst),
     readiness: Object.fromEntries(snapshot.readiness.map((each) => [each.clusterId, each])),
     embedded: snapshot.embedded,
+    foundEsxi: snapshot.foundEsxi ?? [],
   };
   for (const view of snapshot.hosts) {
     const id = view.entry.id;
@@ -106,6 +107,8 @@ export function applyEvent(state: ConsoleState, event: ConsoleEvent): ConsoleSta
       return { ...state, readiness: without(state.readiness, event.data.clusterId) };
     case 'embedded.changed':
       return { ...state, embedded: event.data.site };
+    case 'vmware.found':
+      return { ...state, foundEsxi: event.data.hosts };
   }
 }
 

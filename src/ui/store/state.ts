@@ -1,3 +1,4 @@
+import type { FoundEsxi } from '../../contract/console-api/calls/vmwareCalls.ts';
 import type { ClusterReadiness, Snapshot } from '../../contract/console-api/consoleApi.ts';
 import type { EmbeddedSite } from '../../contract/console-api/embedded.ts';
 import type { Connection, HostEntry, Prompt, Settings } from '../../contract/console-api/inventory.ts';
@@ -39,6 +40,8 @@ export interface ConsoleState {
   /** What would happen if a host failed now, by cluster id. */
   readiness: Record<string, ClusterReadiness>;
   embedded: EmbeddedSite | null;
+  /** ESXi hosts that wait for the admin to choose their cluster. */
+  foundEsxi: FoundEsxi[];
 }
 
 export const noSections = (): HostSections => ({
@@ -74,4 +77,5 @@ export const initialState = (): ConsoleState => ({
   operations: [],
   readiness: {},
   embedded: null,
+  foundEsxi: [],
 });

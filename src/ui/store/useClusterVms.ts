@@ -4,9 +4,12 @@ import { useConsole } from './ConsoleContext.tsx';
 import type { Cluster } from './selectors/clusters.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
 
-export interface ClusterVms {
-  rows: VmRow[];
-  byUuid: ReadonlyMap<string, VmRow>;
+/** What it takes to find a VM in a list. */
+export type ListedVm = Pick<VmRow, 'uuid' | 'name' | 'home' | 'runningOn'>;
+
+export interface ClusterVms<Row extends ListedVm = VmRow> {
+  rows: Row[];
+  byUuid: ReadonlyMap<string, Row>;
   /** The name of a VM. If no host reports the VM, the beginning of its uuid. */
   nameOf: (uuid: string) => string;
 }
@@ -22,7 +25,7 @@ export function useClusterVms(cluster: Pick<Cluster, 'key'>): ClusterVms {
 }
 
 /** True if every word of the filter occurs in the VM's name, hosts or uuid. */
-export function matches(row: VmRow, filter: string): boolean {
+export function matches(row: ListedVm, filter: string): boolean {
   const words = filter
     .toLowerCase()
     .split(/\s+/)

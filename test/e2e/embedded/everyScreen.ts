@@ -76,7 +76,7 @@ export function everyScreen(): void {
       expect(await examine(page, 'backups-set-up')).toEqual([]);
       await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
       // A host that misses the request to begin looks for itself within a minute.
-      await page.getByText('12 of 12 VMs up to date').waitFor();
+      await page.getByText('17 of 17 VMs up to date').waitFor();
       expect(await findingsInBothThemes(page, 'backups')).toEqual([]);
       await openTab(page, 'Overview');
       await page.getByLabel('VM to break').selectOption({ label: 'ci-runner, 8 GiB, on embedded-1' });

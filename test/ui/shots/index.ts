@@ -7,6 +7,7 @@ import { overviewShots } from './overview.ts';
 import { prioritiesShots } from './priorities.ts';
 import type { Shot } from './shot.ts';
 import { vmsShots } from './vms.ts';
+import { vmwareShots } from './vmware.ts';
 
 /** Each screen in each of its states, as far as they look different. */
 export const shots: readonly Shot[] = [
@@ -17,5 +18,6 @@ export const shots: readonly Shot[] = [
   ...vmsShots,
   ...prioritiesShots,
   ...backupsShots,
+  ...vmwareShots,
   ...failoversShots,
 ];

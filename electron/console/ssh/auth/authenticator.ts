@@ -111,6 +111,14 @@ export class Authenticator {
     this.#signed = false;
   }
 
+  /**
+   * Call if the host has hung up without a verdict. That may have been a refusal, and reconnecting with the same password
+   * would lock the account.
+   */
+  brokenOff(): void {
+    if (this.#passwordOffered) this.#secrets.doubt(this.#passwordName);
+  }
+
   /** Call after a successful login. Keeps the secrets that worked. */
   async succeeded(): Promise<void> {
     if (this.#passwordOffered) await this.#secrets.confirm(this.#passwordName);

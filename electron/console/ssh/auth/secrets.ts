@@ -80,6 +80,11 @@ export class Secrets {
     if (held?.origin !== 'admin') await this.#guarded('delete', () => this.#store.delete(name));
   }
 
+  /** Forgets a secret that the admin has entered and that has never worked. */
+  doubt(name: string): void {
+    if (this.#held.get(name)?.origin === 'admin') this.#held.delete(name);
+  }
+
   /** Allows stored secrets to be tried again. All others will be requested from the admin again. */
   forget(): void {
     this.#held.clear();

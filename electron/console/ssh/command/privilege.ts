@@ -29,7 +29,9 @@ export async function findRootRights(
 ): Promise<RootRights> {
   const plain = { ...context, rights: { elevation: 'none' } } as const;
   const id = await execute(plain, ['id', '-u'], { signal });
-  if (id.stdout.toString().trim() === '0') return { privilege: 'root', rights: plain.rights };
+  // Not every ESXi has `id`.
+  const isRoot = id.code === 127 ? target.user === 'root' : id.stdout.toString().trim() === '0';
+  if (isRoot) return { privilege: 'root', rights: plain.rights };
   try {
     const rights: Rights = { elevation: 'sudo' };
     await execute({ ...context, rights }, ['true'], { signal });

@@ -8,7 +8,7 @@ import { selectClusters } from '../../store/selectors/clusters.ts';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { selectMembershipDoubts } from '../../store/selectors/membership.ts';
 import type { ConsoleState } from '../../store/state.ts';
-import { useClusterVms } from '../../store/useClusterVms.ts';
+import { useBackupVms } from '../../store/useBackupVms.ts';
 import { RepositoryDialog } from './RepositoryDialog.tsx';
 import { texts } from './texts/index.ts';
 
@@ -44,7 +44,7 @@ export function BackUpHostDialog({
       operations.find(({ id }) => id === operationId)?.steps.find(({ state }) => state === 'running')?.title,
   );
   const key = useConsole((state) => clusterOf(state, host.id)?.key ?? '');
-  const vms = useClusterVms(useMemo(() => ({ key }), [key]));
+  const vms = useBackupVms(useMemo(() => ({ key }), [key]));
   const known = useConsole((state) => selectBackups(state)[key]);
   const until = <T,>(found: (state: ConsoleState) => T | undefined, limitMs?: number): Promise<T> =>
     new Promise((resolve, reject) => {

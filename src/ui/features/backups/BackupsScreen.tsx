@@ -8,7 +8,7 @@ import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type ClusterBackups, selectBackups } from '../../store/selectors/backups.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { useClusterVms } from '../../store/useClusterVms.ts';
+import { useBackupVms } from '../../store/useBackupVms.ts';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
 import { RepositoriesPanel } from './RepositoriesPanel.tsx';
 import { RepositoryDialog } from './RepositoryDialog.tsx';
@@ -41,7 +41,7 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
 }
 
 function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups | undefined }) {
-  const vms = useClusterVms(cluster);
+  const vms = useBackupVms(cluster);
   const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
   const { id } = cluster;
   const stored = useStored(id ?? '', backups?.repositories ?? []);
@@ -59,6 +59,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
   }
   return (
     <>
+      <TasksPanel clusterId={id} tasks={backups.tasks} />
       {backups.settings.repositories.length === 0 ? (
         <Nothing
           title={words.none}
@@ -77,7 +78,6 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
         </Nothing>
       ) : (
         <>
-          <TasksPanel clusterId={id} tasks={backups.tasks} />
           <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           <LostVmsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           <div className="mm-halves">

@@ -9,7 +9,7 @@ import { TextField } from '../../components/fields/TextField.tsx';
 import { formatSpan } from '../../components/format.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { ClusterBackups } from '../../store/selectors/backups.ts';
-import type { ClusterVms } from '../../store/useClusterVms.ts';
+import type { BackupVms } from '../../store/useBackupVms.ts';
 import { ForeignPoints } from './ForeignPoints.tsx';
 import { JobFields, WhenFields } from './jobs/JobFields.tsx';
 import { type JobForm, type JobProblems, newJob, readJob } from './jobs/jobForm.ts';
@@ -43,7 +43,7 @@ interface RepositoryDialogProps {
     run: () => Promise<string>;
     done: (clusterId: string) => void;
   };
-  vms: ClusterVms;
+  vms: BackupVms;
   close: () => void;
 }
 
@@ -106,13 +106,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     // The dialog has no field for the name of the job.
     const isJobTaken = backups.settings.jobs.some((other) => other.name === job.name);
     const jobName = isJobTaken ? trimmed : job.name;
-    const read = hasJob
-      ? readJob(
-          { ...job, name: jobName, repository: trimmed },
-          [],
-          vms.rows.map(({ shown }) => shown.vm),
-        )
-      : null;
+    const read = hasJob ? readJob({ ...job, name: jobName, repository: trimmed }, [], vms.rows) : null;
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
     const clusterId = (await install?.run()) ?? props.clusterId;

@@ -14,7 +14,7 @@ import { useNow } from '../../components/time/clock.ts';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { TaskRow } from '../../store/selectors/backups.ts';
-import { taskTitles, taskWords } from './backupWords.ts';
+import { taskTitle, taskWords } from './backupWords.ts';
 import { SmallChart } from './SmallChart.tsx';
 import { texts } from './texts/index.ts';
 
@@ -78,12 +78,12 @@ export function TasksPanel({ clusterId, tasks }: { clusterId: string; tasks: rea
 function TaskLine({ clusterId, task }: { clusterId: string; task: TaskRow }) {
   const call = useCall();
   const cancel = useAction(() => call('backups.cancel', { clusterId, node: task.host.name, id: task.id }));
-  const { vm, kind, state, by, waitsFor, result, error, host, endedAt } = task;
+  const { vm, state, by, waitsFor, result, error, host, endedAt } = task;
   const { tone, word } = taskWords[state];
   return (
     <Tr className={host.freshness === 'live' ? '' : 'mm-stale'}>
       <Td dataLabel={columns.task}>
-        {words.task(taskTitles[kind], vm.name)}
+        {words.task(taskTitle(task), vm.name)}
         {by === undefined || by === '' ? null : <div className="mm-dim">{words.requestedBy(by)}</div>}
       </Td>
       <Td dataLabel={columns.host}>
@@ -113,7 +113,7 @@ function TaskLine({ clusterId, task }: { clusterId: string; task: TaskRow }) {
             variant="link"
             isInline
             isLoading={cancel.pending}
-            aria-label={words.cancelTask(taskTitles[kind], vm.name)}
+            aria-label={words.cancelTask(taskTitle(task), vm.name)}
             onClick={() => void cancel.run()}
           >
             {words.cancel}

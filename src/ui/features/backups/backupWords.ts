@@ -87,7 +87,7 @@ export function copiedWord(
     : { tone: 'ok', word: `Copied to ${repository} ${upTo}` };
 }
 
-export const taskTitles: Record<BackupTask['kind'], string> = {
+const taskTitles: Record<BackupTask['kind'], string> = {
   'back-up': 'Backup',
   copy: 'Copy',
   restore: 'Restore',
@@ -95,6 +95,9 @@ export const taskTitles: Record<BackupTask['kind'], string> = {
   verify: 'Verification',
   'test-boot': 'Test boot',
 };
+
+export const taskTitle = ({ kind, isImport }: BackupTask): string =>
+  isImport === true ? 'Import' : taskTitles[kind];
 
 export const taskWords: Record<BackupTask['state'], Word> = {
   waiting: { tone: 'waiting', word: 'Queued' },

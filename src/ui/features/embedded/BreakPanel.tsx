@@ -9,6 +9,8 @@ import { Status, StatusIcon } from '../../components/status/Status.tsx';
 import {
   type EmbeddedHost,
   type EmbeddedVm,
+  esxiBreakages,
+  esxiPowerOf,
   hostBreakages,
   powerOf,
   powerWords,
@@ -30,6 +32,7 @@ interface BreakPanelProps {
 export function BreakPanel({ site, clusterId, isDeployed }: BreakPanelProps) {
   const breaking = useBreak();
   const hosts = useMemo(() => site.hosts.filter((host) => host.clusterId === clusterId), [site, clusterId]);
+  const esxiHosts = (site.esxiHosts ?? []).filter((host) => host.clusterId === clusterId);
   const vms = useMemo(() => site.vms.filter((vm) => vm.clusterId === clusterId), [site, clusterId]);
   return (
     <section id="mm-break" className="mm-break" aria-label={words.label}>
@@ -39,6 +42,9 @@ export function BreakPanel({ site, clusterId, isDeployed }: BreakPanelProps) {
           <ul className="mm-break-hosts">
             {hosts.map((host) => (
               <HostBreakage key={host.name} host={host} breaking={breaking} />
+            ))}
+            {esxiHosts.map((host) => (
+              <HostBreakage key={host.name} host={host} isEsxi breaking={breaking} />
             ))}
           </ul>
         </Bounded>
@@ -87,9 +93,17 @@ function FaultList({ faults, breaking }: { faults: EmbeddedFault[]; breaking: Br
  * One embedded host: its power state, the button that kills or boots it, and everything else that can happen
  * to it.
  */
-function HostBreakage({ host, breaking }: { host: EmbeddedHost; breaking: Breaking }) {
+function HostBreakage({
+  host,
+  isEsxi = false,
+  breaking,
+}: {
+  host: EmbeddedHost;
+  isEsxi?: boolean;
+  breaking: Breaking;
+}) {
   const { tone, word } = powerWords[host.power];
-  const power = powerOf(host);
+  const power = isEsxi ? esxiPowerOf(host) : powerOf(host);
   return (
     <li className="mm-break-host">
       <strong>{host.name}</strong>
@@ -108,7 +122,7 @@ function HostBreakage({ host, breaking }: { host: EmbeddedHost; breaking: Breaki
         label={texts.breaking.moreOf(host.name)}
         size="sm"
         isDisabled={host.power === 'off'}
-        items={hostBreakages(host.name).map(({ label, action, watch }) => ({
+        items={(isEsxi ? esxiBreakages : hostBreakages)(host.name).map(({ label, action, watch }) => ({
           label,
           onClick: () => breaking.act(action, watch),
         }))}

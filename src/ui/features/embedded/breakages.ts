@@ -10,7 +10,7 @@ export interface Breakage {
   watch: string;
 }
 
-export type EmbeddedHost = EmbeddedSite['hosts'][number];
+export type EmbeddedHost = Pick<EmbeddedSite['hosts'][number], 'name' | 'power'>;
 export type EmbeddedVm = EmbeddedSite['vms'][number];
 
 const { power: words, hostBreakages: ofHosts, vmBreakages: ofVms } = texts;
@@ -60,6 +60,18 @@ export function hostBreakages(host: string): Breakage[] {
     breakage(ofHosts.hangHypervisor, { kind: 'hypervisor', host, answers: false }),
   ];
 }
+
+export function esxiPowerOf({ name: host, power }: EmbeddedHost): Breakage {
+  const action = { kind: 'esxi', host, part: 'power', works: power === 'off' } as const;
+  return action.works
+    ? { label: words.boot(host), action, watch: words.esxiBootWatch(host) }
+    : { label: words.kill(host), action, watch: words.esxiKillWatch(host) };
+}
+
+export const esxiBreakages = (host: string): Breakage[] =>
+  (['network', 'storage', 'hostd'] as const).map((part) =>
+    breakageOf(host)(texts.esxiBreakages[part], { kind: 'esxi', host, part, works: false }),
+  );
 
 export function vmBreakages({ uuid: vm, name, state }: EmbeddedVm): Breakage[] {
   const breakage = breakageOf(name);

@@ -66,6 +66,23 @@ const hostBreakages = {
   },
 };
 
+/** The same for an ESXi host, by the part that breaks. */
+const esxiBreakages = {
+  network: {
+    label: 'Cut its management network',
+    watch: (host: string) =>
+      `${host} cannot be reached, but its VMs run on. VMware shows its last state, and how old that is.`,
+  },
+  storage: {
+    label: 'Cut it off from its storage',
+    watch: (host: string) => `${host} has lost its storage. Backups of its VMs fail, and say why.`,
+  },
+  hostd: {
+    label: 'Hang its management service',
+    watch: (host: string) => `The API of ${host} is not responding. Its VMs run on, but are not backed up.`,
+  },
+};
+
 /** The same for a VM. */
 const vmBreakages = {
   hangOnce: {
@@ -107,6 +124,8 @@ const power = {
   bootWatch: (host: string) =>
     `${host} is booting. Once it is back, it starts only VMs that run nowhere else; its page offers to move the others home.`,
   kill: (host: string) => `Kill ${host}`,
+  esxiBootWatch: (host: string) => `${host} is booting. VMware shows it as soon as it answers.`,
+  esxiKillWatch: (host: string) => `${host} has lost power. VMware shows what becomes of it and its VMs.`,
   killWatch: (host: string) =>
     `${host} has lost power. Watch the others notice, fence it, mount its quorum disk and start its VMs; History keeps the record.`,
 };
@@ -198,6 +217,7 @@ export const texts = {
   label: 'embedded',
   labelHint: 'Runs inside Minime, to try things out and break them',
   hostBreakages,
+  esxiBreakages,
   vmBreakages,
   power,
   breaking,

@@ -10,6 +10,7 @@ const words = texts.add;
 
 interface AddHostDialogProps {
   suggestedAddress?: string;
+  suggested?: Partial<AddressFields>;
   close: () => void;
   added?: (hostId: string) => void;
 }
@@ -17,13 +18,14 @@ interface AddHostDialogProps {
 /**
  * Asks how to reach a host. Questions about the connection itself (fingerprint, password) follow as prompts.
  */
-export function AddHostDialog({ suggestedAddress = '', close, added }: AddHostDialogProps) {
+export function AddHostDialog({ suggestedAddress = '', suggested, close, added }: AddHostDialogProps) {
   const call = useCall();
   const [fields, setFields] = useState<AddressFields>({
     address: suggestedAddress,
     port: '',
     user: '',
     identityFile: '',
+    ...suggested,
   });
   const [isReadOnly, setReadOnly] = useState(false);
   const [problems, setProblems] = useState<AddressProblems>({});

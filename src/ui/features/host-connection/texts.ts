@@ -15,7 +15,7 @@ const add = {
     `Minime cannot take ${option} from here. Remove it, or put it into a Host block of ~/.ssh/config and enter that name.`,
   user: 'User',
   userHelp:
-    'Leave empty to use ~/.ssh/config or your own user name, as ssh does. Users other than root need sudo.',
+    'Leave empty to use ~/.ssh/config or your own user name, as ssh does. Users other than root need sudo. For ESXi, enter root.',
   port: 'Port',
   portHelp: 'Leave empty to use ~/.ssh/config or 22.',
   portRange: 'A port is a number from 1 to 65535.',

@@ -7,6 +7,7 @@ import type { Cluster } from '../../store/selectors/clusters.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
+import { EsxiHostsPanel } from '../vmware/hosts/EsxiHostsPanel.tsx';
 import { HostsTable } from './list/HostsTable.tsx';
 import { hostLines } from './list/hostLines.ts';
 import { ClusterCharts } from './panels/ClusterCharts.tsx';
@@ -42,6 +43,7 @@ export function ClusterHostsScreen({ cluster }: { cluster: Cluster }) {
           </Button>
         )}
       />
+      <EsxiHostsPanel cluster={cluster} isBrief />
       <ClusterCharts cluster={cluster} />
       {connecting === null ? null : (
         <AddHostDialog suggestedAddress={connecting} close={() => setConnecting(null)} />

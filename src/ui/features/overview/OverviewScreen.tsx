@@ -7,6 +7,7 @@ import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { VirtualIpsPanel } from '../virtual-ips/VirtualIpsPanel.tsx';
+import { EsxiHostsPanel } from '../vmware/hosts/EsxiHostsPanel.tsx';
 import { ClusterFacts } from './ClusterFacts.tsx';
 import { FencingPanel } from './FencingPanel.tsx';
 import { HeartbeatPanel } from './HeartbeatPanel.tsx';
@@ -42,12 +43,16 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       <MembershipBanner cluster={cluster} />
       <ProblemsPanel cluster={cluster} />
       {cluster.view.alone ? (
-        <HostsPanel cluster={cluster} />
+        <>
+          <HostsPanel cluster={cluster} />
+          <EsxiHostsPanel cluster={cluster} isBrief />
+        </>
       ) : (
         <div className="mm-halves">
           <div className="mm-column">
             <HostsPanel cluster={cluster} />
             <ReadinessPanel cluster={cluster} />
+            <EsxiHostsPanel cluster={cluster} isBrief />
             <QuorumDisksPanel cluster={cluster} />
             <VmStoragePanel cluster={cluster} />
           </div>

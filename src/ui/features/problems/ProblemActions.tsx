@@ -10,6 +10,7 @@ import type { Problem } from '../../store/selectors/problems/problems.ts';
 import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
+import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
 import { texts } from './texts.ts';
@@ -30,6 +31,7 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
       {down.length === 0 ? null : (
         <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={down} isOffered={isDecidable} />
       )}
+      <EsxiRemedy cluster={cluster} finding={finding} />
       {actions.length === 0 ? null : (
         <div className="mm-finding-action">
           {actions.map((action) => (

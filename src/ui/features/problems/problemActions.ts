@@ -45,6 +45,7 @@ const places: readonly {
   { ids: ['host-failed'], text: words.openOverview, tab: 'overview' },
   { ids: ['vms-unprotected'], text: words.showVms, tab: 'vms' },
   { ids: ['backup', 'vms-not-backed-up', 'restore'], text: words.openBackups, tab: 'backups' },
+  { ids: ['vmware'], text: words.openVmware, tab: 'vmware' },
   { ids: ['notifications'], text: words.openNotifications, tab: 'notifications' },
   { ids: ['policy', 'start-timeout-short'], text: words.openPriorities, tab: 'priorities' },
 ];

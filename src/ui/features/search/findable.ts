@@ -7,6 +7,7 @@ import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts'
 import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
 import { selectVmRows, type VmRow } from '../../store/selectors/vms.ts';
+import { type ClusterVmware, selectVmware } from '../../store/selectors/vmware.ts';
 import { texts } from './texts.ts';
 
 interface ChosenHost {
@@ -44,14 +45,15 @@ const screens: readonly [string, Route][] = [
 
 /** Everything that can be found: VMs, hosts, screens, and actions that work from anywhere. */
 export const selectFindable = memoize(
-  [selectVmRows, selectHosts, selectClusters, selectPolicies] as const,
-  (rows, hosts, clusters, policies): Findable[] => [
+  [selectVmRows, selectHosts, selectClusters, selectPolicies, selectVmware] as const,
+  (rows, hosts, clusters, policies, vmware): Findable[] => [
     ...rows.flatMap(vmOf),
     ...Object.values(hosts).map((host) => hostOf(host, clusters)),
+    ...clusters.flatMap((cluster) => esxiOf(cluster, vmware[cluster.key])),
     ...Object.values(hosts).flatMap(toolsOf),
     ...clusters.flatMap(virtualIpsOf),
     ...clusters.flatMap((cluster) => actionsOf(cluster, policies[cluster.key])),
-    ...clusters.flatMap(screensOf),
+    ...clusters.flatMap((cluster) => screensOf(cluster, vmware[cluster.key])),
     ...screens.map(([name, route]) => entry('screens', name, '', { kind: 'go', route })),
   ],
 );
@@ -79,6 +81,18 @@ function hostOf({ id, name, address }: HostIdentity, clusters: readonly Cluster[
     address,
     ...links.map(({ localAddress }) => localAddress),
   ]);
+}
+
+function esxiOf({ key, name: cluster }: Cluster, vmware: ClusterVmware | undefined): Findable[] {
+  const choice: Choice = { kind: 'go', route: { screen: 'cluster', key, tab: 'vmware' } };
+  return [
+    ...(vmware?.hosts ?? []).map(({ name, known }) =>
+      entry('hosts', name, words.esxi(cluster), choice, [known.address]),
+    ),
+    ...(vmware?.vms ?? []).map(({ name, host, vmx, uuid }) =>
+      entry('vms', name, host.name, choice, [vmx, uuid]),
+    ),
+  ];
 }
 
 const virtualIpsOf = ({ key, name: cluster, view }: Cluster): Findable[] =>
@@ -121,10 +135,15 @@ function actionsOf(cluster: Cluster, policy: PolicyInForce | undefined): Findabl
   ];
 }
 
-const screensOf = ({ key, name }: Cluster): Findable[] =>
-  Object.entries(routeTexts.tabs).map(([tab, title]) =>
-    entry('screens', title, name, { kind: 'go', route: { screen: 'cluster', key, tab: tab as ClusterTab } }),
-  );
+const screensOf = ({ key, name }: Cluster, vmware: ClusterVmware | undefined): Findable[] =>
+  Object.entries(routeTexts.tabs)
+    .filter(([tab]) => tab !== 'vmware' || (vmware?.hosts.length ?? 0) > 0)
+    .map(([tab, title]) =>
+      entry('screens', title, name, {
+        kind: 'go',
+        route: { screen: 'cluster', key, tab: tab as ClusterTab },
+      }),
+    );
 
 const mostShown = 30;
 

@@ -7,7 +7,7 @@ import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts'
 import { type Failover, selectFailovers } from '../../store/selectors/failovers.ts';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import type { ConsoleState, HostSections } from '../../store/state.ts';
-import { taskTitles, taskWords } from '../backups/backupWords.ts';
+import { taskTitle, taskWords } from '../backups/backupWords.ts';
 import { countsText, statusOf, titleOf } from '../history/failoverWords.ts';
 import { movesSummary, movesTitle } from '../hosts/moveWords.ts';
 import { isEnded, isPlanning, operationTone, overallProgress } from '../operations/progress.ts';
@@ -132,7 +132,7 @@ function backupTasks({ key }: Cluster, backups: ClusterBackups | undefined): Tas
   return (backups?.tasks ?? []).filter(isListed).map((task) =>
     asKnown(task.host, {
       id: task.id,
-      title: texts.backup(taskTitles[task.kind], task.vm.name),
+      title: texts.backup(taskTitle(task), task.vm.name),
       ...taskWords[task.state],
       percent: task.state === 'running' && task.share !== undefined ? 100 * task.share : null,
       startedAt: task.startedAt ?? task.askedAt,

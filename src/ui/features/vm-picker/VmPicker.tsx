@@ -1,13 +1,13 @@
 import { Checkbox, FormGroup, SearchInput } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { texts } from '../../components/texts.ts';
-import { type ClusterVms, matches } from '../../store/useClusterVms.ts';
+import { type ClusterVms, type ListedVm, matches } from '../../store/useClusterVms.ts';
 
 const words = texts.picker;
 
 interface VmPickerProps {
   label: string;
-  vms: ClusterVms;
+  vms: ClusterVms<ListedVm>;
   /** Uuids. */
   chosen: readonly string[];
   onChange: (chosen: string[]) => void;

@@ -10,6 +10,7 @@ import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
+import { ImportButton } from '../vm-import/ImportButton.tsx';
 import { ChosenVms } from './actions/ChosenVms.tsx';
 import { Migrations } from './actions/Migrations.tsx';
 import { VmActions } from './actions/VmActions.tsx';
@@ -55,6 +56,7 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
       actions={
         <>
           <NewVmButton cluster={cluster} />
+          <ImportButton cluster={cluster} />
           <VmColumns />
           <ExportCsv
             name={texts.file(cluster.name)}

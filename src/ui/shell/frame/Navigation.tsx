@@ -13,6 +13,7 @@ import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';
 import { clusterHealth, selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import type { Health } from '../../store/selectors/problems/problems.ts';
+import { hasEsxiHosts } from '../../store/selectors/vmware.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { texts } from '../texts.ts';
 import { currentCluster } from './currentCluster.ts';
@@ -81,7 +82,7 @@ export function Navigation() {
 
 const tabs: readonly ClusterTab[] = [
   ...(['overview', 'hosts', 'vms', 'priorities'] as const),
-  ...(['backups', 'drill', 'history', 'notifications'] as const),
+  ...(['backups', 'vmware', 'drill', 'history', 'notifications'] as const),
 ];
 
 /** The tab of the cluster that a screen belongs to. */
@@ -115,6 +116,7 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
   const name = useConsole((state) => selectClusters(state).find(({ key }) => key === clusterKey)?.name ?? '');
   const health = useConsole((state) => healthOfCluster(state, clusterKey));
   const hasDraft = useHasDraft(clusterKey);
+  const hasEsxi = useConsole((state) => hasEsxiHosts(state, clusterKey));
   const isAlone = useConsole(
     (state) => selectClusters(state).find(({ key }) => key === clusterKey)?.view.alone === true,
   );
@@ -133,7 +135,7 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
       onExpand={(_event, expand) => setOpen(expand)}
     >
       {tabs
-        .filter((tab) => !isAlone || tab !== 'drill')
+        .filter((tab) => (!isAlone || tab !== 'drill') && (hasEsxi || tab !== 'vmware'))
         .map((tab) => (
           <Item
             key={tab}

@@ -1,6 +1,7 @@
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { restorePoints, sharedDisks, storedIn } from '../fixtures/backups.ts';
+import { importPreview } from '../fixtures/vmware.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 import { guestScreen } from './guestScreen.ts';
 import { moveToNow } from './moveToNow.ts';
@@ -40,8 +41,13 @@ export const backupHandlers: Handlers = {
   'backups.stored': ({ folder }) => moveToNow(storedIn(folder)),
   'backups.ask': () => ({ id: 'task' }),
   'backups.cancel': () => ({}),
-  'backups.points': ({ vm }) =>
-    moveToNow({ ...restorePoints(nights[vm]), ...(vm === 'uuid-old-shop' ? { name: 'old-shop' } : {}) }),
+  'backups.points': ({ vm }) => {
+    const { points, ...rest } = restorePoints(nights[vm]);
+    return moveToNow({
+      ...{ ...rest, points: points.map((point) => ({ ...point, ofVmware: vm === 'uuid-phones' })) },
+      ...(vm === 'uuid-old-shop' ? { name: 'old-shop' } : {}),
+    });
+  },
   'backups.changes': ({ from }) => ({
     points: restorePoints().points.map(({ name }, night) => ({
       name,
@@ -51,6 +57,7 @@ export const backupHandlers: Handlers = {
   'backups.restoreHost': () => ({ host: 'kvm2', others: [] }),
   'backups.screen': () => ({ png: guestScreen() }),
   'backups.previewRestore': () => ({ notes: [] }),
+  'vmware.previewImport': () => importPreview,
   'backups.installFileTools': () => ({}),
   'backups.keep': () => ({}),
   'backups.delete': () => ({}),

@@ -11,6 +11,7 @@ import * as failovers from '../fixtures/failovers.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
 import { editedElsewhere, policySection } from '../fixtures/policy.ts';
 import * as scenarios from '../fixtures/scenarios.ts';
+import * as vmware from '../fixtures/vmware.ts';
 import { ScriptedBridge } from '../scriptedBridge.ts';
 import { scriptedHandlers } from './handlers.ts';
 import { withLongNames } from './longNames.ts';
@@ -51,6 +52,10 @@ const known: Record<string, () => Snapshot> = {
   embeddedFailed: embedded.embeddedFailed,
   hundreds: largeClusters.hundreds,
   thousands: largeClusters.thousands,
+  vmware: vmware.vmware,
+  vmwareTroubled: vmware.vmwareTroubled,
+  vmwareThousands: vmware.vmwareThousands,
+  esxiFound: vmware.esxiFound,
 };
 
 const query = new URLSearchParams(window.location.search);

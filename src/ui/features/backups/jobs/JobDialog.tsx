@@ -5,7 +5,7 @@ import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
 import { JobFields } from './JobFields.tsx';
@@ -18,7 +18,7 @@ interface JobDialogProps {
   backups: ClusterBackups;
   /** Undefined for a new job. */
   job: BackupJob | undefined;
-  vms: ClusterVms;
+  vms: BackupVms;
   close: () => void;
 }
 
@@ -42,7 +42,7 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
     const read = readJob(
       form,
       others.map(({ name }) => name),
-      vms.rows.map(({ shown }) => shown.vm),
+      vms.rows,
     );
     if ('problems' in read) {
       setProblems(read.problems);

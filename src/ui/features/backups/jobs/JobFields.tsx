@@ -4,7 +4,7 @@ import type { Retention } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
@@ -17,7 +17,7 @@ interface JobFieldsProps {
   form: JobForm;
   problems: JobProblems;
   change: (part: Partial<JobForm>) => void;
-  vms: ClusterVms;
+  vms: BackupVms;
 }
 
 const rhythms = Object.entries(words.rhythms).map(([perDay, label]) => ({ perDay: Number(perDay), label }));

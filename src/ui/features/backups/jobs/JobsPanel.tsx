@@ -8,7 +8,7 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { retentionWord, scheduleWord, vmsWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
@@ -21,7 +21,7 @@ const { columns } = words;
 interface JobsPanelProps {
   clusterId: string;
   backups: ClusterBackups;
-  vms: ClusterVms;
+  vms: BackupVms;
 }
 
 type Open =

@@ -20,6 +20,8 @@ import {
   type TaskRow,
 } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { type ClusterVmware, selectVmware } from '../../../store/selectors/vmware.ts';
+import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { backupWord, copiedWord } from '../backupWords.ts';
 import { ChangesDialog } from '../changes/ChangesDialog.tsx';
@@ -44,7 +46,11 @@ interface PointsScreenProps {
 /** All restore points of a VM in one repository, and what can be done with them. */
 export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
   const backups = useConsole((state) => selectBackups(state)[cluster.key]);
-  const { nameOf, byUuid } = useClusterVms(cluster);
+  const { nameOf, byUuid } = useBackupVms(cluster);
+  const isOnKvm = useClusterVms(cluster).byUuid.has(uuid);
+  const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
+  // The loss of its ESXi host is the usual reason to bring a VM back. The preview warns that it may still be there.
+  const isOnEsxi = !isOnKvm && vmware?.vms.some((vm) => vm.uuid === uuid && vm.host.live) === true;
   const now = useNow();
   const row = [...(backups?.rows ?? []), ...(backups?.copies ?? [])].find(
     (each) => each.uuid === uuid && each.repository === repository,
@@ -57,8 +63,7 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
     { clusterId: cluster.id ?? '', node, folder: found?.folder ?? '', vm: uuid },
     `${row?.last?.name} ${row?.points} ${ended}`,
   );
-  const isGone = !byUuid.has(uuid);
-  const name = row?.name ?? (isGone ? read.points?.name : undefined) ?? nameOf(uuid);
+  const name = row?.name ?? (byUuid.has(uuid) ? undefined : read.points?.name) ?? nameOf(uuid);
   const status =
     row === undefined
       ? null
@@ -92,7 +97,9 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           row={row}
           retention={retentionOf(backups, { uuid, repository })}
           vm={{ uuid, name }}
-          isGone={isGone}
+          isGone={!isOnKvm && !isOnEsxi}
+          isOnEsxi={isOnEsxi}
+          vmware={vmware}
           folder={found.folder}
           repository={repository}
           node={node}
@@ -114,6 +121,8 @@ interface PointsProps {
   vm: { uuid: string; name: string };
   /** True if no host has the VM any more. */
   isGone: boolean;
+  isOnEsxi: boolean;
+  vmware: ClusterVmware | undefined;
   folder: string;
   repository: string;
   node: string | null;
@@ -221,6 +230,8 @@ function Points(props: PointsProps) {
           isEmbedded={isEmbedded}
           point={open.point}
           isGone={isGone}
+          isOnEsxi={props.isOnEsxi}
+          vmware={props.vmware}
           keeper={keeper ?? of.node}
           hosts={hosts}
           close={() => setOpen(null)}

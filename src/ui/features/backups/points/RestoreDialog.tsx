@@ -5,7 +5,6 @@ import {
   diskFormats,
   type PointView,
   type RestoreStart,
-  type RestoreTarget,
 } from '../../../../contract/backups/backupWork.ts';
 import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
@@ -15,12 +14,19 @@ import { formatSpan } from '../../../components/format.ts';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
+import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
+import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { texts } from '../texts/index.ts';
+import { EsxiPlaceFields } from './EsxiPlaceFields.tsx';
+import { portGroupsOf, useEsxiPlace } from './esxiRestore.ts';
 import { PointDoubts } from './PointDoubts.tsx';
 import { RestoreNotes } from './RestoreNotes.tsx';
+import { restoreChoices } from './restoreChoices.ts';
 import {
   hasDiskChoice,
   hasPlaceChoice,
+  isToEsxi,
   type RestoreForm,
   type RestoreProblems,
   readRestore,
@@ -42,15 +48,10 @@ interface RestoreDialogProps {
   /** The host that is responsible for the VM now. */
   keeper: string;
   hosts: readonly string[];
+  vmware?: ClusterVmware | undefined;
+  /** True if an ESXi host has the VM, and no Linux host. It cannot be rolled back there. */
+  isOnEsxi?: boolean;
   close: () => void;
-}
-
-interface Choice {
-  kind: RestoreTarget['kind'];
-  label: string;
-  description: string;
-  /** On the button. */
-  action: string;
 }
 
 /**
@@ -59,19 +60,31 @@ interface Choice {
  */
 export function RestoreDialog(props: RestoreDialogProps) {
   const { clusterId, vm, repository, place, isEmbedded, point, isGone, keeper, hosts, close } = props;
+  const { vmware, isOnEsxi = false } = props;
   const id = useId();
   const call = useCall();
   const now = useNow();
   const moment = momentWord(point.at, now);
   const targets = point.disks.map(({ target }) => target);
+  const ofVmware = point.ofVmware === true;
+  const original = vmware?.vms.find(({ uuid }) => uuid === vm.uuid);
+  const esxi = useEsxiPlace(vmware, original);
+  const networks = useNetworks(portGroupsOf(vmware, original), vmware?.settings.networks ?? {}, false);
+  const kinds = restoreChoices({
+    ...{ name: vm.name, isGone, isOnEsxi, moment, age: formatSpan(now - point.at) },
+    esxi: ofVmware ? esxi : undefined,
+  });
   // What changes nothing that exists. A rollback discards what the VM has written since.
-  const [selected, setSelected] = useState<{ kind: RestoreTarget['kind']; isGone: boolean }>({
-    kind: isGone ? 'in-place' : 'new-vm',
+  const [selected, setSelected] = useState<{ kind: RestoreForm['kind']; isGone: boolean }>({
+    kind: kinds.find(({ isDisabled }) => isDisabled !== true)?.kind ?? 'new-vm',
     isGone,
   });
   // If the VM turns up meanwhile, bringing it back would roll it back.
   const isUnsafe = selected.kind === 'in-place' && selected.isGone && !isGone;
-  const kind = isUnsafe ? 'new-vm' : selected.kind;
+  const kind = isUnsafe || !kinds.some((each) => each.kind === selected.kind) ? 'new-vm' : selected.kind;
+  const choice = kinds.find((each) => each.kind === kind);
+  const isToKvm = kind === 'in-place' || kind === 'new-vm';
+  const hasNetworks = ofVmware && isToKvm;
   /** Null until the admin selects it. */
   const [chosenStart, setStart] = useState<RestoreStart | null>(null);
   // A copy may have the IP address of the VM, and do its work a second time.
@@ -89,54 +102,37 @@ export function RestoreDialog(props: RestoreDialogProps) {
     setProblems({});
   };
   const { disks, name, folder, format } = form;
-  const of = { targets, isGone };
+  const of = { targets, isGone, ofVmware };
   const canBePlaced = hasPlaceChoice({ kind }, of);
   const hasDisks = hasDiskChoice({ kind }, of);
   const isRollback = kind === 'in-place' && !isGone;
   const best = useBestHost({ clusterId, vm, isNew: !isGone || kind === 'new-vm', repository }, point.needs);
   const isBest = kind !== 'images' && best !== null && hosts.includes(best);
   const host = chosenHost ?? (isBest ? best : keeper);
-  const node = canBePlaced ? host : keeper;
-  const read = readRestore({ ...form, kind, start }, of);
+  const node = canBePlaced ? host : ((isToEsxi(kind) ? vmware?.keeper?.name : undefined) ?? keeper);
+  const read = readRestore(
+    { ...form, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } },
+    of,
+  );
   const submit = async () => {
     if ('problems' in read) {
       setProblems(read.problems);
       return false;
     }
+    const changed = hasNetworks ? networks.read() : {};
+    if (changed === undefined) return false;
+    if (Object.keys(changed).length > 0) await call('vmware.networks', { clusterId, networks: changed });
     const request = { kind: 'restore' as const, vm, repository, point: point.name, to: read.value };
     await call('backups.ask', { clusterId, node, request });
     return true;
   };
-  const sameVm = isGone ? words.bringBack(vm.name) : words.rollBack(vm.name);
-  const stays = isGone ? '' : `${words.staysAsItIs(vm.name)} `;
-  const inPlace: Choice = {
-    kind: 'in-place',
-    label: sameVm,
-    action: sameVm,
-    description: isGone ? words.bringBackMeaning : words.rollBackMeaning(moment, formatSpan(now - point.at)),
-  };
-  const newVm: Choice = {
-    kind: 'new-vm',
-    label: words.newVm,
-    action: words.newVmAction,
-    description: `${stays}${words.newVmMeaning}`,
-  };
-  const kinds: Choice[] = [
-    ...(isGone ? [inPlace, newVm] : [newVm, inPlace]),
-    {
-      kind: 'images',
-      label: words.images,
-      action: words.imagesAction,
-      description: `${stays}${words.imagesMeaning}`,
-    },
-  ];
   return (
     <FormDialog
       title={words.title(vm.name, moment)}
-      action={kinds.find((each) => each.kind === kind)?.action ?? sameVm}
+      action={choice?.action ?? ''}
       size="medium"
       isDanger={isRollback}
-      isDisabled={hasDisks && disks.length === 0}
+      isDisabled={choice?.isDisabled === true || (hasDisks && disks.length === 0)}
       submit={submit}
       close={close}
     >
@@ -150,6 +146,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
             label={each.label}
             description={each.description}
             isChecked={kind === each.kind}
+            isDisabled={each.isDisabled === true}
             onChange={() => {
               setSelected({ kind: each.kind, isGone });
               setProblems({});
@@ -176,7 +173,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           </div>
         </FormGroup>
       ) : null}
-      {kind === 'new-vm' ? (
+      {kind === 'new-vm' || kind === 'esxi-new-vm' ? (
         <TextField
           label={words.name}
           isRequired
@@ -193,15 +190,23 @@ export function RestoreDialog(props: RestoreDialogProps) {
           <HostSelect label={words.host} value={host} hosts={hosts} onChange={setHost} />
           <TextField
             label={kind === 'images' ? words.imagesFolder : words.folder}
-            isRequired={kind === 'images'}
+            isRequired={kind === 'images' || ofVmware}
             value={folder}
             problem={problems.folder}
-            help={kind === 'images' ? words.imagesFolderHelp : words.folderHelp(vm.name, isGone)}
+            help={
+              kind === 'images'
+                ? words.imagesFolderHelp
+                : ofVmware
+                  ? words.kvmFolderHelp
+                  : words.folderHelp(vm.name, isGone)
+            }
             onChange={(value) => change({ folder: value })}
           />
         </>
       ) : null}
-      {kind === 'images' ? null : (
+      {isToEsxi(kind) ? <EsxiPlaceFields place={esxi} /> : null}
+      {hasNetworks ? <NetworkFields form={networks} isShared /> : null}
+      {!isToKvm ? null : (
         <StartChoice
           value={start}
           keepsRunning={isRollback}
@@ -209,7 +214,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           onChange={setStart}
         />
       )}
-      {kind !== 'images' && point.disks.some(({ encrypted }) => encrypted) ? (
+      {isToKvm && point.disks.some(({ encrypted }) => encrypted) ? (
         <Checkbox
           id={`${id}-decrypt`}
           label={words.decrypt}

@@ -8,7 +8,8 @@ import {
 
 /** What to do with a restore point, as entered in the dialog. */
 export interface RestoreForm {
-  kind: RestoreTarget['kind'];
+  /** `esxi-in-place`, `esxi-new-vm`: the same on an ESXi host. */
+  kind: Exclude<RestoreTarget['kind'], 'vmware'> | 'esxi-in-place' | 'esxi-new-vm';
   /** Targets of the selected disks. */
   disks: readonly string[];
   name: string;
@@ -17,6 +18,7 @@ export interface RestoreForm {
   format: DiskFormat;
   start: RestoreStart;
   decrypt?: boolean | undefined;
+  esxi?: { host: string; datastore: string };
 }
 
 export interface RestoreProblems {
@@ -28,13 +30,17 @@ export interface RestoreProblems {
 interface OfVm {
   targets: readonly string[];
   isGone: boolean;
+  /** True if the point was made on ESXi, so its disks have no folder on KVM. */
+  ofVmware?: boolean;
 }
+
+export const isToEsxi = (kind: RestoreForm['kind']): boolean => kind.startsWith('esxi-');
 
 /** True if the admin can select a host and a folder. A VM that is rolled back stays where it is. */
 export const hasPlaceChoice = (
   { kind }: Pick<RestoreForm, 'kind'>,
   { isGone }: Pick<OfVm, 'isGone'>,
-): boolean => kind !== 'in-place' || isGone;
+): boolean => !isToEsxi(kind) && (kind !== 'in-place' || isGone);
 
 /** True if the admin can select single disks. A new VM needs all of them. */
 export const hasDiskChoice = ({ kind }: Pick<RestoreForm, 'kind'>, { targets, isGone }: OfVm): boolean =>
@@ -48,7 +54,8 @@ export function readRestore(
   vm: OfVm,
 ): { value: RestoreTarget } | { problems: RestoreProblems } {
   const { kind, disks, name, folder, format, start, decrypt } = form;
-  const isWanted = hasPlaceChoice(form, vm) && (kind === 'images' || folder.trim() !== '');
+  const isWanted =
+    hasPlaceChoice(form, vm) && (kind === 'images' || vm.ofVmware === true || folder.trim() !== '');
   const path = isWanted ? folderSchema.safeParse(folder) : undefined;
   const isPart = hasDiskChoice(form, vm) && disks.length < vm.targets.length;
   const to = restoreTargetSchema.safeParse({
@@ -57,6 +64,9 @@ export function readRestore(
     format,
     name,
     decrypt,
+    ...(isToEsxi(kind)
+      ? { ...form.esxi, kind: 'vmware', name: kind === 'esxi-new-vm' ? name : undefined }
+      : {}),
     // A wrong folder is reported below.
     ...(path === undefined ? {} : { folder: path.data ?? '/' }),
     ...(isPart ? { disks } : {}),

@@ -36,6 +36,8 @@ export const point = {
   kept: 'kept',
   usedBy: (vms: readonly string[]) => `In use by ${vms.join(', ')}`,
   readInFull: (reason: string) => `Read in full: ${reason}`,
+  readVia: (via: string) =>
+    `Read ${{ nfc: 'over NFC', clone: 'over SSH, from a clone on the datastore', ssh: 'over SSH' }[via] ?? `by ${via}`}`,
   unusable: 'Cannot be used',
   restore: 'Restore…',
   restoreOf: (moment: string) => `Restore ${moment}`,

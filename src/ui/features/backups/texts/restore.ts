@@ -35,6 +35,20 @@ export const restore = {
   imagesFolderHelp:
     'An existing folder on this host. Nothing in it is overwritten, and nothing is written if there is too little free space.',
   folder: 'Folder for its disks',
+  kvmFolderHelp: 'An existing folder of that host. On shared storage, it can fail over.',
+  onKvm: (label: string) => `${label} on KVM`,
+  esxi: {
+    bringBack: (vm: string) => `Bring ${vm} back on ESXi`,
+    bringBackMeaning: 'In a new folder, with its name, UUID and MAC addresses. It is left off.',
+    newVm: 'Create a new VM on ESXi',
+    newVmMeaning: 'In a new folder, with its own name, UUID and MAC addresses. It is left off.',
+    host: 'ESXi host',
+    datastore: 'Datastore',
+    room: (datastore: string, free: string) => `${datastore}, ${free} free`,
+    none: 'This cluster has no ESXi host.',
+    silent: (host: string) => `${host} does not answer.`,
+    notProved: (host: string) => `The probe of ${host} has not proved restores.`,
+  },
   folderHelp: (vm: string, isGone: boolean) =>
     `Leave empty to use the folder where those of ${vm} ${isGone ? 'were' : 'are'}.`,
 };

@@ -6,9 +6,11 @@ import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import { selectVmware } from '../../../store/selectors/vmware.ts';
+import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
 import { RestoreAllDialog } from './RestoreAllDialog.tsx';
 import type { StoredVm } from './useStored.ts';
@@ -20,7 +22,7 @@ interface LostVmsPanelProps {
   cluster: Cluster;
   clusterId: string;
   backups: ClusterBackups;
-  vms: ClusterVms;
+  vms: BackupVms;
   stored: readonly StoredVm[];
 }
 
@@ -29,7 +31,10 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
   const [isRestoring, setRestoring] = useState(false);
   const now = useNow();
   // A host that does not answer may still have the VM.
-  const isKnown = cluster.hosts.every(({ host }) => host?.freshness === 'live');
+  const hasEsxiTold = useConsole(
+    (state) => selectVmware(state)[cluster.key]?.hosts.every(({ live }) => live) ?? true,
+  );
+  const isKnown = hasEsxiTold && cluster.hosts.every(({ host }) => host?.freshness === 'live');
   const lost = stored.filter(({ uuid, last }) => last !== undefined && !vms.byUuid.has(uuid));
   if (!isKnown || lost.length === 0) return null;
   return (

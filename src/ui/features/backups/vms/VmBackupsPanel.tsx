@@ -6,8 +6,7 @@ import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
 import { worstFirst } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { BackupLine } from './BackupLine.tsx';
@@ -21,7 +20,7 @@ interface VmBackupsPanelProps {
   cluster: Cluster;
   clusterId: string;
   backups: ClusterBackups;
-  vms: ClusterVms;
+  vms: BackupVms;
   stored: readonly StoredVm[];
 }
 
@@ -103,7 +102,7 @@ function Summary({ rows, without }: { rows: readonly BackupRow[]; without: numbe
   return <span className="mm-dim">{words.summary(good.size, all, without)}</span>;
 }
 
-function BareLine({ vm }: { vm: VmRow }) {
+function BareLine({ vm }: { vm: BackupVm }) {
   return (
     <Tr>
       <Td dataLabel={columns.name}>{vm.name}</Td>

@@ -19,6 +19,7 @@ import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { readinessProblems } from './readinessProblems.ts';
 import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
+import { selectVmwareProblems } from './vmwareProblems.ts';
 import { watchdogFindings } from './watchdogFindings.ts';
 
 /** One entry in the list of current problems. */
@@ -97,9 +98,11 @@ export const selectProblems = memoize(
     selectVmRows,
     (state: ConsoleState) => state.sections.vms,
     (state: ConsoleState) => state.sections.failover,
+    selectVmwareProblems,
   ] as const,
-  (ofHosts, clusters, rows, sections, failovers): Problem[] => {
+  (ofHosts, clusters, rows, sections, failovers, ofVmware): Problem[] => {
     const sink = new ProblemSink(ofHosts);
+    for (const { finding, clusterKey } of ofVmware) sink.add(finding, clusterKey, null);
     for (const cluster of clusters) {
       const { key } = cluster;
       const told = cluster.hosts.flatMap(({ host }) =>

@@ -98,6 +98,9 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
               {disk.encrypted === true ? (
                 <div className="mm-because">{inClearText([disk.target])}</div>
               ) : null}
+              {disk.via === undefined ? null : (
+                <div className="mm-because">{texts.point.readVia(disk.via)}</div>
+              )}
               {disk.readAll === undefined ? null : (
                 <div className="mm-because">{texts.point.readInFull(disk.readAll)}</div>
               )}

@@ -1,0 +1,55 @@
+import { minuteMs } from '../../../src/util/units.ts';
+import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
+import { findCluster } from '../clusters/clusterRef.ts';
+import type { CallsOf } from '../dispatch.ts';
+import type { HostSession } from '../sessions/hostSession.ts';
+import type { Sessions } from '../sessions/sessions.ts';
+import type { FoundHosts } from './foundHosts.ts';
+import { withRootKey } from './rootKey.ts';
+
+/** For calls that wait for an ESXi host. The keeper gives up first, and says why: a guest has five minutes to shut down. */
+const patient = { timeoutMs: 15 * minuteMs };
+
+interface VmwareCallsOptions {
+  sessions: Sessions;
+  found: Pick<FoundHosts, 'get' | 'dismiss'>;
+  editor: string;
+}
+
+/** The calls about ESXi hosts. The console itself talks to one only to authorise the key of its cluster. */
+export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOptions): CallsOf<'vmware'> {
+  /** While there is none, any host takes the calls that only change the settings. */
+  const keeperOf = (clusterId: string): HostSession => {
+    const cluster = findCluster(sessions.views(), clusterId);
+    const keepers = onlineMembers(sessions, cluster).flatMap(({ name, session }) => {
+      const { vmware, cluster: own } = session.view().sections;
+      return vmware?.keeper !== undefined && own?.quorate === true ? [name] : [];
+    });
+    return quorateMember(sessions, cluster, (name) => keepers.length === 0 || keepers.includes(name)).session;
+  };
+  return {
+    async 'vmware.add'({ clusterId, foundId, host }) {
+      const { view, session } = found.get(foundId);
+      const keeper = keeperOf(clusterId);
+      const { line } = await ask(keeper, 'vmware.key', {});
+      await withRootKey(session.remote(), line, () =>
+        ask(keeper, 'vmware.add', { host: { ...host, hostKey: view.hostKey }, by }, patient),
+      );
+      found.dismiss(foundId);
+      return {};
+    },
+    'vmware.dismiss'({ foundId }) {
+      found.dismiss(foundId);
+      return {};
+    },
+    'vmware.remove': ({ clusterId, ...host }) =>
+      ask(keeperOf(clusterId), 'vmware.remove', { ...host, by }, patient),
+    'vmware.probe': ({ clusterId, name }) => ask(keeperOf(clusterId), 'vmware.probe', { name }),
+    'vmware.networks': ({ clusterId, networks }) => ask(keeperOf(clusterId), 'vmware.networks', { networks }),
+    'vmware.act': ({ clusterId, ...order }) =>
+      ask(keeperOf(clusterId), 'vmware.act', { ...order, by }, patient),
+    'vmware.move': ({ clusterId, order }) => ask(keeperOf(clusterId), 'vmware.move', { order, by }),
+    'vmware.previewImport': ({ clusterId, node, from }) =>
+      askMember(sessions, clusterId, node, 'backup.previewImport', from),
+  };
+}

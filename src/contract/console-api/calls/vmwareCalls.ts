@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { backupWork } from '../../backups/backupWork.ts';
+import { vmwareCalls as ofHosts } from '../../host-api/vmwareCalls.ts';
+import { vmwareAddressSchema } from '../../vmware/vmwareAddress.ts';
+import { clusterId, nothing, ofNode } from './shapes.ts';
+
+/**
+ * A host that the admin has added, and that has turned out to be an ESXi host. It has left the inventory, and the core
+ * stays logged in to it until `vmware.add` or `vmware.dismiss`.
+ */
+export const foundEsxiSchema = z.object({
+  id: z.string(),
+  /** What it calls itself. */
+  name: z.string(),
+  /** Where this console has reached it, after applying ~/.ssh/config. */
+  address: z.string(),
+  sshPort: z.number().int(),
+  /** As in known_hosts: the type, a space, and the key. */
+  hostKey: z.string(),
+  /** The same as `TYPE SHA256:…`. */
+  fingerprint: z.string(),
+});
+export type FoundEsxi = z.infer<typeof foundEsxiSchema>;
+
+/** How the Linux hosts reach an ESXi host. */
+export const esxiPlaceSchema = vmwareAddressSchema.omit({ hostKey: true, certificate: true });
+export type EsxiPlace = z.infer<typeof esxiPlaceSchema>;
+
+const foundId = z.string();
+
+/** Calls about ESXi hosts. Those with the name of a call of the hosts are passed on to the keeper. */
+export const vmwareCalls = {
+  /**
+   * Authorises the cluster's key on a found host, and has the cluster set it up. If that fails, the key is removed again,
+   * unless it was there before.
+   */
+  'vmware.add': { input: clusterId.extend({ foundId, host: esxiPlaceSchema }), output: nothing },
+  /** Logs out of a found host. */
+  'vmware.dismiss': { input: z.object({ foundId }), output: nothing },
+  'vmware.remove': {
+    input: clusterId.extend(ofHosts['vmware.remove'].params.omit({ by: true }).shape),
+    output: nothing,
+  },
+  'vmware.probe': { input: clusterId.extend(ofHosts['vmware.probe'].params.shape), output: nothing },
+  'vmware.networks': { input: clusterId.extend(ofHosts['vmware.networks'].params.shape), output: nothing },
+  'vmware.act': {
+    input: clusterId.extend(ofHosts['vmware.act'].params.omit({ by: true }).shape),
+    output: ofHosts['vmware.act'].result,
+  },
+  'vmware.move': {
+    input: clusterId.extend(ofHosts['vmware.move'].params.omit({ by: true }).shape),
+    output: nothing,
+  },
+  /** What an import on `node` would make. `backups.ask` starts it. */
+  'vmware.previewImport': {
+    input: ofNode.extend({ from: backupWork['preview-import'].params }),
+    output: backupWork['preview-import'].result,
+  },
+} as const;

@@ -1,0 +1,60 @@
+import {
+  FormGroup,
+  FormHelperText,
+  FormSelect,
+  FormSelectOption,
+  HelperText,
+  HelperTextItem,
+  TextInput,
+} from '@patternfly/react-core';
+import { Fragment, useId } from 'react';
+import { Bounded } from '../../components/lists/Bounded.tsx';
+import { texts } from './texts.ts';
+import type { NetworksForm } from './useNetworks.ts';
+
+/** A bridge, or a network of libvirt, for each port group of VMware. `isShared`: they are saved for the whole cluster. */
+export function NetworkFields({ form, isShared }: { form: NetworksForm; isShared: boolean }) {
+  const id = useId();
+  const { rows, isRequired, change } = form;
+  if (rows.length === 0) return null;
+  const problem = rows.find((row) => row.problem !== undefined)?.problem;
+  const help = [texts.help, isRequired ? '' : texts.optional, isShared ? texts.shared : ''].join(' ');
+  return (
+    <FormGroup role="group" label={texts.title} isRequired={isRequired} fieldId={id}>
+      <Bounded rows={rows.length} label={texts.title}>
+        <div className="mm-networks">
+          {rows.map(({ group, kind, name, problem: own }) => (
+            <Fragment key={group}>
+              <span>{group}</span>
+              <FormSelect
+                aria-label={texts.kindOf(group)}
+                value={kind}
+                onChange={(_event, value) => change(group, { kind: value as typeof kind, name })}
+              >
+                {Object.entries(texts.kinds).map(([value, label]) => (
+                  <FormSelectOption key={value} value={value} label={label} />
+                ))}
+              </FormSelect>
+              <TextInput
+                aria-label={texts.nameOf(group)}
+                aria-describedby={`${id}-help`}
+                value={name}
+                validated={own === undefined ? 'default' : 'error'}
+                onChange={(_event, value) => change(group, { kind, name: value })}
+                autoComplete="off"
+                spellCheck="false"
+              />
+            </Fragment>
+          ))}
+        </div>
+      </Bounded>
+      <FormHelperText>
+        <HelperText id={`${id}-help`}>
+          <HelperTextItem variant={problem === undefined ? 'default' : 'error'}>
+            {problem ?? help}
+          </HelperTextItem>
+        </HelperText>
+      </FormHelperText>
+    </FormGroup>
+  );
+}

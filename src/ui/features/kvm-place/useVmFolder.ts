@@ -1,0 +1,18 @@
+import { useConsole } from '../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../store/selectors/clusters.ts';
+
+/** The folder in which this host has most of the disks of its VMs, on shared storage if any. Empty if it has none. */
+export function useVmFolder({ hosts }: Cluster, node: string): string {
+  const hostId = hosts.find(({ name }) => name === node)?.host?.id ?? '';
+  const vms = useConsole((state) => state.sections.vms[hostId]?.vms);
+  const disks = (vms ?? [])
+    .flatMap((vm) => vm.disks)
+    .filter(({ source }) => /^\/(?!dev\/)/.test(source ?? ''));
+  const hasShared = disks.some(({ shared }) => shared);
+  const counts = new Map<string, number>();
+  for (const { source = '', shared } of disks) {
+    const folder = source.slice(0, source.lastIndexOf('/'));
+    if (shared === hasShared) counts.set(folder, (counts.get(folder) ?? 0) + 1);
+  }
+  return [...counts].sort(([, one], [, other]) => other - one)[0]?.[0] ?? '';
+}

@@ -1,0 +1,145 @@
+import { Checkbox } from '@patternfly/react-core';
+import { Fragment, useId, useState } from 'react';
+import { type ImportedVm, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
+import { formatBytes } from '../../../util/words.ts';
+import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { HostSelect } from '../../components/fields/HostSelect.tsx';
+import { TextField } from '../../components/fields/TextField.tsx';
+import { FindingList } from '../../components/findings/FindingLine.tsx';
+import { useCall } from '../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../store/selectors/clusters.ts';
+import { NetworkFields } from '../kvm-place/NetworkFields.tsx';
+import { useNetworks } from '../kvm-place/useNetworks.ts';
+import { useVmFolder } from '../kvm-place/useVmFolder.ts';
+import { texts as words } from './texts.ts';
+
+export interface StartedImport {
+  /** Of its task. */
+  id: string;
+  name: string;
+}
+
+interface ImportDialogProps {
+  cluster: Cluster;
+  clusterId: string;
+  started: (task: StartedImport) => void;
+  close: () => void;
+}
+
+interface Fields {
+  node: string;
+  path: string;
+  /** These two are absent until the admin changes them. */
+  folder?: string;
+  name?: string;
+  asCopy: boolean;
+}
+
+/** Imports only what the admin has seen in a preview: after any change, the button previews again. */
+export function ImportDialog({ cluster, clusterId, started, close }: ImportDialogProps) {
+  const call = useCall();
+  const id = useId();
+  const hosts = cluster.hosts.filter(({ host }) => host?.freshness === 'live').map(({ name }) => name);
+  const [fields, setFields] = useState<Fields>({ node: cluster.viewFrom.name, path: '', asCopy: false });
+  const [problems, setProblems] = useState<Partial<Record<PropertyKey, string>>>({});
+  const [preview, setPreview] = useState<{ of: string; vm: ImportedVm }>();
+  const { node, path, name, asCopy } = fields;
+  const usualFolder = useVmFolder(cluster, node);
+  const folder = fields.folder ?? usualFolder;
+  const cards = preview?.vm.cards ?? [];
+  const networks = useNetworks(
+    cards.map(({ network }) => network),
+    Object.fromEntries(cards.flatMap(({ network, to }) => (to === undefined ? [] : [[network, to]]))),
+    false,
+  );
+  const change = (part: Partial<Fields>): void => {
+    setFields({ ...fields, ...part });
+    setProblems({});
+  };
+  const entered = JSON.stringify([node, path, folder, name, asCopy, networks.edits]);
+  const isSeen = preview?.of === entered;
+  const submit = async (): Promise<boolean> => {
+    const changed = networks.read();
+    const connected = Object.entries(changed ?? {}).filter(([, to]) => to !== null);
+    const read = vmImportSchema.safeParse({
+      ...{ path, folder, asCopy, name: name?.trim() || undefined },
+      networks: Object.fromEntries(connected),
+    });
+    setProblems(
+      Object.fromEntries(read.error?.issues.map((issue) => [issue.path[0] ?? '', issue.message]) ?? []),
+    );
+    if (!read.success || changed === undefined) return false;
+    const from = read.data;
+    if (!isSeen) {
+      setPreview({ of: entered, vm: await call('vmware.previewImport', { clusterId, node, from }) });
+      return false;
+    }
+    const { vm } = preview.vm;
+    const task = await call('backups.ask', { clusterId, node, request: { kind: 'import', vm, from } });
+    started({ id: task.id, name: vm.name });
+    return true;
+  };
+  return (
+    <FormDialog
+      title={words.title}
+      description={words.intro}
+      action={isSeen ? words.action : words.preview}
+      size="medium"
+      submit={submit}
+      close={close}
+    >
+      <HostSelect
+        label={words.host}
+        value={node}
+        hosts={hosts}
+        onChange={(value) => change({ node: value })}
+      />
+      <TextField
+        {...{ label: words.path, help: words.pathHelp, value: path, problem: problems['path'] }}
+        isRequired
+        onChange={(value) => change({ path: value })}
+      />
+      <TextField
+        {...{ label: words.folder, help: words.folderHelp, value: folder, problem: problems['folder'] }}
+        isRequired
+        onChange={(value) => change({ folder: value })}
+      />
+      <TextField
+        {...{ label: words.name, help: words.nameHelp, value: name ?? '', problem: problems['name'] }}
+        onChange={(value) => change({ name: value })}
+      />
+      <Checkbox
+        id={id}
+        label={words.asCopy}
+        description={words.asCopyMeaning}
+        isChecked={asCopy}
+        onChange={(_event, checked) => change({ asCopy: checked })}
+      />
+      <NetworkFields form={networks} isShared={false} />
+      {isSeen ? <Preview vm={preview.vm} /> : null}
+    </FormDialog>
+  );
+}
+
+function Preview({ vm: { vm, vcpus, memory, firmware, disks, findings } }: { vm: ImportedVm }) {
+  return (
+    <div role="status" ref={showIt}>
+      <dl className="mm-pairs">
+        <dt>{words.machine}</dt>
+        <dd>
+          {vm.name}: {words.machineOf(vcpus, formatBytes(memory), firmware)}
+        </dd>
+        {disks.map(({ slot, size, path, snapshots }) => (
+          <Fragment key={slot}>
+            <dt>{slot}</dt>
+            <dd className="mm-esxi-plan">{words.disk(formatBytes(size), path, snapshots)}</dd>
+          </Fragment>
+        ))}
+      </dl>
+      {findings.length === 0 ? null : <FindingList findings={findings} hideHost />}
+    </div>
+  );
+}
+
+/** It appears below the fields, which may fill the dialog. */
+const showIt = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' });

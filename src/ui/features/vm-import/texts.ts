@@ -1,0 +1,26 @@
+import { count } from '../../../util/words.ts';
+
+export const texts = {
+  open: 'Import a VM…',
+  title: 'Import a VM',
+  intro:
+    'Makes a VM on KVM from files of VMware that a host can read. The VM must be off. Its files are only read.',
+  preview: 'Preview',
+  action: 'Import',
+  host: 'Host',
+  path: 'Files of the VM',
+  pathHelp: 'A .vmx, .ovf or .ova on that host, or a folder with one of them.',
+  folder: 'Folder for its disks',
+  folderHelp: 'An existing folder of that host. On shared storage, it can fail over.',
+  name: 'Name',
+  nameHelp: 'Leave empty to keep its name in VMware.',
+  asCopy: 'Import it as a copy',
+  asCopyMeaning: 'It gets a new UUID and new MAC addresses, so that it can run beside the original.',
+  machine: 'Machine',
+  machineOf: (vcpus: number, memory: string, firmware: 'bios' | 'efi') =>
+    `${count(vcpus, 'vCPU')}, ${memory}, ${firmware === 'efi' ? 'UEFI' : 'BIOS'}`,
+  disk: (size: string, path: string, snapshots: number) =>
+    `${size}, to ${path}${snapshots === 0 ? '' : `, with ${count(snapshots, 'snapshot')} merged`}`,
+  running: (vm: string) => `Import of ${vm}`,
+  goesOn: 'It goes on if you close this, and Backups lists it. The VM is left off.',
+};

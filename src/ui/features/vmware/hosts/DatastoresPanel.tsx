@@ -1,0 +1,79 @@
+import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import {
+  storageErrorPercent,
+  storageWarningPercent,
+  usedPercent,
+} from '../../../../contract/host-api/storage.ts';
+import type { Datastore } from '../../../../contract/vmware/vmwareState.ts';
+import { formatPart } from '../../../components/format.ts';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { Meter } from '../../../components/Meter.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { datastores as words } from '../texts/hosts.ts';
+
+const { columns } = words;
+
+interface Seen extends Datastore {
+  host: EsxiHost;
+}
+
+/** Each datastore once, however many hosts share it. */
+export function DatastoresPanel({ hosts }: { hosts: readonly EsxiHost[] }) {
+  const byId = new Map<string, Seen[]>();
+  for (const host of hosts)
+    for (const each of host.state?.datastores ?? [])
+      byId.set(each.id, [...(byId.get(each.id) ?? []), { ...each, host }]);
+  if (byId.size === 0) return null;
+  return (
+    <Panel title={words.title}>
+      <Bounded rows={byId.size} label={words.title}>
+        <Table aria-label={words.title} variant="compact">
+          <Thead>
+            <Tr>
+              {Object.values(columns).map((column) => (
+                <Th key={column}>{column}</Th>
+              ))}
+            </Tr>
+          </Thead>
+          <Tbody>
+            {[...byId].map(([id, seen]) => (
+              <Line key={id} seen={seen} />
+            ))}
+          </Tbody>
+        </Table>
+      </Bounded>
+    </Panel>
+  );
+}
+
+function Line({ seen }: { seen: readonly Seen[] }) {
+  const best = seen.find(({ host, accessible }) => host.live && accessible) ?? seen[0];
+  if (best === undefined) return null;
+  const { name, type, capacity, free, accessible, host } = best;
+  const lost = seen.filter((each) => !each.accessible).map((each) => each.host.name);
+  return (
+    <Tr className={host.live ? '' : 'mm-stale'}>
+      <Td dataLabel={columns.name} modifier="breakWord">
+        {name}
+      </Td>
+      <Td dataLabel={columns.type}>{words.types[type]}</Td>
+      <Td dataLabel={columns.used}>
+        {accessible ? (
+          <Meter
+            value={usedPercent({ size: capacity, free })}
+            label={words.useOf(name)}
+            text={words.free(formatPart(free, capacity))}
+            warnAt={storageWarningPercent}
+            errorAt={storageErrorPercent}
+          />
+        ) : null}
+      </Td>
+      <Td dataLabel={columns.hosts} modifier="breakWord">
+        <div>{seen.map((each) => each.host.name).join(', ')}</div>
+        {lost.length === 0 ? null : <Status tone="error">{words.lost(lost)}</Status>}
+      </Td>
+    </Tr>
+  );
+}

@@ -1,0 +1,62 @@
+import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
+import { useState } from 'react';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { routeHref } from '../../../routes/routes.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { selectVmware } from '../../../store/selectors/vmware.ts';
+import { hosts as words } from '../texts/hosts.ts';
+import { EsxiHostRow, type HostDialog } from './EsxiHostRow.tsx';
+import { LogInDialog } from './LogInDialog.tsx';
+import { ProbeDialog } from './ProbeDialog.tsx';
+import { RemoveEsxiDialog } from './RemoveEsxiDialog.tsx';
+
+const { columns } = words;
+
+/** The ESXi hosts of a cluster, if it has any. `isBrief`: for other screens, from which it leads to their own. */
+export function EsxiHostsPanel({ cluster, isBrief = false }: { cluster: Cluster; isBrief?: boolean }) {
+  const hosts = useConsole((state) => selectVmware(state)[cluster.key]?.hosts);
+  const [open, setOpen] = useState<{ kind: HostDialog; name: string } | null>(null);
+  if (hosts === undefined || hosts.length === 0) return null;
+  const chosen = hosts.find(({ name }) => name === open?.name);
+  const dialog = chosen && { clusterId: cluster.id ?? '', host: chosen, close: () => setOpen(null) };
+  const href = routeHref({ screen: 'cluster', key: cluster.key, tab: 'vmware' });
+  return (
+    <Panel title={words.title}>
+      <Table aria-label={words.title} variant="compact">
+        <Thead>
+          <Tr>
+            <Th>{columns.host}</Th>
+            <Th>{columns.state}</Th>
+            <Th>{columns.cpu}</Th>
+            <Th>{columns.memory}</Th>
+            <Th>{columns.vms}</Th>
+            {isBrief ? null : (
+              <>
+                <Th>{columns.copied}</Th>
+                <Th>{columns.probe}</Th>
+                <Th screenReaderText={columns.actions} />
+              </>
+            )}
+          </Tr>
+        </Thead>
+        <Tbody>
+          {hosts.map((host) => (
+            <EsxiHostRow
+              key={host.name}
+              host={host}
+              href={isBrief ? href : undefined}
+              isEmbedded={cluster.viewFrom.embedded}
+              open={(kind) => setOpen({ kind, name: host.name })}
+            />
+          ))}
+        </Tbody>
+      </Table>
+      {dialog && open?.kind === 'probe' ? <ProbeDialog {...dialog} /> : null}
+      {dialog && open?.kind === 'remove' ? <RemoveEsxiDialog {...dialog} /> : null}
+      {dialog && open?.kind === 'set-up' ? (
+        <LogInDialog known={dialog.host.known} close={dialog.close} />
+      ) : null}
+    </Panel>
+  );
+}

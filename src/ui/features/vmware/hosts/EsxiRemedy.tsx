@@ -1,0 +1,38 @@
+import { Button } from '@patternfly/react-core';
+import { useState } from 'react';
+import type { Finding } from '../../../../contract/finding.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { selectVmware } from '../../../store/selectors/vmware.ts';
+import { hosts as words } from '../texts/hosts.ts';
+import { LogInDialog } from './LogInDialog.tsx';
+import { ProbeDialog } from './ProbeDialog.tsx';
+
+/** A new login does not help against these. */
+const ofNetwork: readonly string[] = ['unreachable', 'timeout'];
+
+/** The button that helps with a problem of an ESXi host, if one does. */
+export function EsxiRemedy({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
+  const host = useConsole((state) =>
+    selectVmware(state)[cluster.key]?.hosts.find(({ name }) => name === finding.host),
+  );
+  const [isOpen, setOpen] = useState(false);
+  if (host === undefined || cluster.id === null) return null;
+  const isProbe = finding.id === 'vmware-probe-failed';
+  const isRefused =
+    finding.id === 'vmware-host-silent' && !ofNetwork.includes(host.silent?.error.kind ?? 'timeout');
+  if (!isProbe && !isRefused) return null;
+  const close = () => setOpen(false);
+  return (
+    <div className="mm-finding-action">
+      <Button variant="secondary" size="sm" onClick={() => setOpen(true)}>
+        {isProbe ? words.showProbe : words.setUpAgain}
+      </Button>
+      {!isOpen ? null : isProbe ? (
+        <ProbeDialog clusterId={cluster.id} host={host} close={close} />
+      ) : (
+        <LogInDialog known={host.known} close={close} />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,117 @@
+import { FormGroup, FormSelect, FormSelectOption, List, ListItem } from '@patternfly/react-core';
+import { useId, useState } from 'react';
+import type { FoundEsxi } from '../../../../contract/console-api/calls/vmwareCalls.ts';
+import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { TextField } from '../../../components/fields/TextField.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import { navigate } from '../../../routes/useRoute.ts';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { type Cluster, selectClusters } from '../../../store/selectors/clusters.ts';
+import { selectVmware } from '../../../store/selectors/vmware.ts';
+import { screen, setUp as words } from '../texts/hosts.ts';
+import { type EsxiFields, isSameHost, proposeFields, readFields } from './esxiForm.ts';
+
+/** Opens on any screen when a host that the admin has added turns out to be an ESXi host. */
+export function FoundEsxiDialog() {
+  const found = useConsole((state) => state.foundEsxi[0]);
+  return found === undefined ? null : <Found key={found.id} found={found} />;
+}
+
+function Found({ found }: { found: FoundEsxi }) {
+  const call = useCall();
+  const clusters = useConsole(selectClusters).filter(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
+  // Without a link to the core, the dialog stays until there is one.
+  const close = () => void call('vmware.dismiss', { foundId: found.id }).catch(() => undefined);
+  if (clusters.length > 0) return <SetUp found={found} clusters={clusters} close={close} />;
+  return (
+    <ActionDialog
+      title={words.title(found.address)}
+      action={words.toHosts}
+      perform={() => Promise.resolve(navigate({ screen: 'hosts' }))}
+      close={close}
+    >
+      <p>{words.needsLinux}</p>
+      <p>{words.unchanged}</p>
+    </ActionDialog>
+  );
+}
+
+function SetUp({
+  found,
+  clusters,
+  close,
+}: {
+  found: FoundEsxi;
+  clusters: readonly Cluster[];
+  close: () => void;
+}) {
+  const call = useCall();
+  const id = useId();
+  const vmware = useConsole(selectVmware);
+  // As it was at first: the host becomes known while it is being added.
+  const [knownIn] = useState(
+    () =>
+      new Map(
+        clusters.map(({ key }) => [key, vmware[key]?.settings.hosts.find((host) => isSameHost(found, host))]),
+      ),
+  );
+  const [key, setKey] = useState<string>();
+  const cluster =
+    clusters.find((each) => (key === undefined ? knownIn.get(each.key) !== undefined : each.key === key)) ??
+    clusters[0];
+  const known = knownIn.get(cluster?.key ?? '');
+  const [edits, setEdits] = useState<Partial<EsxiFields>>({});
+  const [problems, setProblems] = useState<Partial<EsxiFields>>({});
+  const fields = { ...proposeFields(found, known), ...edits, ...(known && { name: known.name }) };
+  const field = (name: keyof EsxiFields) => ({
+    ...{ label: words[name], value: fields[name], problem: problems[name], isRequired: true },
+    onChange: (value: string) => {
+      setEdits({ ...edits, [name]: value });
+      setProblems({});
+    },
+  });
+  const submit = async (): Promise<boolean> => {
+    const read = readFields(fields);
+    if ('problems' in read) setProblems(read.problems);
+    if ('problems' in read || cluster === undefined) return false;
+    await call('vmware.add', { clusterId: cluster.id ?? '', foundId: found.id, host: read.value });
+    navigate({ screen: 'cluster', key: cluster.key, tab: 'vmware' });
+    return true;
+  };
+  return (
+    <FormDialog
+      title={words.title(found.address)}
+      description={known === undefined ? words.intro : words.known(known.name, cluster?.name ?? '')}
+      action={known === undefined ? words.action : words.again}
+      size="medium"
+      submit={submit}
+      close={close}
+    >
+      <div className="mm-esxi-fields">
+        <FormGroup label={words.cluster} fieldId={id}>
+          <FormSelect id={id} value={cluster?.key} onChange={(_event, value) => setKey(value)}>
+            {clusters.map(({ key: value, name, view }) => (
+              <FormSelectOption key={value} value={value} label={view.alone ? words.alone(name) : name} />
+            ))}
+          </FormSelect>
+        </FormGroup>
+        {known === undefined ? <TextField {...field('name')} /> : <span />}
+        <TextField {...field('address')} help={words.addressHelp} />
+        <div className="mm-esxi-fields">
+          <TextField {...field('sshPort')} />
+          <TextField {...field('apiPort')} />
+        </div>
+      </div>
+      <FormGroup role="group" label={words.plan} fieldId={`${id}-plan`}>
+        <List className="mm-esxi-plan">
+          {words.steps(found.fingerprint).map((step) => (
+            <ListItem key={step}>{step}</ListItem>
+          ))}
+        </List>
+      </FormGroup>
+      <p>{words.undo}</p>
+      <Status tone="info">{screen.untried}</Status>
+    </FormDialog>
+  );
+}

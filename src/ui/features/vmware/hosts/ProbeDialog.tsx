@@ -1,0 +1,109 @@
+import { Button } from '@patternfly/react-core';
+import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { offers, type ProbeReport, probeSteps } from '../../../../contract/vmware/probe.ts';
+import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { formatDuration } from '../../../components/format.ts';
+import { download } from '../../../components/lists/download.ts';
+import { Status } from '../../../components/status/Status.tsx';
+import { Age } from '../../../components/time/Age.tsx';
+import { useAction } from '../../../components/useAction.ts';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { probe as words } from '../texts/hosts.ts';
+import { probeStatus } from './esxiStatus.ts';
+
+const { columns } = words;
+const tones = { passed: 'ok', failed: 'error', skipped: 'off' } as const;
+const titles = new Map<string, string>(Object.entries(probeSteps));
+
+/** What a host has proved, and what is offered for it as a result. */
+export function ProbeDialog({
+  clusterId,
+  host,
+  close,
+}: {
+  clusterId: string;
+  host: EsxiHost;
+  close: () => void;
+}) {
+  const call = useCall();
+  const { name, known } = host;
+  const { probe } = known;
+  const again = useAction(() => call('vmware.probe', { clusterId, name }));
+  const { tone, word } = probeStatus(host);
+  const isOpen = tone === 'working' || tone === 'waiting';
+  const save = (): void =>
+    download({
+      name: `probe-${name}.json`,
+      type: 'application/json',
+      text: `${JSON.stringify(probe, null, 2)}\n`,
+    });
+  return (
+    <ViewDialog title={words.title(name)} description={words.intro} close={close}>
+      <div className="mm-stack">
+        <div className="mm-bar">
+          <Status tone={tone}>{word}</Status>
+          <Button
+            variant="secondary"
+            size="sm"
+            isDisabled={isOpen || again.pending}
+            onClick={() => void again.run()}
+          >
+            {words.again}
+          </Button>
+          <Button variant="secondary" size="sm" isDisabled={probe === undefined} onClick={save}>
+            {words.save}
+          </Button>
+          <span className="mm-dim">{words.saveHint}</span>
+        </div>
+        {again.error === null ? null : <ErrorNotice error={again.error} />}
+        {probe === undefined ? <p>{words.none}</p> : <Report report={probe} />}
+      </div>
+    </ViewDialog>
+  );
+}
+
+function Report({ report }: { report: ProbeReport }) {
+  const { at, product, build, datastore, steps } = report;
+  return (
+    <>
+      <div className="mm-bar">
+        {(['backup', 'restore'] as const).map((use) => (
+          <Status key={use} tone={offers(report, use) ? 'ok' : 'refused'}>
+            {words.offered(words.uses[use], offers(report, use))}
+          </Status>
+        ))}
+      </div>
+      <Table aria-label={columns.step} variant="compact">
+        <Thead>
+          <Tr>
+            <Th width={40}>{columns.step}</Th>
+            <Th>{columns.result}</Th>
+            <Th className="mm-figure">{columns.time}</Th>
+          </Tr>
+        </Thead>
+        <Tbody>
+          {steps.map(({ step, result, milliseconds, error }) => (
+            <Tr key={step}>
+              <Td dataLabel={columns.step}>{titles.get(step) ?? step}</Td>
+              <Td dataLabel={columns.result} modifier="breakWord">
+                <Status tone={tones[result]}>{words.results[result]}</Status>
+                {error && (
+                  <div className="mm-because">{[error.message, error.cause, error.remedy].join(' ')}</div>
+                )}
+              </Td>
+              <Td dataLabel={columns.time} className="mm-figure" modifier="nowrap">
+                {result === 'skipped' ? '' : formatDuration(milliseconds)}
+              </Td>
+            </Tr>
+          ))}
+        </Tbody>
+      </Table>
+      <p className="mm-dim">
+        {words.of(product, build, datastore)}, <Age at={at} />.{' '}
+        {steps.some(({ result }) => result === 'skipped') ? words.skipped : ''}
+      </p>
+    </>
+  );
+}

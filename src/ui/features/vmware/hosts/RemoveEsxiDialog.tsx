@@ -1,0 +1,53 @@
+import { Checkbox, List, ListItem } from '@patternfly/react-core';
+import { useId, useState } from 'react';
+import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { remove as words } from '../texts/hosts.ts';
+
+/** Undoes what adding the host has done. */
+export function RemoveEsxiDialog({
+  clusterId,
+  host,
+  close,
+}: {
+  clusterId: string;
+  host: EsxiHost;
+  close: () => void;
+}) {
+  const call = useCall();
+  const id = useId();
+  const [force, setForce] = useState(false);
+  const [hasFailed, setFailed] = useState(false);
+  const { name, live, state } = host;
+  const perform = () =>
+    call('vmware.remove', { clusterId, name, force }).catch((error: unknown) => {
+      setFailed(true);
+      throw error;
+    });
+  return (
+    <ActionDialog
+      title={words.title(name)}
+      action={force ? words.forget : words.action}
+      isDanger
+      perform={perform}
+      close={close}
+    >
+      <List>
+        {words.steps.map((step) => (
+          <ListItem key={step}>{step}</ListItem>
+        ))}
+      </List>
+      {state === undefined ? null : <p>{words.stays(state.vms.length)}</p>}
+      {live && !hasFailed && !force ? null : (
+        <Checkbox
+          id={id}
+          label={words.force}
+          description={words.forceMeaning}
+          isChecked={force}
+          onChange={(_event, checked) => setForce(checked)}
+        />
+      )}
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,81 @@
+import { Button } from '@patternfly/react-core';
+import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
+import { useState } from 'react';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { useAction } from '../../../components/useAction.ts';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
+import { moves as words } from '../texts/moves.ts';
+import { DecideDialog, type Decision } from './DecideDialog.tsx';
+import { MoveRow } from './MoveRow.tsx';
+
+const { columns } = words;
+
+interface MovesPanelProps {
+  cluster: Cluster;
+  clusterId: string;
+  vmware: ClusterVmware;
+}
+
+/** Moves to KVM, in the order in which they take turns. */
+export function MovesPanel({ cluster, clusterId, vmware: { moves, progress, from } }: MovesPanelProps) {
+  const call = useCall();
+  const [asked, setAsked] = useState<Decision | null>(null);
+  // Nothing is lost by forgetting a move that has failed.
+  const drop = useAction((uuid: string) =>
+    call('vmware.move', { clusterId, order: { kind: 'forget', uuids: [uuid] } }),
+  );
+  if (moves.length === 0) return null;
+  const live = from.freshness === 'live';
+  const ready = moves.filter(({ phase }) => phase === 'ready');
+  return (
+    <Panel
+      title={words.title}
+      actions={
+        ready.length < 2 ? null : (
+          <Button
+            variant="secondary"
+            size="sm"
+            isDisabled={!live}
+            onClick={() => setAsked({ kind: 'switch', moves: ready })}
+          >
+            {words.switchAll(ready.length)}
+          </Button>
+        )
+      }
+    >
+      {drop.error === null ? null : <ErrorNotice error={drop.error} />}
+      <Bounded rows={moves.length} label={words.title}>
+        <Table aria-label={words.title} variant="compact">
+          <Thead>
+            <Tr>
+              <Th width={15}>{columns.vm}</Th>
+              <Th width={35}>{columns.phase}</Th>
+              <Th width={20}>{columns.boot}</Th>
+              <Th>{columns.downtime}</Th>
+              <Th screenReaderText={columns.actions} />
+            </Tr>
+          </Thead>
+          <Tbody>
+            {moves.map((move) => (
+              <MoveRow
+                key={move.uuid}
+                clusterKey={cluster.key}
+                move={move}
+                progress={progress[move.uuid]}
+                live={live}
+                decide={(kind) =>
+                  move.phase === 'failed' ? void drop.run(move.uuid) : setAsked({ kind, moves: [move] })
+                }
+              />
+            ))}
+          </Tbody>
+        </Table>
+      </Bounded>
+      {asked === null ? null : <DecideDialog clusterId={clusterId} {...asked} close={() => setAsked(null)} />}
+    </Panel>
+  );
+}

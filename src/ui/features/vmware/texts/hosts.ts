@@ -1,0 +1,127 @@
+import { esxiKeysFile } from '../../../../contract/vmware/vmwareAddress.ts';
+import { count } from '../../../../util/words.ts';
+
+export const screen = {
+  title: (cluster: string) => `VMware hosts of ${cluster}`,
+  context: 'ESXi hosts, backed up and moved to KVM from outside',
+  keeper: (host: string) => `Looked after by ${host}`,
+  noKeeper: 'No connected host looks after them now',
+  untried: 'VMware support has never run against a real ESXi.',
+  untriedAdvice:
+    'Minime offers only what a host has passed in its probe. Restore a backup before you rely on it.',
+  none: 'No ESXi hosts',
+  noneHint: 'Add one like any host, as root. Minime sees what it is, and shows what it would change there.',
+  add: 'Add ESXi host',
+  move: 'Move to KVM…',
+  problems: 'Problems',
+};
+
+export const hosts = {
+  title: 'ESXi hosts',
+  columns: {
+    host: 'Host',
+    state: 'State',
+    cpu: 'CPU',
+    memory: 'Memory',
+    vms: 'VMs running',
+    copied: '.vmx files copied',
+    probe: 'Probe',
+    actions: 'Actions',
+  },
+  states: { online: 'Online', maintenance: 'Maintenance', silent: 'Not answering', unknown: 'Unknown' },
+  product: (product: string, version: string, isFree: boolean) =>
+    `${product} ${version}, ${isFree ? 'free' : 'full'} licence`,
+  build: (build: string, address: string) => `Build ${build}, at ${address}`,
+  cpuOf: (host: string) => `CPU use of ${host}`,
+  memoryOf: (host: string) => `Memory use of ${host}`,
+  free: (bytes: string) => `${bytes} free`,
+  running: (on: number, all: number) => `${on} of ${all}`,
+  notYet: 'not yet',
+  actionsOf: (host: string) => `Actions for ${host}`,
+  showProbe: 'Show the probe',
+  setUpAgain: 'Set up again…',
+  setUpAgainHint: 'After a new host key or certificate, or a refused account',
+  remove: 'Remove…',
+};
+
+export const datastores = {
+  title: 'Datastores',
+  columns: { name: 'Datastore', type: 'Type', used: 'Used', hosts: 'Hosts' },
+  types: { vmfs: 'VMFS', nfs: 'NFS 3', nfs41: 'NFS 4.1', vsan: 'vSAN', folder: 'Folder', other: 'Other' },
+  useOf: (name: string) => `Use of ${name}`,
+  free: (part: string) => `${part} free`,
+  lost: (names: readonly string[]) => `Not accessible on ${names.join(', ')}`,
+};
+
+export const probe = {
+  title: (host: string) => `Probe of ${host}`,
+  intro:
+    'The host proves each step on a VM of 32 MB, which is removed again. Only what has passed is offered.',
+  states: {
+    running: 'Running',
+    waiting: 'Waiting',
+    passed: 'Passed',
+    partly: 'Partly passed',
+    failed: 'Failed',
+  },
+  label: (host: string, state: string) => `Probe of ${host}: ${state}`,
+  none: 'Its first probe has not ended yet. That takes a minute or two.',
+  of: (product: string, build: string, datastore: string) => `${product}, build ${build}, on ${datastore}`,
+  columns: { step: 'Step', result: 'Result', time: 'Time' },
+  results: { passed: 'Passed', failed: 'Failed', skipped: 'Skipped' },
+  skipped: 'A step is skipped if an earlier one has failed, or if no second host shares a datastore.',
+  uses: { backup: 'Backups and moves to KVM', restore: 'Restores to this host' },
+  offered: (use: string, is: boolean) => `${use} are ${is ? '' : 'not '}offered`,
+  again: 'Probe again',
+  save: 'Save the report',
+  saveHint: 'The report holds no secret and nothing about your VMs.',
+  notProved: (host: string, hasReport: boolean) =>
+    hasReport ? `${host} has not passed its probe` : `The probe of ${host} has not ended yet`,
+};
+
+export const setUp = {
+  title: (host: string) => `${host} is an ESXi host`,
+  intro: 'It gets no program of Minime. A Linux host looks after it from outside.',
+  action: 'Add ESXi host',
+  again: 'Set up again',
+  known: (host: string, cluster: string) =>
+    `${cluster} has it already, as ${host}. Its present host key and certificate are accepted, and its account is renewed.`,
+  cluster: 'Looked after by',
+  alone: (name: string) => `${name} (single host)`,
+  name: 'Name',
+  nameProblem: 'Use letters, digits and . - _, at most 63.',
+  address: 'Address',
+  addressHelp: 'As the Linux hosts reach it. They also need port 902.',
+  addressProblem: 'Enter a host name or an IP address.',
+  sshPort: 'Port of SSH',
+  apiPort: 'Port of the API',
+  portProblem: 'A port is a number from 1 to 65535.',
+  plan: 'What Minime does there',
+  steps: (fingerprint: string) => [
+    `Adds a key to ${esxiKeysFile}. Whoever has the cluster key is then root on this host.`,
+    'Creates an account for the API, with three privileges: read disks, fetch files of VMs, and switch on changed block tracking.',
+    `Pins its certificate, and its host key: ${fingerprint}.`,
+    'Probes it with a VM of 32 MB, which is removed again.',
+    'Switches on changed block tracking for the VMs that it backs up, where that needs no restart.',
+  ],
+  undo: 'The root password is not kept. Removing the host takes the key and the account away again.',
+  needsLinux:
+    'One Linux host is needed to look after it. Add one, and set it up as a single host or deploy a cluster. Then add this host again.',
+  unchanged: 'Nothing was changed on it, and its root password is not kept.',
+  toHosts: 'Go to the hosts',
+};
+
+export const remove = {
+  title: (host: string) => `Remove ${host}?`,
+  action: 'Remove',
+  forget: 'Forget anyway',
+  steps: [
+    "Removes Minime's account and its role there.",
+    `Removes the key of the cluster from ${esxiKeysFile}.`,
+    'Forgets its host key, its certificate, the copies of its .vmx files, and the way back of VMs that were moved from it.',
+  ],
+  stays: (vms: number) =>
+    `Its ${count(vms, 'VM')} ${vms === 1 ? 'is' : 'are'} not touched, and no longer backed up. Restore points stay, and so does changed block tracking.`,
+  force: 'Forget it anyway, if it does not answer',
+  forceMeaning: 'The key and the account then stay on it, until you remove them yourself.',
+};

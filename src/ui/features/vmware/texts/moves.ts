@@ -1,0 +1,80 @@
+import type { MovePhase } from '../../../../contract/host-api/kvmMove.ts';
+import { count } from '../../../../util/words.ts';
+
+export const prepare = {
+  title: 'Move to KVM',
+  intro:
+    'The VMs are copied while they run, and test-booted on KVM. Nothing is shut down until you choose Switch. Their files on ESXi stay, as the way back.',
+  action: 'Start copying',
+  vms: 'VMs',
+  leftOut: (number: number) => `${count(number, 'VM')} cannot be moved now. The menu of each says why.`,
+  host: 'Target host',
+  folder: 'Folder for their disks',
+  folderHelp: 'An existing folder of that host. On shared storage, they can fail over.',
+  repository: 'Copy through the repository',
+  noRepository: 'A move copies the disks through a backup repository, and there is none yet.',
+  toBackups: 'Open backups',
+  silent: (host: string) => `${host} does not answer`,
+  invalid: 'Its host cannot read it',
+  moving: 'It is being moved already',
+};
+
+export const moves = {
+  title: 'Moves to KVM',
+  columns: { vm: 'VM', phase: 'Phase', boot: 'Test boot', downtime: 'Downtime', actions: 'Actions' },
+  way: (from: string, to: string) => `${from} to ${to}`,
+  phases: {
+    copying: 'Copying',
+    ready: 'Ready to switch',
+    switching: 'Switching',
+    starting: 'Starting on KVM',
+    moved: 'On KVM',
+    stopping: 'Stopping on KVM',
+    returning: 'Returning to ESXi',
+    failed: 'Failed',
+  } satisfies Record<MovePhase, string>,
+  stuck: (phase: string) => `${phase}, stuck`,
+  progress: (vm: string) => `Progress of the move of ${vm}`,
+  boots: { booted: 'Boots', failed: 'Does not boot', unclear: 'Unclear' },
+  showScreen: 'Show its restore points',
+  forecast: (span: string) => `About ${span}`,
+  beyondGuest: "plus the guest's own shutdown and boot",
+  fromOff: 'from off to its start on KVM',
+  switchAll: (number: number) => `Switch ${count(number, 'VM')}…`,
+  actions: { switch: 'Switch', cancel: 'Cancel', 'go-back': 'Go back', forget: 'Remove from the list' },
+  actionOf: (action: string, vm: string) => `${action}: ${vm}`,
+};
+
+export const decide = {
+  switch: {
+    title: (what: string) => `Switch ${what} to KVM?`,
+    action: 'Switch',
+    meaning: (several: boolean) =>
+      `${several ? 'One after the other, each' : 'It'} is shut down, its last changes are copied, and it starts on KVM with its UUID and MAC addresses. On ESXi it is unregistered, and its files stay.`,
+    downtime: (span: string) => `Expect a downtime of about ${span}, plus the guest's own shutdown and boot.`,
+    unproved: (names: readonly string[]) =>
+      `No test boot has shown that ${names.join(', ')} will boot on KVM.`,
+    force: 'Cut the power if the guest does not shut down',
+    forceMeaning: 'Needed without VMware Tools. What the guest has not written to its disks is then lost.',
+  },
+  cancel: {
+    title: (vm: string) => `Cancel the move of ${vm}?`,
+    action: 'Cancel the move',
+    meaning:
+      'It stays on ESXi, and is started again if it was shut down for the switch. Its restore points stay.',
+  },
+  goBack: {
+    title: (vm: string, host: string) => `Take ${vm} back to ${host}?`,
+    action: 'Go back',
+    meaning: (vm: string) =>
+      `${vm} is shut down and removed from KVM, and starts from its old files on ESXi.`,
+    loss: (moment: string, span: string) => `It loses all that it has written since ${moment} (${span}).`,
+  },
+  forget: {
+    title: (vm: string) => `Remove ${vm} from the list?`,
+    action: 'Remove from the list',
+    meaning: (vmx: string) =>
+      `It stays on KVM, and Minime no longer offers the way back. Its old files stay on ESXi until you delete them: ${vmx}`,
+  },
+  several: (number: number) => count(number, 'VM'),
+};

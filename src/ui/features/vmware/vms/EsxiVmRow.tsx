@@ -1,0 +1,107 @@
+import { Td, Tr } from '@patternfly/react-table';
+import { inSentences } from '../../../../contract/finding.ts';
+import type { VmwareAction } from '../../../../contract/host-api/vmwareCalls.ts';
+import { formatBytes } from '../../../../util/words.ts';
+import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
+import { findingTone, severityWord } from '../../../components/findings/findings.ts';
+import { HostName } from '../../../components/HostName.tsx';
+import { Status, StatusIcon, type Tone } from '../../../components/status/Status.tsx';
+import { useNow } from '../../../components/time/clock.ts';
+import { routeHref } from '../../../routes/routes.ts';
+import type { BackupRow } from '../../../store/selectors/backups.ts';
+import type { EsxiVm } from '../../../store/selectors/vmware.ts';
+import { backupWord } from '../../backups/backupWords.ts';
+import { screen } from '../texts/hosts.ts';
+import { vms as words } from '../texts/vms.ts';
+import { restartsForTracking } from './ConfirmActionDialog.tsx';
+
+const { columns } = words;
+
+interface EsxiVmRowProps {
+  clusterKey: string;
+  vm: EsxiVm;
+  backup: BackupRow | undefined;
+  working: VmwareAction | undefined;
+  whyNotMovable: string | undefined;
+  act: (action: VmwareAction) => void;
+  move: () => void;
+}
+
+export function EsxiVmRow({ clusterKey, vm, backup, working, whyNotMovable, act, move }: EsxiVmRowProps) {
+  const { name, host, valid, vcpus, memory, size, findings } = vm;
+  const { tone, word } = powerOf(vm, working);
+  const item = (label: string, onClick: () => void, whyNot?: string): ActionMenuItem => ({
+    ...{ label, onClick },
+    ...(whyNot === undefined ? {} : { isDisabled: true, description: whyNot }),
+  });
+  const items = actionsOf(vm).map((action) => {
+    const shutsDown = action === 'shut-down' || (action === 'track-changes' && restartsForTracking(vm));
+    const whyNot = shutsDown && !vm.hasTools ? words.needsTools : undefined;
+    return { ...item(words.actions[action], () => act(action), whyNot), isDanger: action === 'force-off' };
+  });
+  return (
+    <Tr className={host.live ? '' : 'mm-stale'}>
+      <Td dataLabel={columns.name} modifier="breakWord">
+        {name}
+        {findings.map((finding) => (
+          <div key={`${finding.id} ${finding.title}`} className="mm-because">
+            <StatusIcon tone={findingTone[finding.severity]} label={severityWord[finding.severity]} />{' '}
+            {inSentences(finding)}
+          </div>
+        ))}
+      </Td>
+      <Td dataLabel={columns.power}>
+        <Status tone={tone}>{word}</Status>
+      </Td>
+      <Td dataLabel={columns.host}>
+        <HostName name={host.name} />
+      </Td>
+      <Td dataLabel={columns.size}>
+        {valid ? words.size(vcpus, formatBytes(memory), formatBytes(size)) : ''}
+      </Td>
+      <Td dataLabel={columns.backup}>
+        {backup === undefined ? (
+          <Status tone="off">{words.noJob}</Status>
+        ) : (
+          <LastBackup clusterKey={clusterKey} row={backup} />
+        )}
+      </Td>
+      <Td dataLabel={columns.actions} modifier="fitContent">
+        <ActionMenu
+          label={words.actionsOf(name)}
+          size="sm"
+          isDisabled={!host.live || !valid}
+          items={[...items, item(screen.move, move, whyNotMovable)]}
+        />
+      </Td>
+    </Tr>
+  );
+}
+
+function actionsOf({ power, tracksChanges }: EsxiVm): VmwareAction[] {
+  const ofPower: Record<EsxiVm['power'], VmwareAction[]> = {
+    on: ['shut-down', 'force-off'],
+    off: ['start'],
+    suspended: ['start'],
+  };
+  return tracksChanges || power === 'suspended' ? ofPower[power] : [...ofPower[power], 'track-changes'];
+}
+
+function powerOf(
+  { host, valid, power }: EsxiVm,
+  working: VmwareAction | undefined,
+): { tone: Tone; word: string } {
+  if (!valid) return { tone: 'warning', word: words.invalid };
+  if (!host.live) return { tone: 'unknown', word: words.was(words.power[power]) };
+  if (working !== undefined) return { tone: 'working', word: words.working[working] };
+  return { tone: power === 'on' ? 'ok' : 'off', word: words.power[power] };
+}
+
+function LastBackup({ clusterKey: key, row }: { clusterKey: string; row: BackupRow }) {
+  const { tone, word } = backupWord(row, undefined, useNow());
+  return (
+    <a href={routeHref({ screen: 'restore-points', key, uuid: row.uuid, repository: row.repository })}>
+      <Status tone={tone}>{word}</Status>
+    </a>
+  );
+}

@@ -1,0 +1,114 @@
+import { Pagination, SearchInput } from '@patternfly/react-core';
+import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
+import { useState } from 'react';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectLastBackups } from '../../../store/selectors/backups.ts';
+import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
+import { matches } from '../../../store/useClusterVms.ts';
+import { listed, whyNotMovable } from '../moves/movable.ts';
+import { vms as words } from '../texts/vms.ts';
+import { ConfirmActionDialog, type Confirmed } from './ConfirmActionDialog.tsx';
+import { EsxiVmRow } from './EsxiVmRow.tsx';
+import { keyOf, useEsxiActions } from './useEsxiActions.ts';
+
+const { columns } = words;
+const perPage = 25;
+
+interface EsxiVmsPanelProps {
+  cluster: Cluster;
+  clusterId: string;
+  vmware: ClusterVmware;
+  move: (uuid: string) => void;
+}
+
+/** The VMs of all ESXi hosts, a page at a time. */
+export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move }: EsxiVmsPanelProps) {
+  const backups = useConsole(selectLastBackups);
+  const actions = useEsxiActions(clusterId);
+  const [filter, setFilter] = useState('');
+  const [wantedPage, setPage] = useState(1);
+  const [asked, setAsked] = useState<Confirmed | null>(null);
+  const found = vms.filter((vm) => matches(listed(vm), filter));
+  const page = Math.max(1, Math.min(wantedPage, Math.ceil(found.length / perPage)));
+  const running = vms.filter(({ host, valid, power }) => host.live && valid && power === 'on').length;
+  const find = (text: string): void => {
+    setFilter(text);
+    setPage(1);
+  };
+  return (
+    <Panel
+      title={words.title}
+      summary={<span className="mm-dim">{words.summary(running, vms.length)}</span>}
+      actions={
+        vms.length <= 12 && filter === '' ? null : (
+          <div className="mm-bar">
+            <SearchInput
+              aria-label={words.filter}
+              placeholder={words.placeholder}
+              value={filter}
+              onChange={(_event, value) => find(value)}
+              onClear={() => find('')}
+              className="mm-filter"
+            />
+            {found.length <= perPage ? null : (
+              <Pagination
+                {...{ page, perPage, itemCount: found.length, perPageOptions: [] }}
+                isCompact
+                titles={{ paginationAriaLabel: words.pages }}
+                onSetPage={(_event, next) => setPage(next)}
+              />
+            )}
+          </div>
+        )
+      }
+    >
+      {[...actions.errors].map(([key, error]) => (
+        <ErrorNotice
+          key={key}
+          error={error}
+          retry={{ label: words.dismiss, run: () => actions.dismiss(key) }}
+        />
+      ))}
+      {found.length === 0 ? (
+        <p className="mm-dim">{vms.length === 0 ? words.none : words.noMatch}</p>
+      ) : (
+        <Table aria-label={words.title} variant="compact">
+          <Thead>
+            <Tr>
+              <Th width={35}>{columns.name}</Th>
+              <Th>{columns.power}</Th>
+              <Th>{columns.host}</Th>
+              <Th>{columns.size}</Th>
+              <Th>{columns.backup}</Th>
+              <Th screenReaderText={columns.actions} />
+            </Tr>
+          </Thead>
+          <Tbody>
+            {found.slice((page - 1) * perPage, page * perPage).map((vm) => (
+              <EsxiVmRow
+                key={keyOf(vm)}
+                clusterKey={cluster.key}
+                vm={vm}
+                backup={backups.get(vm.uuid)}
+                working={actions.working.get(keyOf(vm))}
+                whyNotMovable={whyNotMovable(vm, moves)}
+                act={(action) => (action === 'start' ? actions.run(vm, action) : setAsked({ vm, action }))}
+                move={() => move(vm.uuid)}
+              />
+            ))}
+          </Tbody>
+        </Table>
+      )}
+      {asked === null ? null : (
+        <ConfirmActionDialog
+          {...asked}
+          run={() => actions.run(asked.vm, asked.action)}
+          close={() => setAsked(null)}
+        />
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,225 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import type { ReactNode } from 'react';
+import { afterEach, expect, it } from 'vitest';
+import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import { useConsole } from '../../store/ConsoleContext.tsx';
+import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
+import { selectProblems } from '../../store/selectors/problems/problems.ts';
+import { restorePoints } from '../../testing/fixtures/backups.ts';
+import { connection } from '../../testing/fixtures/hosts.ts';
+import * as fixtures from '../../testing/fixtures/vmware.ts';
+import { renderConsole } from '../../testing/renderConsole.tsx';
+import type { Handlers } from '../../testing/scriptedBridge.ts';
+import { PointsScreen } from '../backups/points/PointsScreen.tsx';
+import { ImportButton } from '../vm-import/ImportButton.tsx';
+import { FoundEsxiDialog } from './hosts/FoundEsxiDialog.tsx';
+import { VmwareScreen } from './VmwareScreen.tsx';
+
+afterEach(cleanup);
+
+type Content = (cluster: Cluster) => ReactNode;
+
+function OfCluster({ content }: { content: Content }) {
+  const [cluster] = useConsole(selectClusters);
+  return (
+    <>
+      {cluster && content(cluster)}
+      <FoundEsxiDialog />
+    </>
+  );
+}
+
+const done = () => ({});
+const handlers: Handlers = {
+  ...{
+    'vmware.add': done,
+    'vmware.dismiss': done,
+    'vmware.move': done,
+    'vmware.networks': done,
+    'vmware.remove': done,
+  },
+  'vmware.act': () => ({
+    results: [{ uuid: '', problem: { kind: 'timeout', message: 'print has not shut down.' } }],
+  }),
+  'vmware.previewImport': () => fixtures.importPreview,
+  'backups.ask': () => ({ id: 'task' }),
+  'backups.points': () => ({
+    damaged: [],
+    points: restorePoints(1).points.map((point) => ({ ...point, ofVmware: true })),
+  }),
+};
+
+async function show(snapshot: Snapshot, content: Content = (cluster) => <VmwareScreen cluster={cluster} />) {
+  const { bridge, client } = await act(() =>
+    renderConsole(<OfCluster content={content} />, snapshot, handlers),
+  );
+  const orders = () =>
+    bridge.calls.filter(({ name }) => name.startsWith('vmware.') || name === 'backups.ask');
+  return { orders, problems: () => selectProblems(client.store.getState()).map(({ finding }) => finding.id) };
+}
+
+const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
+const dialog = () => within(screen.getByRole('dialog'));
+const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
+const type = (label: string | RegExp, value: string) =>
+  fireEvent.change(dialog().getByLabelText(label), { target: { value } });
+const rowOf = (name: string) => screen.getByLabelText(`Actions for ${name}`).closest('tr')?.textContent;
+async function choose(name: string, item: string) {
+  await click(screen.getByLabelText(`Actions for ${name}`));
+  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
+}
+
+it('never shows a silent host or its VMs as healthy, and offers nothing that the probe has not passed', async () => {
+  const { problems } = await show(fixtures.vmwareTroubled());
+  expect(rowOf('esxi-2')).toMatch(/Not answering.*ago/);
+  expect(rowOf('phones')).toContain('Was running');
+  expect(problems()).toContain('vmware-host-silent');
+  await click(screen.getByLabelText('Actions for accounting'));
+  expect(screen.getByText('esxi-1 has not passed its probe').closest('button')?.disabled).toBe(true);
+});
+
+it('knows nothing about the hosts while their keeper is out of reach', async () => {
+  const snapshot = fixtures.vmware();
+  for (const host of snapshot.hosts.slice(0, 1)) host.connection = connection({ state: 'reconnecting' });
+  await show(snapshot);
+  expect(screen.getByText('No connected host looks after them now')).toBeTruthy();
+  expect(rowOf('esxi-1')).toContain('Unknown');
+});
+
+it('says that tracking restarts a VM under the free licence, and shows why it failed', async () => {
+  const { orders } = await show(fixtures.vmware());
+  await choose('print', 'Track changes');
+  expect(dialog().getByText(/it is shut down and started again/)).toBeTruthy();
+  expect(orders()).toEqual([]);
+  await confirm('Track changes');
+  expect(orders()).toMatchObject([
+    { input: { host: 'esxi-2', uuids: ['uuid-print'], action: 'track-changes' } },
+  ]);
+  expect(screen.getByText('print has not shut down.')).toBeTruthy();
+});
+
+it('begins a move only once each port group has a network, and saves those first', async () => {
+  const { orders } = await show(fixtures.vmware());
+  await choose('phones', 'Move to KVM…');
+  type(/Folder for their disks/, '/srv/new/');
+  await confirm('Start copying');
+  expect(orders()).toEqual([]);
+  type('Network on KVM for DMZ', 'br1');
+  await confirm('Start copying');
+  expect(orders()).toMatchObject([
+    { name: 'vmware.networks', input: { networks: { DMZ: { kind: 'bridge', name: 'br1' } } } },
+    {
+      input: {
+        order: {
+          kind: 'prepare',
+          uuids: ['uuid-phones'],
+          to: 'kvm1',
+          folder: '/srv/new',
+          repository: 'Backups',
+        },
+      },
+    },
+  ]);
+});
+
+it('switches without force unless the admin allows it, and says what going back loses', async () => {
+  const { orders } = await show(fixtures.vmware());
+  await click(screen.getByLabelText('Switch: crm'));
+  await confirm('Switch');
+  await click(screen.getByLabelText('Go back: mail'));
+  expect(dialog().getByText(/It loses all that it has written since/)).toBeTruthy();
+  await confirm('Go back');
+  expect(orders().map(({ input }) => input)).toMatchObject([
+    { order: { kind: 'switch', uuids: ['uuid-crm'], force: false } },
+    { order: { kind: 'go-back', uuids: ['uuid-mail'] } },
+  ]);
+});
+
+it('shows a page of 2,000 VMs, and finds any of them', async () => {
+  await show(fixtures.vmwareThousands());
+  expect(
+    screen.getByLabelText('VMs on ESXi', { selector: 'table' }).querySelectorAll('tbody tr'),
+  ).toHaveLength(25);
+  fireEvent.change(screen.getByLabelText('Find a VM on ESXi'), { target: { value: 'vm-1999' } });
+  expect(rowOf('vm-1999')).toContain('Running');
+});
+
+it('forgets a silent host only if the admin says so', async () => {
+  const { orders } = await show(fixtures.vmwareTroubled());
+  await choose('esxi-2', 'Remove…');
+  await click(dialog().getByLabelText(/Forget it anyway/));
+  await confirm('Forget anyway');
+  expect(orders()).toMatchObject([{ name: 'vmware.remove', input: { name: 'esxi-2', force: true } }]);
+});
+
+it('adds a found host with the address by which the Linux hosts reach it', async () => {
+  const { orders } = await show(fixtures.esxiFound(), () => null);
+  type(/^Address/, 'two words');
+  await confirm('Add ESXi host');
+  expect(dialog().getByText('Enter a host name or an IP address.')).toBeTruthy();
+  type(/^Address/, '198.51.100.3');
+  await confirm('Add ESXi host');
+  expect(orders()[0]?.input).toMatchObject({
+    host: { name: 'esxi-3', address: '198.51.100.3', sshPort: 22, apiPort: 443 },
+  });
+});
+
+it('sets a known host up again under its name, although its key has changed', async () => {
+  const found = { ...fixtures.foundEsxi, address: '192.0.2.22' };
+  const { orders } = await show({ ...fixtures.vmware(), foundEsxi: [found] }, () => null);
+  await confirm('Set up again');
+  expect(orders()[0]?.input).toMatchObject({ host: { name: 'esxi-2', address: '192.0.2.22' } });
+});
+
+it('says that one Linux host is needed, and logs out', async () => {
+  const { orders } = await show(fixtures.esxiFoundFirst());
+  expect(dialog().getByText(/One Linux host is needed/)).toBeTruthy();
+  await confirm('Go to the hosts');
+  expect(orders().map(({ name }) => name)).toEqual(['vmware.dismiss']);
+});
+
+async function restore(snapshot: Snapshot) {
+  const shown = await show(snapshot, (cluster) => (
+    <PointsScreen cluster={cluster} uuid="uuid-phones" repository="Backups" />
+  ));
+  await click(await screen.findByText('Restore…'));
+  return shown;
+}
+
+it('restores a VM of ESXi beside itself, on the keeper, and offers no rollback', async () => {
+  const { orders } = await restore(fixtures.vmware());
+  expect(dialog().queryByLabelText(/Roll back|Bring/)).toBeNull();
+  await confirm('Create the VM');
+  expect(orders()[0]?.input).toMatchObject({
+    node: 'kvm1',
+    request: { to: { kind: 'vmware', host: 'esxi-2', datastore: 'id-san', name: 'phones-restored' } },
+  });
+});
+
+it('brings the VM of a silent host back, on KVM only with a folder', async () => {
+  const { orders } = await restore(fixtures.vmwareTroubled());
+  await click(dialog().getByLabelText('Bring phones back on KVM'));
+  await confirm('Bring phones back on KVM');
+  expect(dialog().getByText(/absolute path/)).toBeTruthy();
+  await click(dialog().getByLabelText('Bring phones back on ESXi'));
+  await confirm('Bring phones back on ESXi');
+  expect(orders()).toMatchObject([
+    { input: { request: { to: { kind: 'vmware', host: 'esxi-1', name: undefined } } } },
+  ]);
+});
+
+it('imports only what was previewed', async () => {
+  const { orders } = await show(fixtures.vmware(), (cluster) => <ImportButton cluster={cluster} />);
+  await click(screen.getByText('Import a VM…'));
+  type(/^Files of the VM/, '/mnt/shop.ova');
+  type(/^Folder for its disks/, '/srv/vms');
+  await confirm('Preview');
+  expect(dialog().getByText('Its TPM does not come along')).toBeTruthy();
+  type('Network on KVM for DMZ', 'br1');
+  await confirm('Preview');
+  await confirm('Import');
+  const from = { path: '/mnt/shop.ova', networks: { DMZ: { kind: 'bridge', name: 'br1' } } };
+  expect(orders().at(-1)?.input).toMatchObject({ request: { kind: 'import', vm: { name: 'shop' }, from } });
+  expect(screen.getByText('Import of shop')).toBeTruthy();
+});

@@ -1,0 +1,88 @@
+import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import type {
+  KeeperView,
+  VmwareHostView,
+  VmwareSection,
+  VmwareVmView,
+} from '../../../contract/host-api/vmwareSection.ts';
+import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
+import { memoize } from '../memoize.ts';
+import type { ConsoleState } from '../state.ts';
+import { type Cluster, selectClusters } from './clusters.ts';
+import type { HostIdentity } from './hosts.ts';
+
+export interface EsxiHost extends VmwareHostView {
+  known: KnownVmwareHost;
+  /** True if it answers a keeper that is connected to this console. Otherwise `state` is from before. */
+  live: boolean;
+  /** When `state` was last known to be correct. Null while live, or if that is not known. */
+  staleSince: number | null;
+}
+
+export interface EsxiVm extends VmwareVmView {
+  host: EsxiHost;
+}
+
+export interface ClusterVmware {
+  settings: VmwareSettings;
+  moves: readonly KvmMove[];
+  progress: KeeperView['progress'];
+  /** The host that reports all this. */
+  from: HostIdentity;
+  /** The connected host that looks after the ESXi hosts now. */
+  keeper: HostIdentity | null;
+  hosts: EsxiHost[];
+  /** By name. */
+  vms: EsxiVm[];
+}
+
+/** By cluster key. Clusters whose hosts do not report the section are absent. */
+export const selectVmware = memoize(
+  [selectClusters, (state: ConsoleState) => state.sections.vmware] as const,
+  (clusters, sections): Record<string, ClusterVmware> =>
+    Object.fromEntries(
+      clusters.flatMap((cluster) => {
+        const vmware = merged(cluster, sections);
+        return vmware === null ? [] : [[cluster.key, vmware]];
+      }),
+    ),
+);
+
+export const hasEsxiHosts = (state: ConsoleState, clusterKey: string): boolean =>
+  (selectVmware(state)[clusterKey]?.hosts.length ?? 0) > 0;
+
+const byName = new Intl.Collator('en', { numeric: true });
+const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
+
+function merged(cluster: Cluster, sections: Record<string, VmwareSection>): ClusterVmware | null {
+  // A host whose engine is down reports no ESXi hosts, although the cluster has some.
+  const rank = (host: HostIdentity, { settings, keeper }: VmwareSection, isQuorate: boolean): number =>
+    4 * Number(isLive(host) && isQuorate) +
+    2 * Number(settings.hosts.length > 0) +
+    Number(keeper !== undefined);
+  const told = cluster.hosts
+    .flatMap(({ host, view }) => {
+      const section = host === null ? undefined : sections[host.id];
+      if (host === null || section === undefined) return [];
+      return [{ host, section, rank: rank(host, section, view?.quorate === true) }];
+    })
+    .sort((a, b) => b.rank - a.rank);
+  const [best] = told;
+  if (best === undefined) return null;
+  const { settings, moves } = best.section;
+  const last = told.find(({ section }) => section.keeper !== undefined);
+  const keeper = last !== undefined && isLive(last.host) ? last.host : null;
+  const views = new Map(last?.section.keeper?.hosts.map((view) => [view.name, view]));
+  const hosts = settings.hosts.map((known): EsxiHost => {
+    const view = views.get(known.name) ?? { name: known.name };
+    const live = keeper !== null && view.state !== undefined && view.silent === undefined;
+    return { ...view, known, live, staleSince: view.silent?.since ?? last?.host.staleSince ?? null };
+  });
+  return {
+    ...{ settings, moves, from: best.host, keeper, hosts },
+    progress: (keeper === null ? undefined : last?.section.keeper?.progress) ?? {},
+    vms: hosts
+      .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
+      .sort((a, b) => byName.compare(a.name, b.name)),
+  };
+}

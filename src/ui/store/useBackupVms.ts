@@ -1,0 +1,31 @@
+import { useMemo } from 'react';
+import { useConsole } from './ConsoleContext.tsx';
+import type { Cluster } from './selectors/clusters.ts';
+import { selectVmware } from './selectors/vmware.ts';
+import { type ClusterVms, type ListedVm, useClusterVms } from './useClusterVms.ts';
+
+export interface BackupVm extends ListedVm {
+  /** Empty on ESXi, whose hosts do not list them. */
+  disks: readonly { target: string }[];
+}
+
+export type BackupVms = ClusterVms<BackupVm>;
+
+/** The VMs that a cluster can back up: its own, and those of its ESXi hosts. */
+export function useBackupVms(cluster: Pick<Cluster, 'key'>): BackupVms {
+  const own = useClusterVms(cluster);
+  const ofEsxi = useConsole((state) => selectVmware(state)[cluster.key]?.vms);
+  return useMemo(() => {
+    const byUuid = new Map<string, BackupVm>(
+      own.rows.map((row) => [row.uuid, { ...row, disks: row.shown.vm.disks }]),
+    );
+    for (const { uuid, name, valid, host } of ofEsxi ?? [])
+      if (valid && !byUuid.has(uuid))
+        byUuid.set(uuid, { uuid, name, home: host.name, runningOn: [], disks: [] });
+    return {
+      rows: [...byUuid.values()],
+      byUuid,
+      nameOf: (uuid) => byUuid.get(uuid)?.name ?? own.nameOf(uuid),
+    };
+  }, [own, ofEsxi]);
+}

@@ -1,0 +1,3 @@
+import { leavingVmware } from './embedded/leavingVmware.ts';
+
+leavingVmware();

@@ -1,0 +1,55 @@
+import type { Page } from 'playwright-core';
+import { CLUSTER, press, type Shot } from './shot.ts';
+
+const hash = `#/clusters/${CLUSTER}/vmware`;
+const points = `#/clusters/${CLUSTER}/backups/Backups/uuid-phones`;
+
+async function choose(page: Page, name: string, item: string): Promise<void> {
+  await press(page, `Actions for ${name}`);
+  await page.getByRole('menuitem', { name: item }).click();
+}
+
+const restore = (page: Page): Promise<void> => page.getByRole('button', { name: /^Restore/ }).click();
+
+export const vmwareShots: readonly Shot[] = [
+  { name: 'vmware-hosts', scenario: 'vmware', hash, picture: 'vmware.png', height: 1050 },
+  { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
+  { name: 'vmware-thousands', scenario: 'vmwareThousands', hash },
+  { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'vmware-found', scenario: 'esxiFound', hash: '#/hosts' },
+  {
+    name: 'vmware-probe',
+    scenario: 'vmwareTroubled',
+    hash,
+    act: (page) => press(page, 'Probe of esxi-1: Failed'),
+  },
+  {
+    name: 'vmware-remove',
+    scenario: 'vmwareTroubled',
+    hash,
+    act: (page) => choose(page, 'esxi-2', 'Remove'),
+  },
+  { name: 'vmware-move', scenario: 'vmware', hash, act: (page) => choose(page, 'phones', 'Move to KVM') },
+  { name: 'vmware-switch', scenario: 'vmwareTroubled', hash, act: (page) => press(page, 'Switch: crm') },
+  { name: 'vmware-restore-esxi', scenario: 'vmwareTroubled', hash: points, act: restore },
+  {
+    name: 'vmware-restore-kvm',
+    scenario: 'vmware',
+    hash: points,
+    act: async (page) => {
+      await restore(page);
+      await page.getByLabel('Create a new VM on KVM').check();
+    },
+  },
+  {
+    name: 'vmware-import',
+    scenario: 'vmware',
+    hash: `#/clusters/${CLUSTER}/vms`,
+    act: async (page) => {
+      await press(page, 'Import a VM…');
+      await page.getByLabel('Files of the VM').fill('/mnt/old/shop.ova');
+      await page.getByLabel('Folder for its disks').fill('/srv/vms');
+      await press(page, 'Preview');
+    },
+  },
+];
