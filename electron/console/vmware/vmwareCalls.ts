@@ -27,18 +27,24 @@ export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOp
     });
     return quorateMember(sessions, cluster, (name) => keepers.length === 0 || keepers.includes(name)).session;
   };
+  /** An attempt that fails still needs the login, to take the key out again. */
+  let attempts: Promise<unknown> = Promise.resolve();
   return {
     async 'vmware.add'({ clusterId, foundId, host }) {
       const { view, session } = found.get(foundId);
       const keeper = keeperOf(clusterId);
-      const { line } = await ask(keeper, 'vmware.key', {});
-      await withRootKey(session.remote(), line, () =>
-        ask(keeper, 'vmware.add', { host: { ...host, hostKey: view.hostKey }, by }, patient),
+      const setUp = () =>
+        ask(keeper, 'vmware.add', { host: { ...host, hostKey: view.hostKey }, by }, patient);
+      const attempt = ask(keeper, 'vmware.key', {}).then(({ line }) =>
+        withRootKey(session.remote(), line, setUp),
       );
+      attempts = Promise.allSettled([attempts, attempt]);
+      await attempt;
       found.dismiss(foundId);
       return {};
     },
-    'vmware.dismiss'({ foundId }) {
+    async 'vmware.dismiss'({ foundId }) {
+      await attempts;
       found.dismiss(foundId);
       return {};
     },

@@ -301,6 +301,14 @@ describe('an expired account', () => {
       info: { cause: expect.stringContaining('expired') },
     });
   });
+
+  it('is not tried again with a password that has never worked', async () => {
+    t.user.expire();
+    const admin = new ScriptedAdmin({ password: [t.user.password, t.user.password] });
+    const host = t.console.host(t.address(), admin);
+    for (const _ of [1, 2]) await expect(host.connect()).rejects.toMatchObject({ kind: 'unreachable' });
+    expect(admin.questions.filter(({ purpose }) => purpose === 'password')).toHaveLength(2);
+  });
 });
 
 describe('an account that must change its password', () => {

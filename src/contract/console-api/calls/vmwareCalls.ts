@@ -35,7 +35,7 @@ export const vmwareCalls = {
    * unless it was there before.
    */
   'vmware.add': { input: clusterId.extend({ foundId, host: esxiPlaceSchema }), output: nothing },
-  /** Logs out of a found host. */
+  /** Logs out of a found host, once attempts to add one have ended. */
   'vmware.dismiss': { input: z.object({ foundId }), output: nothing },
   'vmware.remove': {
     input: clusterId.extend(ofHosts['vmware.remove'].params.omit({ by: true }).shape),

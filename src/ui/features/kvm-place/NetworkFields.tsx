@@ -18,7 +18,10 @@ export function NetworkFields({ form, isShared }: { form: NetworksForm; isShared
   const { rows, isRequired, change } = form;
   if (rows.length === 0) return null;
   const problem = rows.find((row) => row.problem !== undefined)?.problem;
-  const help = [texts.help, isRequired ? '' : texts.optional, isShared ? texts.shared : ''].join(' ');
+  const help = [
+    texts.help,
+    ...(isShared ? [isRequired ? '' : texts.optional, texts.shared] : [texts.own]),
+  ].join(' ');
   return (
     <FormGroup role="group" label={texts.title} isRequired={isRequired} fieldId={id}>
       <Bounded rows={rows.length} label={texts.title}>

@@ -31,9 +31,9 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
       {down.length === 0 ? null : (
         <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={down} isOffered={isDecidable} />
       )}
-      <EsxiRemedy cluster={cluster} finding={finding} />
       {actions.length === 0 ? null : (
         <div className="mm-finding-action">
+          <EsxiRemedy cluster={cluster} finding={finding} />
           {actions.map((action) => (
             <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
           ))}

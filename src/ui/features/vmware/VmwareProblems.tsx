@@ -22,7 +22,14 @@ export function VmwareProblems({ cluster }: { cluster: Cluster }) {
         <ul className="mm-findings">
           {problems.map(({ key, finding }) => (
             <li key={key}>
-              <FindingLine finding={finding} action={<EsxiRemedy cluster={cluster} finding={finding} />} />
+              <FindingLine
+                finding={finding}
+                action={
+                  <div className="mm-finding-action">
+                    <EsxiRemedy cluster={cluster} finding={finding} />
+                  </div>
+                }
+              />
             </li>
           ))}
         </ul>

@@ -24,7 +24,7 @@ export function EsxiRemedy({ cluster, finding }: { cluster: Cluster; finding: Fi
   if (!isProbe && !isRefused) return null;
   const close = () => setOpen(false);
   return (
-    <div className="mm-finding-action">
+    <>
       <Button variant="secondary" size="sm" onClick={() => setOpen(true)}>
         {isProbe ? words.showProbe : words.setUpAgain}
       </Button>
@@ -33,6 +33,6 @@ export function EsxiRemedy({ cluster, finding }: { cluster: Cluster; finding: Fi
       ) : (
         <LogInDialog known={host.known} close={close} />
       )}
-    </div>
+    </>
   );
 }

@@ -5,7 +5,7 @@ import { formatDuration, formatSpan } from '../../../components/format.ts';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status, type Tone } from '../../../components/status/Status.tsx';
-import { Since } from '../../../components/time/Age.tsx';
+import { Age, Since } from '../../../components/time/Age.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { moves as words } from '../texts/moves.ts';
 import type { Decision } from './DecideDialog.tsx';
@@ -47,7 +47,9 @@ export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveR
           {stuck === undefined ? words.phases[phase] : words.stuck(words.phases[phase])}
         </Status>
         <span className="mm-dim mm-after">
-          {progress?.share === undefined ? (
+          {phase === 'failed' ? (
+            <Age at={since} />
+          ) : progress?.share === undefined ? (
             <Since at={since} />
           ) : (
             <Meter value={100 * progress.share} warnAt={101} label={words.progress(name)} />

@@ -53,8 +53,8 @@ export function MovesPanel({ cluster, clusterId, vmware: { moves, progress, from
           <Thead>
             <Tr>
               <Th width={15}>{columns.vm}</Th>
-              <Th width={35}>{columns.phase}</Th>
-              <Th width={20}>{columns.boot}</Th>
+              <Th width={30}>{columns.phase}</Th>
+              <Th width={15}>{columns.boot}</Th>
               <Th>{columns.downtime}</Th>
               <Th screenReaderText={columns.actions} />
             </Tr>

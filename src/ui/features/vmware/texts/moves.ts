@@ -7,7 +7,7 @@ export const prepare = {
     'The VMs are copied while they run, and test-booted on KVM. Nothing is shut down until you choose Switch. Their files on ESXi stay, as the way back.',
   action: 'Start copying',
   vms: 'VMs',
-  leftOut: (number: number) => `${count(number, 'VM')} cannot be moved now. The menu of each says why.`,
+  leftOut: (number: number) => `${count(number, 'VM')} cannot be moved now. The list of VMs says why.`,
   host: 'Target host',
   folder: 'Folder for their disks',
   folderHelp: 'An existing folder of that host. On shared storage, they can fail over.',
