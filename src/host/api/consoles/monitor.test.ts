@@ -8,7 +8,7 @@ it.each([
   ['cpu.json', []],
   ['sync.lock', []],
   ['activity-failover.json', ['failover', 'history', 'quorumDisks', 'backups', 'trials']],
-  [undefined, ['failover', 'history', 'quorumDisks', 'backups', 'trials']],
+  [undefined, ['failover', 'history', 'quorumDisks', 'backups', 'trials', 'vmware']],
 ])(
   'a change of %s in the folder of a running host has only these sections read again: %j',
   (file, sections) => {

@@ -62,7 +62,8 @@ export function sectionsOfRunFile(file: string | undefined): readonly SectionNam
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];
   if (file !== undefined && /\.(new|lock|xml)$|^cpu\.json$/.test(file)) return [];
-  return ['failover', 'history', 'quorumDisks', 'backups', 'trials'];
+  const usual = ['failover', 'history', 'quorumDisks', 'backups', 'trials'] as const;
+  return file === undefined ? [...usual, 'vmware'] : usual;
 }
 
 /** Follows a host: reads a section when it may have changed, and reports it if it has. */
