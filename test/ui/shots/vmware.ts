@@ -4,15 +4,18 @@ import { CLUSTER, press, type Shot } from './shot.ts';
 const hash = `#/clusters/${CLUSTER}/vmware`;
 const points = `#/clusters/${CLUSTER}/backups/Backups/uuid-phones`;
 
+/** Also with long names. */
+const pressFor = (page: Page, name: string): Promise<void> => page.getByRole('button', { name }).click();
+
 async function choose(page: Page, name: string, item: string): Promise<void> {
-  await press(page, `Actions for ${name}`);
+  await pressFor(page, `Actions for ${name}`);
   await page.getByRole('menuitem', { name: item }).click();
 }
 
 const restore = (page: Page): Promise<void> => page.getByRole('button', { name: /^Restore/ }).click();
 
 export const vmwareShots: readonly Shot[] = [
-  { name: 'vmware-hosts', scenario: 'vmware', hash, picture: 'vmware.png', height: 1050 },
+  { name: 'vmware-hosts', scenario: 'vmware', hash, picture: 'vmware.png', height: 975 },
   { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
@@ -21,7 +24,7 @@ export const vmwareShots: readonly Shot[] = [
     name: 'vmware-probe',
     scenario: 'vmwareTroubled',
     hash,
-    act: (page) => press(page, 'Probe of esxi-1: Failed'),
+    act: (page) => pressFor(page, 'Probe of esxi-1'),
   },
   {
     name: 'vmware-remove',
@@ -30,7 +33,7 @@ export const vmwareShots: readonly Shot[] = [
     act: (page) => choose(page, 'esxi-2', 'Remove'),
   },
   { name: 'vmware-move', scenario: 'vmware', hash, act: (page) => choose(page, 'phones', 'Move to KVM') },
-  { name: 'vmware-switch', scenario: 'vmwareTroubled', hash, act: (page) => press(page, 'Switch: crm') },
+  { name: 'vmware-switch', scenario: 'vmwareTroubled', hash, act: (page) => pressFor(page, 'Switch: crm') },
   { name: 'vmware-restore-esxi', scenario: 'vmwareTroubled', hash: points, act: restore },
   {
     name: 'vmware-restore-kvm',

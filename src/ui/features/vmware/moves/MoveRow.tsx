@@ -2,6 +2,7 @@ import { Td, Tr } from '@patternfly/react-table';
 import type { KvmMove, MovePhase } from '../../../../contract/host-api/kvmMove.ts';
 import type { KeeperView } from '../../../../contract/host-api/vmwareSection.ts';
 import { formatDuration, formatSpan } from '../../../components/format.ts';
+import { HostName } from '../../../components/HostName.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status, type Tone } from '../../../components/status/Status.tsx';
@@ -40,7 +41,9 @@ export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveR
     <Tr className={live ? '' : 'mm-stale'}>
       <Td dataLabel={columns.vm} modifier="breakWord">
         {phase === 'moved' ? <a href={routeHref({ screen: 'vm', key, uuid })}>{name}</a> : name}
-        <div className="mm-because">{words.way(from, to)}</div>
+        <div className="mm-because">
+          <HostName name={from} width="half" /> {words.to} <HostName name={to} width="half" />
+        </div>
       </Td>
       <Td dataLabel={columns.phase} modifier="breakWord">
         <Status tone={!live ? 'unknown' : stuck === undefined ? tone : 'error'}>

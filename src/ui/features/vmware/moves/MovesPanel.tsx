@@ -52,8 +52,8 @@ export function MovesPanel({ cluster, clusterId, vmware: { moves, progress, from
         <Table aria-label={words.title} variant="compact">
           <Thead>
             <Tr>
-              <Th width={15}>{columns.vm}</Th>
-              <Th width={30}>{columns.phase}</Th>
+              <Th width={20}>{columns.vm}</Th>
+              <Th width={25}>{columns.phase}</Th>
               <Th width={15}>{columns.boot}</Th>
               <Th>{columns.downtime}</Th>
               <Th screenReaderText={columns.actions} />

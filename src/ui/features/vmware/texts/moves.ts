@@ -22,7 +22,7 @@ export const prepare = {
 export const moves = {
   title: 'Moves to KVM',
   columns: { vm: 'VM', phase: 'Phase', boot: 'Test boot', downtime: 'Downtime', actions: 'Actions' },
-  way: (from: string, to: string) => `${from} to ${to}`,
+  to: 'to',
   phases: {
     copying: 'Copying',
     ready: 'Ready to switch',

@@ -7,6 +7,7 @@ export const vms = {
   noMatch: 'No VM matches.',
   filter: 'Find a VM on ESXi',
   placeholder: 'Name or host',
+  page: (page: number, pages: number) => `Page ${page} of ${pages}`,
   pages: 'Pages of VMs',
   summary: (on: number, all: number) => `${on} of ${all} running`,
   columns: { name: 'VM', power: 'State', host: 'Host', size: 'Size', backup: 'Backup', actions: 'Actions' },

@@ -32,7 +32,8 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move 
   const [wantedPage, setPage] = useState(1);
   const [asked, setAsked] = useState<Confirmed | null>(null);
   const found = vms.filter((vm) => matches(listed(vm), filter));
-  const page = Math.max(1, Math.min(wantedPage, Math.ceil(found.length / perPage)));
+  const pages = Math.max(1, Math.ceil(found.length / perPage));
+  const page = Math.min(wantedPage, pages);
   const running = vms.filter(({ host, valid, power }) => host.live && valid && power === 'on').length;
   const find = (text: string): void => {
     setFilter(text);
@@ -53,7 +54,8 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move 
               onClear={() => find('')}
               className="mm-filter"
             />
-            {found.length <= perPage ? null : (
+            {pages === 1 ? null : <span className="mm-dim">{words.page(page, pages)}</span>}
+            {pages === 1 ? null : (
               <Pagination
                 {...{ page, perPage, itemCount: found.length, perPageOptions: [] }}
                 isCompact
