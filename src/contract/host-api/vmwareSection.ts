@@ -5,6 +5,19 @@ import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
 import { vmwareStateSchema, vmwareVmSchema } from '../vmware/vmwareState.ts';
 import { kvmMoveSchema } from './kvmMove.ts';
 
+/** What a VM asks of another ESXi host. */
+export const vmwareNeedsSchema = z.object({
+  /** IDs of the datastores with its files. */
+  datastores: z.array(z.string()),
+  /** 19 for `vmx-19`. */
+  hardwareVersion: z.number(),
+  /** Set if no lock keeps a second copy off one of its disks. */
+  unlocked: z.literal(true).optional(),
+  /** What ties it to its host, such as a passed device. */
+  tie: z.string().optional(),
+});
+export type VmwareNeeds = z.infer<typeof vmwareNeedsSchema>;
+
 export const vmwareVmViewSchema = vmwareVmSchema
   .pick({
     ...{ uuid: true, name: true, vmx: true, power: true, valid: true, memory: true, vcpus: true },
@@ -13,6 +26,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
   .extend({
     /** Bytes of all its disks. */
     size: z.number(),
+    /** Absent while it is not valid. */
+    needs: vmwareNeedsSchema.optional(),
     /** What limits its backups or a move. With an `error`, it is not backed up whole. */
     findings: z.array(findingSchema),
   });
@@ -38,6 +53,8 @@ export const keeperViewSchema = z.object({
   hosts: z.array(vmwareHostViewSchema),
   /** What is being done for a move to KVM, by UUID. `share`: 0 to 1. */
   progress: z.record(z.string(), z.object({ step: z.string(), share: z.number().optional() })),
+  /** For VMs that may fail over to KVM, by UUID: the time of the last restore point. What came later would be lost. */
+  points: z.record(z.string(), z.number()).optional(),
 });
 export type KeeperView = z.infer<typeof keeperViewSchema>;
 

@@ -23,3 +23,9 @@ export const boardSchema = z.object({
 });
 
 export type Board = z.infer<typeof boardSchema>;
+
+/** What consoles see of a board. Options may hold secrets too, so only their names are shown. */
+export const boardViewSchema = boardSchema.omit({ password: true, options: true }).extend({
+  /** Names of its further parameters. */
+  options: z.array(z.string()).optional(),
+});

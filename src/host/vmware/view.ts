@@ -3,6 +3,7 @@ import type { Finding } from '../../contract/finding.ts';
 import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { needsOf } from '../../planner/vmware/places.ts';
 import { findingOf } from '../util/findingOf.ts';
 import { isProbeVm } from '../vmware-hosts/ownThings.ts';
 import { unproved } from '../vmware-hosts/reach.ts';
@@ -62,7 +63,7 @@ export function keeperView({ watches, moves, onKvm, probing, now }: Situation): 
         });
         if (live !== undefined)
           problems.push(...findings.filter(({ id, severity }) => severity !== 'info' && !quiet.has(id)));
-        return viewOf(vm, findings);
+        return { ...viewOf(vm, findings), needs: vm.valid ? needsOf(state, vm) : undefined };
       });
     return { ...view, state: { ...state, vms } };
   });

@@ -1,0 +1,84 @@
+import type { VmwareHostView, VmwareNeeds, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
+import { offers } from '../../contract/vmware/probe.ts';
+import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
+import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
+
+/** An ESXi host as the settings and the keeper know it. */
+export type SiteHost = KnownVmwareHost & Pick<VmwareHostView, 'state' | 'silent'>;
+
+type Needing = Pick<VmwareVmView, 'networks' | 'needs'>;
+
+export interface Places {
+  /** Why no other ESXi host starts it, however much room there is. */
+  unprotected?: string;
+  /** Every other host. Without `whyNot`, it has all that the VM needs. */
+  hosts: { host: string; whyNot?: string }[];
+}
+
+/** Of a valid VM. */
+export function needsOf(state: VmwareState, vm: VmwareVm): VmwareNeeds {
+  const stores = [vm.vmx, ...vm.disks.map(({ file }) => file)].map((file) => datastoreOf(state, file));
+  const ties = [
+    ...vm.passedDevices.map((device) => `it uses a device of its host, ${device}`),
+    ...(vm.encrypted ? ['it is encrypted'] : []),
+    ...(stores.every((store) => ['vmfs', 'nfs', 'nfs41'].includes(store?.type ?? ''))
+      ? []
+      : ['not all its files are on VMFS or NFS']),
+  ];
+  return {
+    datastores: [...new Set(stores.flatMap((store) => store?.id ?? []))],
+    hardwareVersion: vm.hardwareVersion,
+    ...(vm.disks.some(({ shared }) => shared) ? { unlocked: true } : {}),
+    ...(ties[0] === undefined ? {} : { tie: ties[0] }),
+  };
+}
+
+/** Where a VM of `home` can start. `isOff`: that host is confirmed to be off, so it needs no board. */
+export function placesOf(vm: Needing, home: SiteHost, all: readonly SiteHost[], isOff = false): Places {
+  const others = all.filter(({ name }) => name !== home.name);
+  const hosts = others.map((host) => {
+    const whyNot = lackOf(vm, home, host);
+    return whyNot === undefined ? { host: host.name } : { host: host.name, whyNot };
+  });
+  const unprotected = tieOf(vm, home, others, isOff);
+  return unprotected === undefined ? { hosts } : { unprotected, hosts };
+}
+
+const storeOn = ({ state }: SiteHost, id: string) => state?.datastores.find((store) => store.id === id);
+
+function tieOf(
+  { needs }: Needing,
+  home: SiteHost,
+  others: readonly SiteHost[],
+  isOff: boolean,
+): string | undefined {
+  if (home.protected !== true) return `failover is off for ${home.name}`;
+  if (needs === undefined) return `${home.name} cannot read its .vmx`;
+  if (needs.tie !== undefined) return needs.tie;
+  const local = needs.datastores.find((id) => others.every((host) => storeOn(host, id) === undefined));
+  if (local !== undefined)
+    return `only ${home.name} has the datastore ${storeOn(home, local)?.name ?? local}`;
+  if (!offers(home.probe, 'failover'))
+    return `${home.name} has not proved that its locks keep a second host away`;
+  if (needs.unlocked === true && home.board === undefined && !isOff)
+    return `its disks have no lock, and ${home.name} has no management board to fence it`;
+  return undefined;
+}
+
+function lackOf({ needs, networks }: Needing, home: SiteHost, host: SiteHost): string | undefined {
+  const { state } = host;
+  if (state === undefined) return 'it has never answered';
+  for (const id of needs?.datastores ?? []) {
+    const [ours, theirs] = [storeOn(home, id), storeOn(host, id)];
+    const name = ours?.name ?? id;
+    if (theirs === undefined) return `it does not have the datastore ${name}`;
+    if (ours !== undefined && ours.type !== theirs.type)
+      return `it mounts ${name} with another protocol, whose locks are not the same`;
+    if (!theirs.accessible) return `it cannot reach the datastore ${name}`;
+  }
+  const network = networks.find((name) => name !== '' && !state.networks.includes(name));
+  if (network !== undefined) return `it has no port group "${network}"`;
+  if (needs !== undefined && needs.hardwareVersion > state.hardwareVersion)
+    return `it runs hardware up to version ${state.hardwareVersion}, not ${needs.hardwareVersion}`;
+  return offers(host.probe, 'failover') ? undefined : 'its probe has not proved a takeover';
+}
