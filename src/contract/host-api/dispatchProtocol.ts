@@ -211,6 +211,11 @@ export const dispatchCalls = {
     result: nothing,
   },
   'events.list': { params: nothing, result: z.object({ events: z.array(clusterEventSchema) }) },
+  /** Whether an ESXi host of the cluster answers this host. */
+  'vmware.life': {
+    params: z.object({ name: z.string().max(63) }),
+    result: z.object({ ssh: z.boolean(), ping: z.boolean() }),
+  },
   /** The backups that this host makes. No `status` if its agent has not looked at them since it booted. */
   'backup.status': {
     params: nothing,

@@ -20,6 +20,7 @@ import { startOfferSchema } from '../vm/vmStart.ts';
 import { hostStatusSchema, sectionNames, syncReportSchema } from './hostState.ts';
 import { loadSampleSchema, loadSpans } from './load.ts';
 import { vmwareCalls } from './vmwareCalls.ts';
+import { vmwareFailoverCalls } from './vmwareFailoverCalls.ts';
 
 /**
  * The protocol between the console and `vmcl serve`: JSON-RPC 2.0 with Content-Length framing
@@ -309,6 +310,7 @@ export const hostCalls = {
   /** Stops the moves that this host carries out. A VM that is being migrated stays here. */
   'moves.cancel': { params: empty, result: empty },
   ...vmwareCalls,
+  ...vmwareFailoverCalls,
 } as const;
 
 /** Notifications that the host pushes. `data` is validated with the schema of its section. */

@@ -19,6 +19,8 @@ export interface MachineIdentity {
    * kernel.
    */
   bootId: string;
+  /** The UUID that its firmware reports: in a VM, that of the VM. */
+  dmiUuid?: string | undefined;
 }
 
 export interface Mount {

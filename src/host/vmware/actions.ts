@@ -12,7 +12,8 @@ import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { lockOf } from '../vmware-hosts/ownThings.ts';
 import { type Reached, stateOnce, vmIn, withHost } from '../vmware-hosts/reach.ts';
-import { kvmMoves } from '../vmware-hosts/settings.ts';
+import { knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
+import { giveOrder } from './failover/orders.ts';
 
 export const shutdownMs = 5 * minuteMs;
 
@@ -29,6 +30,10 @@ export async function actOnVmware(
   { host: name, uuids, action, by }: HostCallParams<'vmware.act'>,
 ): Promise<VmResult[]> {
   const done: string[] = [];
+  const stops = action === 'shut-down' || action === 'force-off';
+  const { protected: isProtected } = knownHost(await vmwareSettings.read(host.engine), name);
+  // First, so that no other host starts them if this one dies a second later.
+  if (isProtected) await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     const act = async (uuid: string): Promise<VmResult> => {
@@ -43,6 +48,9 @@ export async function actOnVmware(
     };
     return await pMap(uuids, act, { concurrency: 8 });
   });
+  const refused = results.flatMap(({ uuid, problem }) => (problem?.kind === 'unsupported' ? uuid : []));
+  if (isProtected && stops && refused.length > 0)
+    await giveOrder(host, { kind: 'try-again', uuids: refused });
   const text = `${doneWords[action]} on ${name}: ${done.join(', ')}.`;
   if (done.length > 0) await noteEvent(host, { kind: 'vm-power', severity: 'info', by, text });
   return results;

@@ -5,18 +5,30 @@ import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { ownFolder, ownSnapshots, usableDatastores } from '../vmware-hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from '../vmware-hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
+import { keepBoards } from './failover/boards.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
 
 /** The host must have the key of `vmwareKey`. It is added only once its API has answered. */
-export async function addVmwareHost(host: Host, { host: address, by }: HostCallParams<'vmware.add'>): Promise<void> {
+export async function addVmwareHost(
+  host: Host,
+  { host: address, by }: HostCallParams<'vmware.add'>,
+): Promise<void> {
   const { name } = address;
   const { hosts } = await vmwareSettings.read(host.engine);
   const same = hosts.find(({ hostKey }) => hostKey === address.hostKey);
-  if (same !== undefined && same.name !== name) throw taken(`This host is in the cluster already, as ${same.name}.`, 'Use that name.');
-  if ((await clusterHosts(host))?.hosts.includes(name)) throw taken(`A Linux host is called ${name}.`, 'Choose another name.');
-  const other = hosts.find((each) => each.name === name && each.hostKey !== address.hostKey && each.address !== address.address);
-  if (other !== undefined) throw taken(`The VMware host at ${other.address} is called ${name}.`, 'Choose another name, or remove that one first.');
+  if (same !== undefined && same.name !== name)
+    throw taken(`This host is in the cluster already, as ${same.name}.`, 'Use that name.');
+  if ((await clusterHosts(host))?.hosts.includes(name))
+    throw taken(`A Linux host is called ${name}.`, 'Choose another name.');
+  const other = hosts.find(
+    (each) => each.name === name && each.hostKey !== address.hostKey && each.address !== address.address,
+  );
+  if (other !== undefined)
+    throw taken(
+      `The VMware host at ${other.address} is called ${name}.`,
+      'Choose another name, or remove that one first.',
+    );
   const pinned = { ...address, ...(await withHost(host, address, ({ vmware }) => vmware.setUp())) };
   const { product, version } = await withHost(host, pinned, ({ vmware }) => vmware.state());
   const self = await nodeNameOf(host);
@@ -28,22 +40,42 @@ export async function addVmwareHost(host: Host, { host: address, by }: HostCallP
       ? settings.hosts.map((each) => (each.name === name ? { ...each, ...added } : each))
       : [...settings.hosts, added],
   }));
-  await noteEvent(host, { kind: 'vmware', severity: 'info', by, text: `${name} (${product} ${version}) was set up.` });
+  await noteEvent(host, {
+    kind: 'vmware',
+    severity: 'info',
+    by,
+    text: `${name} (${product} ${version}) was set up.`,
+  });
 }
 
-export async function removeVmwareHost(host: Host, { name, force = false, by }: HostCallParams<'vmware.remove'>): Promise<void> {
+export async function removeVmwareHost(
+  host: Host,
+  { name, force = false, by }: HostCallParams<'vmware.remove'>,
+): Promise<void> {
   const { moves } = await kvmMoves.read(host.engine);
   const moving = moves.find(({ from, phase }) => from === name && phase !== 'moved' && phase !== 'failed');
-  if (moving !== undefined && !force) throw taken(`${moving.name} is being moved from ${name}.`, 'Finish or cancel that first.');
+  if (moving !== undefined && !force)
+    throw taken(`${moving.name} is being moved from ${name}.`, 'Finish or cancel that first.');
   const known = knownHost(await vmwareSettings.read(host.engine), name);
+  if (known.protected === true && !force)
+    throw taken(
+      `Failover is on for ${name}.`,
+      'Switch it off first, so that its VMs get their autostart back.',
+    );
+  if (known.board !== undefined) await keepBoards(host, { [name]: null });
   const isUndone = await withHost(host, known, undo).then(
     () => true,
     (error: unknown) => (force ? false : Promise.reject(error as Error)),
   );
   await kvmMoves.change(host.engine, (all) =>
-    all.moves.some(({ from }) => from === name) ? { moves: all.moves.filter(({ from }) => from !== name) } : all,
+    all.moves.some(({ from }) => from === name)
+      ? { moves: all.moves.filter(({ from }) => from !== name) }
+      : all,
   );
-  await vmwareSettings.change(host.engine, (settings) => ({ ...settings, hosts: settings.hosts.filter((each) => each.name !== name) }));
+  await vmwareSettings.change(host.engine, (settings) => ({
+    ...settings,
+    hosts: settings.hosts.filter((each) => each.name !== name),
+  }));
   const text = `${name} was removed.${isUndone ? '' : " It still has Minime's key and account."}`;
   await noteEvent(host, { kind: 'vmware', severity: isUndone ? 'info' : 'warning', by, text });
 }
@@ -72,13 +104,19 @@ export async function askForProbe(host: Host, name: string): Promise<void> {
   await changeHost(host, name, { probeWanted: true });
 }
 
-export async function setNetworks(host: Host, { networks }: HostCallParams<'vmware.networks'>): Promise<void> {
+export async function setNetworks(
+  host: Host,
+  { networks }: HostCallParams<'vmware.networks'>,
+): Promise<void> {
   await vmwareSettings.change(host.engine, (settings) => ({
     ...settings,
     networks: Object.fromEntries(
-      Object.entries({ ...settings.networks, ...networks }).flatMap(([name, to]) => (to === null ? [] : [[name, to]])),
+      Object.entries({ ...settings.networks, ...networks }).flatMap(([name, to]) =>
+        to === null ? [] : [[name, to]],
+      ),
     ),
   }));
 }
 
-const taken = (message: string, remedy: string): MinimeError => new MinimeError({ kind: 'conflict', message, remedy });
+const taken = (message: string, remedy: string): MinimeError =>
+  new MinimeError({ kind: 'conflict', message, remedy });

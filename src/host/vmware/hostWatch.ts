@@ -18,6 +18,8 @@ export class HostWatch {
   silent: { since: number; error: ErrorInfo } | undefined;
   /** False until this keeper has asked it once. */
   isAsked = false;
+  /** When the call began that it last answered, by `clock.elapsed`. */
+  answeredAt = Number.NEGATIVE_INFINITY;
   copiedAt: number | undefined;
   /** Why its files were not copied: most often, SSH is off. */
   choreError: ErrorInfo | undefined;
@@ -40,6 +42,18 @@ export class HostWatch {
     return this.isAsked && this.silent === undefined ? this.state : undefined;
   }
 
+  get unlocked(): ReadonlyMap<string, boolean> {
+    return this.#files.unlocked;
+  }
+
+  /** Asks now. An answer that comes late does not replace that to a later call. */
+  async refresh(): Promise<VmwareState> {
+    const askedAt = this.reached.host.clock.elapsed();
+    const state = await this.reached.vmware.state();
+    if (askedAt >= this.answeredAt) [this.state, this.silent, this.answeredAt] = [state, undefined, askedAt];
+    return state;
+  }
+
   get leftovers(): Leftover[] {
     return this.#leftovers.staying();
   }
@@ -52,18 +66,21 @@ export class HostWatch {
   }
 
   async #run(): Promise<void> {
-    const { host, vmware, known } = this.reached;
+    const { host, known } = this.reached;
     const { signal } = this.#end;
     this.state = await this.#files.lastState().catch(() => undefined);
     while (!signal.aborted) {
       const askedAt = host.clock.now();
       try {
-        const state = await vmware.state();
-        [this.state, this.silent] = [state, undefined];
+        const state = await this.refresh();
         if (!signal.aborted) this.#chores ??= this.#doChores(state).finally(() => (this.#chores = undefined));
       } catch (error) {
-        if (this.silent === undefined) host.log.warn({ error, host: known.name }, 'cannot reach a VMware host');
-        this.silent = { since: this.silent?.since ?? askedAt, error: toErrorInfo(error, { host: known.name }) };
+        if (this.silent === undefined)
+          host.log.warn({ error, host: known.name }, 'cannot reach a VMware host');
+        this.silent = {
+          since: this.silent?.since ?? askedAt,
+          error: toErrorInfo(error, { host: known.name }),
+        };
       }
       this.isAsked = true;
       await pause(host.clock, lookEveryMs, { signal });

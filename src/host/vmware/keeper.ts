@@ -11,6 +11,7 @@ import { notKeeper, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
 import { vmsOnKvm } from '../vmware-hosts/onKvm.ts';
 import { reach } from '../vmware-hosts/reach.ts';
+import { EsxiFailover } from './failover/failover.ts';
 import { HostWatch } from './hostWatch.ts';
 import { KeptFiles } from './keptFiles.ts';
 import { Departures } from './moves/departures.ts';
@@ -18,6 +19,9 @@ import { Prober } from './prober.ts';
 import { keeperView } from './view.ts';
 
 const surveyEveryMs = 2 * minuteMs;
+
+/** The admin has chosen these, or the failover notifies of them. */
+const untold = new Set(['vmware-version', 'vmware-keeper-alone', 'vmware-stop-planned', 'vmware-vms-down']);
 
 const addressOf = ({ address, sshPort, apiPort, hostKey, certificate, setUpAt }: KnownVmwareHost): string =>
   JSON.stringify([address, sshPort, apiPort, hostKey, certificate, setUpAt]);
@@ -35,11 +39,14 @@ export class VmwareKeeper {
   /** When each problem was last seen, by `clock.elapsed`. */
   readonly #told = new Map<string, number>();
   #vmCount = -1;
+  readonly #wake: () => void;
+  #failover: EsxiFailover | undefined;
 
   constructor(host: Host, disk: DiskKey, status: StatusFile<VmwareStatus>, wake: () => void) {
     this.#host = host;
     this.#disk = disk;
     this.#status = status;
+    this.#wake = wake;
     this.#prober = new Prober(host);
     this.#departures = new Departures(host, wake);
   }
@@ -54,14 +61,22 @@ export class VmwareKeeper {
     this.#departures.look(moves);
     this.#surveyKvm(moves);
     const probing = this.#prober.current?.name;
-    const { hosts, problems } = keeperView({
-      watches,
-      moves,
-      onKvm: this.#onKvm.vms,
-      probing,
-      now: clock.now(),
+    const view = () =>
+      keeperView({
+        watches,
+        moves,
+        onKvm: this.#onKvm.vms,
+        probing,
+        now: clock.now(),
+      });
+    this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
+    const found = await this.#failover.look(settings, moves, watches, () => view().hosts);
+    const { hosts, problems } = view();
+    problems.push(...found);
+    await this.#status.show({
+      keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.points },
+      problems,
     });
-    await this.#status.show({ keeper: { hosts, progress: this.#departures.progress() }, problems });
     this.#tell(problems);
     const count = hosts.reduce((sum, { state }) => sum + (state?.vms.length ?? 0), 0);
     // A job for all VMs shows the new ones at once.
@@ -73,7 +88,12 @@ export class VmwareKeeper {
   async stop(): Promise<void> {
     this.#prober.stop();
     const watches = [...this.#watches.values()].map((watch) => watch.stop());
-    await Promise.all([...watches, this.#departures.stop(), this.#status.show(notKeeper)]);
+    await Promise.all([
+      this.#failover?.stop(),
+      ...watches,
+      this.#departures.stop(),
+      this.#status.show(notKeeper),
+    ]);
   }
 
   /** Removes what is kept of hosts that the cluster no longer has. */
@@ -125,7 +145,7 @@ export class VmwareKeeper {
     const now = this.#host.clock.elapsed();
     for (const [key, at] of this.#told) if (now - at > 60 * minuteMs) this.#told.delete(key);
     const [first, ...more] = problems.filter(
-      (problem) => problem.id !== 'vmware-version' && !this.#told.has(keyOf(problem)),
+      (problem) => !untold.has(problem.id) && !this.#told.has(keyOf(problem)),
     );
     for (const problem of problems) this.#told.set(keyOf(problem), now);
     if (first === undefined) return;

@@ -17,7 +17,13 @@ import type { Reached } from '../vmware-hosts/reach.ts';
 
 const stateFile = 'state.json';
 const keptStateSchema = z.object({ format: z.literal(1), state: vmwareStateSchema });
-const copySchema = z.object({ format: z.literal(1), name: z.string(), path: z.string(), savedAt: z.number(), bytes: z.base64() });
+const copySchema = z.object({
+  format: z.literal(1),
+  name: z.string(),
+  path: z.string(),
+  savedAt: z.number(),
+  bytes: z.base64(),
+});
 export type VmxCopy = z.infer<typeof copySchema>;
 
 /**
@@ -31,10 +37,14 @@ export async function keeperDisk(host: Host, home: string): Promise<DiskKey | un
 }
 
 const withoutLoad = (state: VmwareState): string =>
-  JSON.stringify(state, (key, value: unknown) => (['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value));
+  JSON.stringify(state, (key, value: unknown) =>
+    ['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value,
+  );
 
 /** What the next keeper knows of a VMware host that does not answer: its last state, and a copy of each `.vmx`. */
 export class KeptFiles {
+  /** By the path of each `.vmx` that was read: whether it switches `disk.locking` off, which the API does not tell. */
+  readonly unlocked = new Map<string, boolean>();
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #isClosed = false;
@@ -103,9 +113,19 @@ export class KeptFiles {
       this.#copied.set(vm.uuid, { version: vm.changeVersion, hash: before?.hash ?? '' });
       return;
     }
+    this.unlocked.set(
+      vm.vmx,
+      /^[ \t]*disk\.locking[ \t]*=[ \t]*"?(false|no|0)\b/im.test(bytes.toString('latin1')),
+    );
     const hash = createHash('sha256').update(vm.vmx).update(bytes).digest('hex');
     if (before?.hash !== hash) {
-      const copy = { format: 1 as const, name: vm.name, path: vm.vmx, savedAt: host.clock.now(), bytes: bytes.toString('base64') };
+      const copy = {
+        format: 1 as const,
+        name: vm.name,
+        path: vm.vmx,
+        savedAt: host.clock.now(),
+        bytes: bytes.toString('base64'),
+      };
       await this.#write(`${vm.uuid}.json`, copySchema, copy);
     }
     this.#copied.set(vm.uuid, { version: vm.changeVersion, hash });

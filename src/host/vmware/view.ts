@@ -12,7 +12,7 @@ import { vmFindings } from './vmFindings.ts';
 
 type Watched = Pick<
   HostWatch,
-  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers'
+  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers' | 'unlocked'
 >;
 
 export interface Situation {
@@ -63,7 +63,12 @@ export function keeperView({ watches, moves, onKvm, probing, now }: Situation): 
         });
         if (live !== undefined)
           problems.push(...findings.filter(({ id, severity }) => severity !== 'info' && !quiet.has(id)));
-        return { ...viewOf(vm, findings), needs: vm.valid ? needsOf(state, vm) : undefined };
+        return {
+          ...viewOf(vm, findings),
+          needs: vm.valid
+            ? { ...needsOf(state, vm), ...(watch.unlocked.get(vm.vmx) ? { unlocked: true as const } : {}) }
+            : undefined,
+        };
       });
     return { ...view, state: { ...state, vms } };
   });

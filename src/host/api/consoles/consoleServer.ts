@@ -44,6 +44,16 @@ import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import {
+  beginEsxiDrill,
+  chooseKvm,
+  confirmOff,
+  decideDown,
+  planStop,
+  protect,
+  rehearseEsxi,
+  testBoard,
+} from '../../vmware/failover/admin.ts';
 import { orderMoves } from '../../vmware/moves/orders.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
@@ -164,6 +174,14 @@ export async function serve(
     'vmware.probe': ({ name }) => done(askForProbe(host, name)),
     'vmware.networks': (params) => done(setNetworks(host, params)),
     'vmware.act': async (params) => ({ results: await actOnVmware(host, params) }),
+    'vmware.protect': (params) => done(protect(host, params)),
+    'vmware.testBoard': async (params) => ({ power: await testBoard(host, params) }),
+    'vmware.toKvm': (params) => done(chooseKvm(host, params)),
+    'vmware.confirmOff': (params) => done(confirmOff(host, params)),
+    'vmware.planStop': (params) => done(planStop(host, params)),
+    'vmware.decide': (params) => done(decideDown(host, params)),
+    'vmware.rehearse': ({ target }) => rehearseEsxi(host, target),
+    'vmware.drill': (params, { signal }) => beginEsxiDrill(host, params, signal),
     'vmware.move': ({ order, by }) => done(orderMoves(host, order, by)),
   };
   for (const name of Object.keys(handlers) as HostCallName[]) {

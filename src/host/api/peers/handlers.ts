@@ -27,6 +27,7 @@ import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
 import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
+import { withHost } from '../../vmware-hosts/reach.ts';
 
 type Handlers = {
   [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;
@@ -92,6 +93,7 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       return {};
     },
     'events.list': async () => ({ events: (await readJournal(host)).events }),
+    'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'backup.status': async () => {
       const status = await readBackupStatus(host);
       return status === undefined ? {} : { status: { vms: status.vms, repositories: status.repositories } };

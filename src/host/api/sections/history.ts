@@ -26,6 +26,10 @@ export async function readHistorySection(host: Host): Promise<HistorySection> {
 }
 
 async function failoversInProgress(host: Host): Promise<string[]> {
-  const [away, own] = await Promise.all([readActivity(host, 'failover'), readActivity(host, 'rejoin')]);
-  return [...away.running, ...own.running];
+  const [esxi, away, own] = await Promise.all([
+    readActivity(host, 'vmware'),
+    readActivity(host, 'failover'),
+    readActivity(host, 'rejoin'),
+  ]);
+  return [...away.running, ...own.running, ...esxi.running];
 }

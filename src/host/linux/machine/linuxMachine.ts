@@ -94,6 +94,10 @@ export class LinuxMachine implements Machine {
       kernel: release(),
       bootedAt: (kernelBoot + Math.floor(startTicks(init) / ticksPerSecond)) * 1000,
       bootId: `${readProc('sys/kernel/random/boot_id').trim()}-${startTicks(init)}-${cameUp}`,
+      dmiUuid: await readFile('/sys/class/dmi/id/product_uuid', 'utf8').then(
+        (text) => text.trim().toLowerCase(),
+        () => undefined,
+      ),
     };
   }
 

@@ -1,0 +1,98 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
+import { datastoreOf, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { isOn, parseVmx } from '../../../vmware/vmx.ts';
+import type { HostWatch } from '../hostWatch.ts';
+import type { Down, Stale } from './ledger.ts';
+import { entryIn, hasLostLock, runsWell } from './scene.ts';
+
+/** `open`: the host may still start it. After `locked` and `failed` it will not. */
+export type Result =
+  | { kind: 'started' }
+  | { kind: 'shut-down' }
+  | { kind: 'on-kvm'; host: string }
+  | { kind: 'locked' | 'failed' | 'open'; reason: string };
+
+export interface Gate {
+  /** Rejects unless this keeper may still start this VM there. */
+  check(): Promise<void>;
+  /** Resolves when it is the turn of this VM. */
+  turn(): Promise<void>;
+  /** The Linux host that runs a VM with its UUID, which an admin may have restored. */
+  onKvm(): Promise<string | undefined>;
+}
+
+/** Registers and starts a VM. Can be repeated from any point, and never rejects. */
+export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<Result> {
+  const { vmware } = watch.reached;
+  try {
+    const [entry, onKvm] = await Promise.all([validEntry(watch, vm, gate), gate.onKvm()]);
+    if (onKvm !== undefined) return { kind: 'on-kvm', host: onKvm };
+    if (!entry.valid) {
+      await vmware.readFile(vm.vmx, limits.vmxFile.value);
+      return { kind: 'locked', reason: 'Its .vmx is locked or damaged.' };
+    }
+    await gate.turn();
+    const isOff = entry.power !== 'on' && entry.question === undefined;
+    if (isOff && vm.ignoresMark !== true && (await wasShutDown(watch, vm))) return { kind: 'shut-down' };
+    await gate.check();
+    await vmware.start(entry.id);
+    await watch.refresh();
+    return { kind: 'started' };
+  } catch (error) {
+    const { kind, message, cause = '' } = toErrorInfo(error);
+    const isOpen = ['timeout', 'unreachable', 'conflict', 'cancelled'].includes(kind);
+    return {
+      kind: kind === 'busy' ? 'locked' : isOpen ? 'open' : 'failed',
+      reason: `${message} ${cause}`.trim(),
+    };
+  }
+}
+
+/** A host may be unable to read a `.vmx` until the lock of its dead holder has lapsed. */
+async function validEntry(watch: HostWatch, vm: Down, gate: Gate): Promise<VmwareVm> {
+  const { vmware, host } = watch.reached;
+  const began = host.clock.elapsed();
+  for (;;) {
+    const state = await watch.refresh();
+    const entry = entryIn(state, vm.vmx);
+    const patienceMs = datastoreOf(state, vm.vmx)?.type === 'vmfs' ? 30_000 : 150_000;
+    if (
+      entry !== undefined &&
+      !hasLostLock(entry) &&
+      (entry.valid || host.clock.elapsed() - began > patienceMs)
+    )
+      return entry;
+    if (entry?.valid === false) await host.clock.sleep(vm.nextTry === undefined ? 200 : 5000);
+    await gate.check();
+    if (entry === undefined) await vmware.register(vm.vmx);
+    else if (hasLostLock(entry)) await vmware.powerOff(entry.id);
+    else await vmware.reload(entry.id);
+  }
+}
+
+/** A file that cannot be read says nothing: one VM too many is better than one lost. */
+const wasShutDown = ({ reached }: HostWatch, { vmx }: Down): Promise<boolean> =>
+  reached.vmware
+    .readFile(vmx, limits.vmxFile.value)
+    .then((bytes) => isOn(parseVmx(bytes), 'cleanShutdown'))
+    .catch(() => false);
+
+/** Unregisters a stale entry. A copy that has its locks, or needs none, is never powered off: its data may be the good ones. */
+export async function clean(
+  watch: HostWatch,
+  { vm, isOnKvm }: Stale,
+  check: () => Promise<void>,
+): Promise<void> {
+  const { vmware } = watch.reached;
+  const state = await watch.refresh();
+  const entry = entryIn(state, vm.vmx);
+  if (entry === undefined || runsWell(state, entry)) return;
+  const mayRun = !entry.valid || entry.power === 'on' || entry.question !== undefined;
+  const isGuarded = isOnKvm !== true && vm.needs?.unlocked !== true;
+  await check();
+  if (mayRun && (isGuarded || entry.power !== 'on')) await vmware.powerOff(entry.id);
+  await check();
+  await vmware.unregister(entry.id);
+  await watch.refresh();
+}

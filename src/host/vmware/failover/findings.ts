@@ -1,0 +1,93 @@
+import { causeText } from '../../../contract/cluster/failover.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import { firstOf } from '../../../util/words.ts';
+import { type Ledger, lineOf } from './ledger.ts';
+import { hostsRunning, type Scene } from './scene.ts';
+
+interface Keeper {
+  isAlone: boolean;
+  /** The ESXi host on which this machine is a VM. */
+  runsOn: string | undefined;
+  /** By UUID, once the repositories were read. */
+  points: Record<string, number> | undefined;
+}
+
+/** What an admin must know about the failover of ESXi hosts. Pure. */
+export function failoverFindings(
+  ledger: Ledger,
+  scene: Scene,
+  { isAlone, runsOn, points }: Keeper,
+): Finding[] {
+  const { self, settings, sights } = scene;
+  const found: Finding[] = [];
+  const warn = (id: Finding['id'], host: string, title: string, remedy: string, subject?: string): void =>
+    void found.push({ id, severity: 'warning', host, subject, title, remedy });
+  if (isAlone && ledger.hosts.length > 0)
+    warn(
+      'vmware-keeper-alone',
+      self,
+      `${self} is a single point of failure: while it is down, no ESXi host fails over.`,
+      'Add a second Linux host.',
+    );
+  if (runsOn !== undefined && sights.get(runsOn)?.known.protected === true)
+    warn(
+      'vmware-keeper-inside',
+      runsOn,
+      `${self} is a VM on ${runsOn}, so it cannot restart the VMs of that host.`,
+      'Run a Linux host of the cluster on another machine.',
+    );
+  for (const { name: host, wanted } of ledger.hosts) {
+    if (sights.get(host)?.known.stopped !== undefined)
+      warn(
+        'vmware-stop-planned',
+        host,
+        `A stop of ${host} is planned, so its VMs do not fail over.`,
+        'End the planned stop when it is back.',
+      );
+    for (const { uuid, name } of wanted)
+      if (points !== undefined && settings.toKvm?.[uuid] !== undefined && points[uuid] === undefined)
+        warn(
+          'vmware-no-point',
+          host,
+          `${name} cannot fail over to KVM: it has no whole restore point.`,
+          `Back it up to ${settings.toKvm[uuid].repository}.`,
+          name,
+        );
+    const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));
+    if (cutOff.length > 0) {
+      const title = `${host} has lost the storage of ${firstOf(cutOff, 10)}.`;
+      found.push({
+        id: 'vmware-storage-lost',
+        severity: 'error',
+        host,
+        title,
+        remedy: `Bring the storage back. Or cut the power of ${host}: its VMs then fail over.`,
+      });
+    }
+    const down = ledger.down.filter((vm) => vm.from === host && lineOf(ledger, vm).outcome === 'stays-down');
+    if (down[0] === undefined) continue;
+    found.push({
+      ...{ id: 'vmware-vms-down', severity: 'error', host },
+      title: `VMs of ${host} are not known to run: ${firstOf(
+        down.map(({ name }) => name),
+        10,
+      )}.`,
+      cause: causeText(lineOf(ledger, down[0])),
+      down: down.map(({ uuid, name }) => ({ uuid, name })),
+    });
+  }
+  for (const { host, vm } of ledger.stale) {
+    const hosts = hostsRunning(scene, vm.vmx);
+    if (hosts.length < 2) continue;
+    const title = `${vm.name} runs on both ${hosts.join(' and ')}.`;
+    found.push({
+      id: 'vmware-vm-twice',
+      severity: 'error',
+      host,
+      subject: vm.name,
+      title,
+      remedy: 'Power one of them off at once, and check its disks.',
+    });
+  }
+  return found;
+}

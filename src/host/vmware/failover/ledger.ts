@@ -1,0 +1,131 @@
+import { z } from 'zod';
+import { drillSchema } from '../../../contract/cluster/drill.ts';
+import { type FailoverVm, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
+import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
+
+/** What is needed to start a VM whose host cannot tell any more. VMs go by their `.vmx`: UUIDs can be shared. */
+const factsSchema = vmwareVmViewSchema.pick({
+  ...{ uuid: true, name: true, vmx: true, memory: true, vcpus: true, networks: true, needs: true },
+});
+export type Facts = z.infer<typeof factsSchema>;
+
+const hostSchema = z.object({
+  name: z.string(),
+  bootedAt: z.number(),
+  /** The run record. `cutOff`: it was last seen without its storage. */
+  wanted: z.array(factsSchema.extend({ cutOff: z.literal(true).optional() })),
+  /** When it was given up. Ends when its API answers. */
+  lostAt: z.number().optional(),
+  /** The proof that it is off. Ends with any sign of life. */
+  off: z.object({ at: z.number(), how: z.string() }).optional(),
+  drill: drillSchema.optional(),
+});
+export type HostEntry = z.infer<typeof hostSchema>;
+
+/** A VM that should run, and is not known to. */
+const downSchema = factsSchema.extend({
+  /** Its ID in plans and in the record: its UUID, unless a twin has that. */
+  id: z.string(),
+  /** Where it ran. */
+  from: z.string(),
+  /** ID of its failover. */
+  incident: z.string(),
+  since: z.number(),
+  /** The host that may be starting it. No other is asked while this is set. */
+  target: z.string().optional(),
+  /** Set once it is in the list of moves to KVM, or about to be. */
+  toKvm: z.literal(true).optional(),
+  /** Set if `cleanShutdown` in its `.vmx` is not the admin's will. */
+  ignoresMark: z.literal(true).optional(),
+  /** Set while its last start met a lock. */
+  locked: z.literal(true).optional(),
+  failedOn: z.array(z.object({ host: z.string(), reason: z.string(), until: z.number() })),
+  nextTry: z.number().optional(),
+});
+export type Down = z.infer<typeof downSchema>;
+
+const incidentSchema = z.object({
+  /** Without its plan, which is large. */
+  record: failoverRecordSchema,
+  /** The last notification that has gone out. */
+  told: z.enum(['begun', 'down', 'over']).optional(),
+});
+export type Incident = z.infer<typeof incidentSchema>;
+
+/** Run records and journal in one file, so that a VM is never in neither. Times are Unix milliseconds. */
+export const ledgerSchema = z.object({
+  format: z.literal(1),
+  hosts: z.array(hostSchema),
+  down: z.array(downSchema),
+  /** Registrations that a failover has left behind. */
+  stale: z.array(z.object({ host: z.string(), vm: factsSchema, isOnKvm: z.literal(true).optional() })),
+  /** The `.vmx` of VMs whose autostart Minime has switched off, or that did not follow them to a new host. */
+  autostart: z.array(z.string()),
+  /** VMs that an admin is shutting down. */
+  stopping: z.array(z.object({ uuid: z.string(), until: z.number() })),
+  incidents: z.array(incidentSchema),
+  /** IDs of admins' orders that are carried out, but still listed. */
+  obeyed: z.array(z.string()),
+});
+export type Ledger = z.infer<typeof ledgerSchema>;
+export type Stale = Ledger['stale'][number];
+
+export const emptyLedger = (): Ledger => ({
+  ...{ format: 1, hosts: [], down: [], stale: [], autostart: [], stopping: [], incidents: [], obeyed: [] },
+});
+
+export const factsOf = ({ uuid, name, vmx, memory, vcpus, networks, needs }: Facts): Facts => ({
+  ...{ uuid, name, vmx, memory, vcpus, networks, needs },
+});
+
+export const entryOf = ({ hosts }: Ledger, name: string): HostEntry | undefined =>
+  hosts.find((host) => host.name === name);
+
+/** The line of a VM in the record of its failover. */
+export function lineOf({ incidents }: Ledger, { incident, id, name }: Down): FailoverVm {
+  const line = incidents
+    .find(({ record }) => record.id === incident)
+    ?.record.vms.find(({ uuid }) => uuid === id);
+  if (line === undefined) throw new RangeError(`${name} is in no record.`);
+  return line;
+}
+
+export function markStale(ledger: Ledger, host: string, vm: Facts, isOnKvm?: true): void {
+  if (!ledger.stale.some((each) => each.host === host && each.vm.vmx === vm.vmx))
+    ledger.stale.push({ host, vm: factsOf(vm), isOnKvm });
+}
+
+/** Ends the start that is open. */
+export function endAttempt(
+  line: FailoverVm,
+  outcome: 'running' | 'failed' | 'unknown',
+  now: number,
+  reason?: string,
+): void {
+  const last = line.attempts.at(-1);
+  if (last !== undefined && last.outcome === undefined)
+    Object.assign(last, { outcome, endedAt: now, reason });
+}
+
+/** The failover has nothing more to do for this VM. `result.host`: where it runs. */
+export function close(
+  ledger: Ledger,
+  vm: Down,
+  now: number,
+  result: Pick<FailoverVm, 'outcome' | 'host' | 'reasons'>,
+): void {
+  const line = lineOf(ledger, vm);
+  endAttempt(line, result.outcome === 'running' ? 'running' : 'unknown', now);
+  const runningAt = result.host === undefined ? undefined : now;
+  Object.assign(line, {
+    ...result,
+    runningAt,
+    why: undefined,
+    nextTry: undefined,
+    handedOver: result.host !== undefined,
+  });
+  if (vm.target !== undefined && vm.target !== result.host && vm.target !== vm.from)
+    markStale(ledger, vm.target, vm);
+  vm.target = undefined;
+  ledger.down = ledger.down.filter((each) => each !== vm);
+}

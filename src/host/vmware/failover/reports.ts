@@ -1,0 +1,127 @@
+import { type FailoverRecord, nextStamp, summaryOf } from '../../../contract/cluster/failover.ts';
+import type { Plan } from '../../../contract/cluster/plan.ts';
+import { RecordSender } from '../../failover/model/recordSender.ts';
+import { getRecord, storeRecord } from '../../history/store.ts';
+import type { Host } from '../../host.ts';
+import {
+  begunMessage,
+  endedMessage,
+  type Message,
+  runAgainMessage,
+  staysDownMessage,
+} from '../../notify/message.ts';
+import { notify } from '../../notify/send.ts';
+import { entryOf, type Incident, type Ledger } from './ledger.ts';
+import type { Scene } from './scene.ts';
+
+interface Report {
+  sender: RecordSender;
+  plan: Promise<Plan | undefined>;
+  text: string;
+  isTelling: boolean;
+}
+
+/** The records of failovers on all hosts, and their notifications. One that was cut off is sent again. */
+export class Reports {
+  readonly #host: Host;
+  readonly #reports = new Map<string, Report>();
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  look(ledger: Ledger, scene: Scene, members: readonly string[], made: Plan | undefined): void {
+    const { now, self } = scene;
+    for (const incident of ledger.incidents) {
+      const { record } = incident;
+      const report = this.#reportOf(record, self, members);
+      const [failed = ''] = record.failed;
+      const off = entryOf(ledger, failed)?.off;
+      if (record.owners.at(-1)?.host !== self) record.owners.push({ host: self, from: now });
+      if (off !== undefined && record.kind === 'failover')
+        [record.times.fenced, record.fencing[failed]] = [off.at, off.how];
+      if (made !== undefined && record.times.planned === undefined) {
+        record.times.planned = now;
+        const vms = made.vms.flatMap((vm) =>
+          record.vms.some(({ uuid }) => uuid === vm.uuid) ? { ...vm, home: failed } : [],
+        );
+        report.plan = Promise.resolve({ ...made, failed: record.failed, vms });
+      }
+      if (record.vms.every(({ outcome }) => outcome !== 'pending')) record.times.ended ??= now;
+      if (JSON.stringify(record) !== report.text) {
+        record.stamp = nextStamp(now, record.stamp);
+        report.text = JSON.stringify(record);
+        const copy = JSON.parse(report.text) as FailoverRecord;
+        void report.plan.then((plan) => report.sender.update({ ...copy, plan }));
+      }
+      const isOpen = ledger.down.some((vm) => vm.incident === record.id);
+      if (!report.isTelling) this.#tell(incident, report, isOpen);
+      // Lower tiers of other failovers may still wait for its VMs to be ready.
+      if (
+        incident.told !== 'over' ||
+        ledger.down.some(({ nextTry, target }) => target !== undefined && nextTry === undefined)
+      )
+        continue;
+      ledger.incidents = ledger.incidents.filter((each) => each !== incident);
+      this.#reports.delete(record.id);
+      void report.plan.then(() => report.sender.close());
+    }
+  }
+
+  stop(): void {
+    for (const { sender } of this.#reports.values()) void sender.close();
+  }
+
+  #reportOf({ id }: FailoverRecord, self: string, members: readonly string[]): Report {
+    const host = this.#host;
+    const report = this.#reports.get(id) ?? {
+      sender: new RecordSender({
+        self,
+        clock: host.clock,
+        peers: host.peers,
+        members: () => members,
+        save: (record) => storeRecord(host, record),
+      }),
+      plan: getRecord(host.paths, id).then(
+        ({ plan }) => plan,
+        () => undefined,
+      ),
+      ...{ text: '', isTelling: false },
+    };
+    this.#reports.set(id, report);
+    return report;
+  }
+
+  #tell(incident: Incident, report: Report, isOpen: boolean): void {
+    const { record, told } = incident;
+    const next =
+      told === undefined ? 'begun' : record.times.ended === undefined ? told : isOpen ? 'down' : 'over';
+    if (next === told) return;
+    const message = messageOf(record, told, next);
+    report.isTelling = true;
+    void Promise.resolve(message && notify(this.#host, message)).then(() => {
+      [incident.told, report.isTelling] = [next, false];
+    });
+  }
+}
+
+function messageOf(
+  record: FailoverRecord,
+  told: Incident['told'],
+  next: Incident['told'],
+): Message | undefined {
+  const isFailover = record.kind === 'failover';
+  if (next === 'begun') return isFailover ? begunMessage(record) : undefined;
+  const hasDown = summaryOf(record).counts.down > 0;
+  const left = record.vms.flatMap(({ outcome, name, reasons }) =>
+    outcome === 'stays-down' ? [] : reasons.map((reason) => `${name}: ${reason}`),
+  );
+  if (!isFailover && told === 'begun' && !hasDown && left.length === 0) return undefined;
+  const message =
+    isFailover && told === 'begun'
+      ? endedMessage(record)
+      : hasDown
+        ? staysDownMessage(record)
+        : runAgainMessage(record);
+  return { ...message, lines: [...message.lines, ...left.slice(0, 30)] };
+}

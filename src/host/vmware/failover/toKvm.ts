@@ -1,0 +1,79 @@
+import { isGap } from '../../../contract/backups/leftOut.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
+import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
+import { kvmMoves } from '../../vmware-hosts/settings.ts';
+import type { Down } from './ledger.ts';
+
+/** By UUID: the last restore point, if it has every disk. */
+export async function lastPoints(
+  host: Host,
+  repository: string,
+): Promise<Map<string, { name: string; at: number }>> {
+  const found = (await readBackupSettings(host)).settings.repositories.find(
+    ({ name }) => name === repository,
+  );
+  if (found === undefined) return new Map();
+  const { vms } = await host.backupWork.do('survey', { folder: found.folder }, {});
+  return new Map(
+    vms.flatMap(({ uuid, last }) => (last === undefined || last.leftOut?.some(isGap) ? [] : [[uuid, last]])),
+  );
+}
+
+/** Enters the VM in the list of moves, from which a Linux host starts it. Resolves with a sentence about its loss. */
+export async function handToKvm(
+  host: Host,
+  vm: Down,
+  target: KvmFallback,
+  check: () => Promise<void>,
+): Promise<{ to: string; loss: string }> {
+  const { uuid, name, from, vmx } = vm;
+  const [points, { defined }, { members }] = await Promise.all([
+    lastPoints(host, target.repository),
+    vmsOnKvm(host),
+    host.engine.state(),
+  ]);
+  const point = points.get(uuid);
+  if (defined.has(uuid))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${defined.get(uuid)} has this VM already.`,
+      remedy: 'Start it there.',
+    });
+  if (point === undefined)
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `${target.repository} has no whole restore point of it to start on KVM.`,
+      remedy: `Bring ${from} back.`,
+    });
+  const to = members.some((member) => member.name === target.to && member.online)
+    ? target.to
+    : await nodeNameOf(host);
+  const loss = `It starts on KVM from its restore point of ${new Date(point.at).toISOString()}. What it wrote later is only on its old disks.`;
+  const move = {
+    ...target,
+    to,
+    uuid,
+    name,
+    from,
+    vmx,
+    point: point.name,
+    notes: [loss],
+    offAt: vm.since,
+    since: host.clock.now(),
+  };
+  await check();
+  await kvmMoves.change(host.engine, (all) =>
+    all.moves.some((each) => each.uuid === uuid && !['copying', 'ready', 'failed'].includes(each.phase))
+      ? all
+      : {
+          moves: [
+            ...all.moves.filter((each) => each.uuid !== uuid),
+            { ...move, phase: 'starting', was: { running: true, autostart: false } },
+          ],
+        },
+  );
+  return { to, loss };
+}

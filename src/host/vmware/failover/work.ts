@@ -1,0 +1,304 @@
+import type { Why } from '../../../contract/cluster/failover.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { noteEvent } from '../../history/note.ts';
+import type { Host } from '../../host.ts';
+import { fencingFailedMessage } from '../../notify/message.ts';
+import { notifyInBackground } from '../../notify/send.ts';
+import { type OnKvm, vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
+import type { HostWatch } from '../hostWatch.ts';
+import { attempt, clean, type Result } from './attempt.ts';
+import { boardOf } from './boards.ts';
+import { type Verdict, waitsForTier } from './decide.ts';
+import type { Journal } from './journal.ts';
+import { close, type Down, endAttempt, type HostEntry, lineOf, markStale } from './ledger.ts';
+import { entryIn, hostsRunning, isMoving, type Scene } from './scene.ts';
+import { handToKvm } from './toKvm.ts';
+
+/** A start that takes longer waits for locks, and leaves its turn to the next. */
+const turnMs = 3000;
+
+/** All that the failover changes on hosts and boards. Each piece runs by itself, and may be cut off and repeated. */
+export class Work {
+  /** See `Scene`. */
+  readonly busy = new Map<string, number>();
+  readonly #host: Host;
+  readonly #journal: Journal;
+  readonly #wake: () => void;
+  readonly #end = new AbortController();
+  readonly #notBefore = new Map<string, number>();
+  readonly #notFenced = new Set<string>();
+  /** VMs that can be powered on, and since when they are. */
+  readonly #turns = new Map<Down, { at?: number; go(): void }>();
+  #kvm: { at: number; found: Promise<OnKvm> } | undefined;
+
+  constructor(host: Host, journal: Journal, wake: () => void) {
+    this.#host = host;
+    this.#journal = journal;
+    this.#wake = wake;
+  }
+
+  stop(): void {
+    this.#end.abort();
+    for (const { go } of this.#turns.values()) go();
+  }
+
+  carryOut(scene: Scene, vm: Down, verdict: Verdict, watchOf: (name: string) => HostWatch | undefined): void {
+    const { ledger } = this.#journal;
+    const line = lineOf(ledger, vm);
+    if (verdict.kind === 'down' || verdict.kind === 'fence') {
+      // The board gets a minute, after the locks have had their say.
+      const mayBeFenced =
+        verdict.kind === 'fence' &&
+        verdict.hosts.every((name) => scene.sights.get(name)?.known.board !== undefined);
+      if (!mayBeFenced || scene.now - vm.since > minuteMs) line.outcome = 'stays-down';
+      line.why = verdict.why;
+      line.reasons = (verdict.kind === 'down' ? verdict.reasons : undefined) ?? [verdict.why.cause];
+      return;
+    }
+    if (this.busy.has(vm.vmx) || (vm.nextTry ?? 0) > scene.now) return;
+    if (verdict.kind === 'kvm') return this.#toKvm(scene, vm);
+    const watch = watchOf(verdict.host);
+    if (watch === undefined) return;
+    if (vm.target === undefined) {
+      line.attempts = [...line.attempts.slice(-19), { host: verdict.host, startedAt: scene.now }];
+      line.planned ??= { host: verdict.host, position: ledger.down.indexOf(vm) + 1 };
+      ledger.stale = ledger.stale.filter((each) => each.host !== verdict.host || each.vm.vmx !== vm.vmx);
+      vm.target = verdict.host;
+    }
+    this.#run(vm.vmx, 0, () => this.#start(watch, vm));
+  }
+
+  /** Lets VMs be powered on, tier by tier, and some at a time on each host. */
+  giveTurns(scene: Scene, inOrder: Iterable<Down>): void {
+    for (const [vm, { go }] of this.#turns) if (vm.target === undefined) go();
+    for (const vm of inOrder) {
+      const turn = this.#turns.get(vm);
+      if (turn === undefined || turn.at !== undefined || waitsForTier(this.#journal.ledger, scene, vm))
+        continue;
+      const starting = [...this.#turns].filter(
+        ([{ target }, { at = 0 }]) => target === vm.target && scene.now - at < turnMs,
+      );
+      if (starting.length >= scene.policy.failover.startsPerHost) continue;
+      turn.at = scene.now;
+      turn.go();
+    }
+  }
+
+  /** Asks the board of a lost host whether it is off, and with `cut` makes it so. */
+  fence(entry: HostEntry, cut: boolean, isStillQuiet: () => boolean): void {
+    const [host, { name, lostAt }] = [this.#host, entry];
+    this.#run(`${cut ? 'fence' : 'ask'} ${name}`, 30_000, async () => {
+      try {
+        const board = await boardOf(host, name);
+        await this.#check(isStillQuiet);
+        if (cut) await host.vmware.fence(board, this.#end.signal);
+        else if ((await host.vmware.powerStatus(board)) === 'on') return;
+        if (entry.lostAt !== lostAt || entry.off !== undefined) return;
+        entry.off = {
+          at: Math.floor(host.clock.now()),
+          how: cut ? `switched off by ${board.agent}` : 'its board says that it is off',
+        };
+        this.#notFenced.delete(name);
+        await noteEvent(host, {
+          kind: 'fenced',
+          severity: 'warning',
+          host: name,
+          text: `${name}: ${entry.off.how}.`,
+        });
+      } catch (error) {
+        const isNews = cut && toErrorInfo(error).kind !== 'cancelled' && !this.#notFenced.has(name);
+        if (isNews && this.#journal.ledger.down.some(({ from }) => from === name)) {
+          this.#notFenced.add(name);
+          notifyInBackground(host, fencingFailedMessage(name));
+        }
+        throw error;
+      }
+    });
+  }
+
+  /** Removes stale entries from the hosts that answer. */
+  cleanUp(scene: Scene, watchOf: (name: string) => HostWatch | undefined): void {
+    const { ledger } = this.#journal;
+    for (const stale of ledger.stale) {
+      const { host, vm } = stale;
+      const [live, watch] = [scene.sights.get(host)?.live, watchOf(host)];
+      const phase = scene.moves.find(({ uuid }) => uuid === vm.uuid)?.phase;
+      const isBack =
+        stale.isOnKvm === true && phase !== 'moved' && phase !== 'starting' && phase !== 'stopping';
+      if (!isBack && (live === undefined || watch === undefined || this.busy.has(vm.vmx))) continue;
+      const running = hostsRunning(scene, vm.vmx);
+      // The only copy that runs is not stale, whoever has started it.
+      if (isBack || entryIn(live, vm.vmx) === undefined || (running.length === 1 && running[0] === host))
+        ledger.stale = ledger.stale.filter((each) => each !== stale);
+      else if (watch !== undefined && !running.includes(host))
+        this.#run(
+          vm.vmx,
+          10_000,
+          () => clean(watch, stale, () => this.#check(() => ledger.stale.includes(stale))),
+          `clean ${host} ${vm.vmx}`,
+        );
+    }
+  }
+
+  /** ESXi must not start a VM by itself that may have started elsewhere without a lock. The keeper does so in its place. */
+  keepAutostart(scene: Scene, watch: HostWatch): void {
+    const { ledger } = this.#journal;
+    const { known, vmware } = watch.reached;
+    const sight = scene.sights.get(known.name);
+    for (const vm of sight?.live?.vms ?? []) {
+      const isHeld = ledger.autostart.includes(vm.vmx);
+      if (!vm.valid || (!vm.autostart && !isHeld) || isMoving(scene, vm)) continue;
+      if (
+        ledger.stale.some((each) => each.host === known.name && each.vm.vmx === vm.vmx) ||
+        ledger.down.some(({ vmx }) => vmx === vm.vmx)
+      )
+        continue;
+      const isUnlocked = vm.disks.some(({ shared }) => shared) || sight?.unlocked.get(vm.vmx);
+      const mustHold =
+        known.protected === true && (scene.settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true);
+      if (mustHold ? !vm.autostart : !isHeld || isUnlocked === undefined) continue;
+      if (!isHeld) ledger.autostart.push(vm.vmx);
+      this.#run(
+        vm.vmx,
+        minuteMs,
+        async () => {
+          if (!(await this.#journal.save())) return;
+          await this.#check(() => true);
+          await vmware.setAutostart(vm.id, !mustHold);
+          await watch.refresh();
+          if (!mustHold) ledger.autostart = ledger.autostart.filter((vmx) => vmx !== vm.vmx);
+        },
+        `autostart ${vm.vmx} ${mustHold}`,
+      );
+    }
+  }
+
+  async #start(watch: HostWatch, vm: Down): Promise<void> {
+    const { target } = vm;
+    const isSaved = await this.#journal.save();
+    // With locks, the next keeper does no harm without the journal.
+    const check = (): Promise<void> =>
+      this.#check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true));
+    const result = await attempt(watch, vm, {
+      check,
+      turn: () =>
+        new Promise<void>((go) => {
+          this.#turns.set(vm, { go });
+          this.#wake();
+        }),
+      onKvm: async () => {
+        const now = this.#host.clock.elapsed();
+        if (this.#kvm === undefined || now - this.#kvm.at > 5000)
+          this.#kvm = { at: now, found: vmsOnKvm(this.#host) };
+        const { defined, running } = await this.#kvm.found;
+        return running.has(vm.uuid) ? defined.get(vm.uuid) : undefined;
+      },
+    });
+    this.#turns.delete(vm);
+    if (target !== undefined && vm.target === target) this.#note(vm, target, result);
+  }
+
+  #note(vm: Down, target: string, result: Result): void {
+    const { ledger } = this.#journal;
+    const now = Math.floor(this.#host.clock.now());
+    if (result.kind === 'shut-down')
+      return close(ledger, vm, now, {
+        outcome: 'not-wanted',
+        reasons: ['Its .vmx says that it was shut down, so it stays off.'],
+      });
+    if (result.kind === 'on-kvm')
+      return close(ledger, vm, now, { outcome: 'running-elsewhere', host: result.host, reasons: [] });
+    if (result.kind === 'started') return this.#later(vm, 15_000, undefined);
+    const { reason } = result;
+    if (result.kind === 'open') {
+      const remedy = `Look at it in the Host Client of ${target}. If that host hangs, cut its power.`;
+      return this.#later(vm, 15_000, { cause: `Its start on ${target} has not ended. ${reason}`, remedy });
+    }
+    endAttempt(lineOf(ledger, vm), 'failed', now, reason);
+    if (target !== vm.from) markStale(ledger, target, vm);
+    [vm.target, vm.locked] = [undefined, result.kind === 'locked' || undefined];
+    if (result.kind === 'locked') {
+      const cause = `Its files are locked, so it most likely still runs on ${vm.from}. Minime never breaks a lock.`;
+      return this.#later(vm, 30_000, {
+        cause,
+        remedy: `Repair the network of ${vm.from}, or cut its power.`,
+      });
+    }
+    // A start that fails may leave the mark of a clean shutdown.
+    vm.ignoresMark = true;
+    const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
+    vm.failedOn = [
+      ...vm.failedOn.filter(({ host }) => host !== target),
+      { host: target, reason: `its start there failed: ${reason}`, until },
+    ];
+  }
+
+  #later(vm: Down, ms: number, why: Why | undefined): void {
+    vm.nextTry = Math.floor(this.#host.clock.now()) + ms;
+    if (why !== undefined)
+      Object.assign(lineOf(this.#journal.ledger, vm), {
+        outcome: 'stays-down',
+        why,
+        reasons: [why.cause],
+        nextTry: vm.nextTry,
+      });
+  }
+
+  #toKvm({ settings, now }: Scene, vm: Down): void {
+    const { ledger } = this.#journal;
+    const target = settings.toKvm?.[vm.uuid];
+    if (target === undefined) return;
+    // One at a time, so that they are listed in restart order.
+    this.#run('to KVM', 0, async () => {
+      try {
+        vm.toKvm = true;
+        const isSaved = await this.#journal.save();
+        const mayGo = (): boolean =>
+          isSaved &&
+          vm.target === undefined &&
+          ledger.down.includes(vm) &&
+          ledger.hosts.some(({ name, off }) => name === vm.from && off !== undefined);
+        const { to, loss } = await handToKvm(this.#host, vm, target, () => this.#check(mayGo));
+        const line = lineOf(ledger, vm);
+        Object.assign(line, {
+          reasons: [loss],
+          why: undefined,
+          attempts: [...line.attempts, { host: to, startedAt: now }],
+        });
+        this.#later(vm, 15_000, undefined);
+      } catch (error) {
+        const { message: cause, remedy } = toErrorInfo(error);
+        vm.toKvm = undefined;
+        if (ledger.down.includes(vm)) this.#later(vm, minuteMs, { cause, remedy });
+      }
+    });
+  }
+
+  /** Before each change: a keeper that has lost its role, or is about to, changes nothing. */
+  async #check(stillHolds: () => boolean): Promise<void> {
+    const { quorate } = await this.#host.engine.state();
+    if (!quorate || this.#end.signal.aborted || !stillHolds())
+      throw new MinimeError({
+        kind: 'cancelled',
+        message: 'This host has no quorum, cannot write its journal, or the situation has changed.',
+      });
+  }
+
+  /** `pauseKey`: what waits `pauseMs` afterwards. */
+  #run(key: string, pauseMs: number, work: () => Promise<void>, pauseKey = key): void {
+    const { clock, log } = this.#host;
+    for (const [each, at] of this.#notBefore) if (at <= clock.elapsed()) this.#notBefore.delete(each);
+    if (this.busy.has(key) || this.#notBefore.has(pauseKey)) return;
+    this.busy.set(key, clock.now());
+    void work()
+      .catch((error: unknown) =>
+        log.warn({ error, what: pauseKey }, 'cannot finish a step of the failover of an ESXi host; retrying'),
+      )
+      .finally(() => {
+        this.busy.delete(key);
+        this.#notBefore.set(pauseKey, clock.elapsed() + pauseMs);
+        this.#wake();
+      });
+  }
+}
