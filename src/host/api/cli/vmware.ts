@@ -4,9 +4,18 @@ import { z } from 'zod';
 import { MinimeError } from '../../../contract/errors.ts';
 import { moveOrderSchema } from '../../../contract/host-api/kvmMove.ts';
 import { type VmwareAction, vmwareCalls } from '../../../contract/host-api/vmwareCalls.ts';
+import { vmwareFailoverCalls } from '../../../contract/host-api/vmwareFailoverCalls.ts';
 import { nodeNameOf } from '../../host.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import {
+  chooseKvm,
+  confirmOff,
+  decideDown,
+  planStop,
+  protect,
+  vmsDown,
+} from '../../vmware/failover/admin.ts';
 import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
 import { orderMoves } from '../../vmware/moves/orders.ts';
 import { type KeptVm, keptVms } from '../../vmware-hosts/keptVms.ts';
@@ -42,6 +51,7 @@ export function addVmwareCommands(program: Command, context: HostContext): void 
     });
   addHostCommands(vmware, context);
   addVmCommands(vmware, context);
+  addFailoverCommands(vmware, context);
   addMoveCommands(
     vmware.command('move').description('move VMs to KVM; `status` shows how far they are'),
     context,
@@ -144,6 +154,71 @@ function addVmCommands(vmware: Command, context: HostContext): void {
       terminal.output.write(Buffer.from(copy.bytes, 'base64'));
       finish(exitCodes.done);
     });
+}
+
+function addFailoverCommands(vmware: Command, context: HostContext): void {
+  const { host } = context;
+  const give = async (work: (by: string | undefined) => Promise<void>): Promise<void> => {
+    await work(await adminHere(host));
+    answer(context, {}, undefined, 'Follow it with: vmcl vmware status');
+  };
+  vmware
+    .command('protect <hosts...>')
+    .description('switch failover on for these hosts')
+    .option('--off', 'switch it off')
+    .action(async (names: string[], { off }: { off?: boolean }) => {
+      const settings = await vmwareSettings.read(host.engine);
+      for (const name of names) knownHost(settings, name);
+      const hosts = settings.hosts.flatMap((known) =>
+        (names.includes(known.name) ? !off : known.protected) ? known.name : [],
+      );
+      await give((by) => protect(host, { hosts, by }));
+    });
+  vmware
+    .command('confirm-off <name>')
+    .description('confirm that a silent host is off')
+    .requiredOption('--yes', 'if it is not, VMs may run twice')
+    .action((target: string) => give((by) => confirmOff(host, { target, by })));
+  vmware
+    .command('plan-stop <name>')
+    .description('let the silence of a host start nothing')
+    .option('--end', 'end the planned stop')
+    .action((name: string, { end }: { end?: boolean }) =>
+      give((by) => planStop(host, { name, stopped: !end, by })),
+    );
+  for (const [what, text] of [
+    ['try-again', 'try a VM that stays down at once'],
+    ['leave-off', 'stop trying to start a VM'],
+  ] as const)
+    vmware
+      .command(`${what} <vm>`)
+      .description(text)
+      .action((vm: string) =>
+        give(async (by) => decideDown(host, { uuids: [oneOf(await vmsDown(host), vm).uuid], what, by })),
+      );
+  vmware
+    .command('to-kvm <vm>')
+    .description('let a VM start on KVM from its last restore point if no ESXi host can take it')
+    .option('--from <repository>', 'the name of its backup repository')
+    .option('--into <folder>', 'where its disks go')
+    .option('--to <host>', 'the Linux host that starts it; default: this one')
+    .option('--off', 'withdraw that')
+    .action(
+      async (
+        vm: string,
+        { from, into, to, off }: { from?: string; into?: string; to?: string; off?: boolean },
+      ) => {
+        await mustKeepVmware(host);
+        const target = off
+          ? null
+          : { to: to ?? (await nodeNameOf(host)), folder: into && resolve(into), repository: from };
+        const params = checked(vmwareFailoverCalls['vmware.toKvm'].params, {
+          uuids: [oneOf(await keptVms(host), vm).uuid],
+          target,
+        });
+        await give((by) => chooseKvm(host, { ...params, by }));
+      },
+    );
 }
 
 function addMoveCommands(move: Command, context: HostContext): void {
