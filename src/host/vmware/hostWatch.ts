@@ -73,7 +73,8 @@ export class HostWatch {
       const askedAt = host.clock.now();
       try {
         const state = await this.refresh();
-        if (!signal.aborted) this.#chores ??= this.#doChores(state).finally(() => (this.#chores = undefined));
+        if (!signal.aborted && this.#chores === undefined)
+          this.#chores = this.#doChores(state).finally(() => (this.#chores = undefined));
       } catch (error) {
         if (this.silent === undefined)
           host.log.warn({ error, host: known.name }, 'cannot reach a VMware host');

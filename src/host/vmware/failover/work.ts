@@ -29,7 +29,7 @@ export class Work {
   readonly #notBefore = new Map<string, number>();
   readonly #notFenced = new Set<string>();
   /** VMs that can be powered on, and since when they are. */
-  readonly #turns = new Map<Down, { at?: number; go(): void }>();
+  readonly #turns = new Map<Down, { at?: number; go: () => void }>();
   #kvm: { at: number; found: Promise<OnKvm> } | undefined;
 
   constructor(host: Host, journal: Journal, wake: () => void) {
