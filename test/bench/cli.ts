@@ -11,6 +11,7 @@ import { runPlannerBench } from './planner/planner.ts';
 import { startBench } from './start.ts';
 import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
+import { vmwareBench } from './vmware.ts';
 
 /** Runs a benchmark. The last line of output is the result as JSON. Benchmarks never pass or fail. */
 const benches: Record<string, () => Promise<object>> = {
@@ -25,6 +26,7 @@ const benches: Record<string, () => Promise<object>> = {
   start: startBench,
   sync: syncBench,
   trial: trialBench,
+  vmware: vmwareBench,
 };
 
 const command = new Command('npm run bench --').argument('<name>', Object.keys(benches).join(', ')).parse();

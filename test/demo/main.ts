@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { duration, labName, type StepMessage, timedLine } from './steps.ts';
 
 /**
- * Runs the demo (`journey.ts`), and cleans up however it ends. The journey is a process group of its own, so all of it
+ * Runs a demo (`journey.ts` or `vmwareJourney.ts`), and cleans up however it ends. The journey is a process group of its own, so all of it
  * can be stopped at any point, and nothing of it still builds the lab while that is removed.
  */
 
@@ -48,7 +48,7 @@ const interrupted = new Promise<'interrupted'>((resolve) => {
 process.stdout.on('error', () => undefined);
 
 const folder = await mkdtemp(join(tmpdir(), 'minime-demo-'));
-const journey = startApart('journey.ts', [folder], true);
+const journey = startApart(process.argv[2] === 'vmware' ? 'vmwareJourney.ts' : 'journey.ts', [folder], true);
 let step: StepMessage = { title: 'Start', hasLab: false };
 journey.on('message', (message: StepMessage) => {
   step = message;

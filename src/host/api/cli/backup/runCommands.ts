@@ -8,6 +8,7 @@ import { firstOf, size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
 import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
+import { withVmware } from '../../../backup/sources/vmware/withVmware.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
@@ -99,7 +100,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         reserve: flags.reserve * MiB,
       });
       const { point, read, stored, milliseconds } = await untilStopped((signal) =>
-        backUp({ ...platform, source }, vm, {
+        backUp({ ...platform, source: withVmware(host, source) }, vm, {
           ...flags,
           exclude: flags.exclude?.map((disk) => ({ disk })),
           signal,
@@ -147,7 +148,5 @@ const notHere = (place: string): MinimeError =>
     remedy: 'Make the repository on the machine that has it.',
   });
 
-const describeReading = ({ target, read }: Manifest['disks'][number]): string =>
-  read.what === 'changes'
-    ? `  ${target}: changes only`
-    : `  ${target}: read whole, because ${read.why ?? 'its changes are not known'}`;
+const describeReading = ({ target, read, via }: Manifest['disks'][number]): string =>
+  `  ${target}${via === undefined ? '' : ` (${via})`}: ${read.what === 'changes' ? 'changes only' : `read whole, because ${read.why ?? 'its changes are not known'}`}`;

@@ -8,6 +8,7 @@ import { limits, shownLimit } from '../../../../contract/limits.ts';
 import { readBackupSettings, setBackupSettings, tooNew } from '../../../backup/schedule/settings.ts';
 import { allTold } from '../../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
+import { keptVms } from '../../../vmware-hosts/keptVms.ts';
 import { adminHere } from '../admin.ts';
 import type { Terminal } from '../context.ts';
 import { readTypedJson } from '../typedJson.ts';
@@ -77,8 +78,8 @@ async function idleJobs(host: Host, { jobs }: BackupSettings): Promise<string[]>
   const surveys = hosts
     .filter((name) => name !== self)
     .map((name) => host.peers.call(name, 'survey', {}, { timeoutMs: 5000 }).then(({ running }) => running));
-  const vms = (await Promise.allSettled([host.hypervisor.vms(), ...surveys])).flatMap((each) =>
-    each.status === 'fulfilled' ? [...each.value] : [],
+  const vms = (await Promise.allSettled([host.hypervisor.vms(), keptVms(host), ...surveys])).flatMap(
+    (each) => (each.status === 'fulfilled' ? [...each.value] : []),
   );
   return jobs
     .filter((job) => job.vms.kind !== 'all' && !vms.some((vm) => isChosen(job.vms, vm)))

@@ -20,7 +20,11 @@ export async function stopBackups(host: Host, runner: Runner, vm?: string): Prom
       stopped.push(name);
   }
   if (vm !== undefined && running.length + stopped.length === 0) {
-    throw new MinimeError({ kind: 'not-found', message: `No VM ${vm} runs on this host.` });
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `No VM ${vm} runs on this host.`,
+      remedy: 'For a VM of VMware, use "vmcl backup cancel", or end the command that backs it up.',
+    });
   }
   for (const [uuid, name] of running) {
     if ((await backupJobOf(virsh, uuid))?.includes(backupMark) !== true) continue;

@@ -1,0 +1,83 @@
+import { size } from '../../src/util/words.ts';
+import type { EsxiHost } from '../lab/esxi/host.ts';
+import type { Committed, GuestDatabase } from '../lab/real-guest/database.ts';
+import { linux, repository, VmwareLab } from '../lab/vmware/vmwareLab.ts';
+import { detail, labName, step } from './steps.ts';
+import { travel } from './travel.ts';
+
+/** The steps of `npm run demo:vmware`. */
+
+const guest = 'ledger';
+const copy = 'ledger-restored';
+
+async function check(database: GuestDatabase, committed: Committed): Promise<void> {
+  await database.untilWriting();
+  await database.check(committed);
+  detail(`Its database is intact, and the rows 1 to ${committed.last} are unchanged.`);
+}
+
+async function backUp(site: VmwareLab, host: EsxiHost, wanted: 'all' | 'changes'): Promise<Committed> {
+  const committed = await host.database(guest).untilWriting();
+  const { name, consistency, read, disks } = await site.backUp(guest);
+  detail(`Restore point ${name}, consistency: ${consistency}, ${size(read)} read over ${disks[0]?.via}.`);
+  if (disks[0]?.read.what !== wanted) throw new Error(`It has read ${JSON.stringify(disks[0]?.read)}.`);
+  await site.tidy();
+  return committed;
+}
+
+async function moveToKvm(site: VmwareLab, host: EsxiHost): Promise<void> {
+  await step('Copy it to KVM while it runs, and test whether it boots there', async () => {
+    await site.prepare(guest);
+    const { boot, forecastS, notes = [] } = await site.move(guest, 'ready', 300);
+    for (const line of [`${boot?.text} Forecast of the downtime: ${forecastS} s.`, ...notes]) detail(line);
+    if (boot?.outcome !== 'booted') throw new Error(`The outcome of the test boot is ${boot?.outcome}.`);
+  });
+  const committed = await step('Switch', async () => {
+    const database = host.database(guest);
+    let last = await database.untilWriting();
+    const follow = async (): Promise<void> => {
+      for (;;) last = await database.committed();
+    };
+    // Ends when the guest shuts down.
+    void follow().catch(() => undefined);
+    const seconds = await site.switchOver(host, guest);
+    detail(`It never ran twice, and was off for ${seconds.toFixed(1)} s.`);
+    return last;
+  });
+  await step('Check the database on KVM', () => check(site.lab.guests.database(linux, guest), committed));
+}
+
+await travel(async (app) => {
+  const site = await step('Start one Linux host and two simulated ESXi hosts with the free licence', () =>
+    VmwareLab.start(labName, { hosts: 2, switches: { freeLicence: true } }, app),
+  );
+  const [e1, e2] = [site.site.host('e1'), site.site.host('e2')];
+  await step('Add the ESXi hosts, and let each prove itself', async () => {
+    for (const host of [e1, e2]) await site.add(host);
+    const failed = (await site.probes()).flatMap(({ steps }) => steps).find(({ result }) => result !== 'passed');
+    if (failed !== undefined) throw new Error(`A probe has failed: ${JSON.stringify(failed)}`);
+  });
+  await step(`Start the guest ${guest} on e1`, async () => {
+    await e1.addVm({ name: guest, guest: 'real' }, detail);
+    await site.sees(guest);
+    await e1.database(guest).untilWriting();
+    detail('It has booted, and commits a row to its database every second.');
+  });
+  await step('Back it up', () => backUp(site, e1, 'all'));
+  await step('Back up its changes', () => backUp(site, e1, 'changes'));
+  const committed = await step('Back up its changes again', () => backUp(site, e1, 'changes'));
+  await step(`Restore it to e2 as ${copy}, and compare`, async () => {
+    await site.vmcl('backup', 'restore-to-vmware', guest, '-r', repository, '--host=e2', '--datastore=datastore1', `--as=${copy}`);
+    await site.sees(copy);
+    await site.vmcl('vmware', 'start', copy);
+    await check(e2.database(copy), committed);
+    await site.vmcl('vmware', 'force-off', copy);
+  });
+  await moveToKvm(site, e1);
+  await step('Look at what the ESXi hosts were asked', async () => {
+    await site.tidy();
+    const refused = [e1, e2].flatMap((host) => [...host.refused(), ...host.destroyed()]);
+    if (refused.length > 0) throw new Error(`They have refused: ${refused.join('; ')}`);
+    detail('They understood everything, and have no snapshot or clone left.');
+  });
+});
