@@ -259,6 +259,25 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/backup/restore/files'],
   },
   {
+    name: 'vmware-hosts',
+    needs: ['system', 'lab'],
+    runs: [lab('vmwareBackups', 'vmwareFailover')],
+    minutes: 12,
+    guards: [
+      'src/host/vmware',
+      'src/host/vmware-hosts',
+      'src/host/backup/sources/vmware',
+      'src/host/backup/restore/vmware',
+    ],
+  },
+  {
+    name: 'vmware-demo',
+    needs: ['system', 'lab'],
+    runs: [{ argv: ['npm', 'run', 'demo:vmware'] }],
+    minutes: 8,
+    guards: ['src/vmware', 'src/host/vmware/moves', 'test/demo'],
+  },
+  {
     name: 'vcsim',
     needs: ['vcsim'],
     runs: [lab('vcsim')],

@@ -2,7 +2,8 @@ import { size } from '../../src/util/words.ts';
 import type { EsxiHost } from '../lab/esxi/host.ts';
 import type { Committed, GuestDatabase } from '../lab/real-guest/database.ts';
 import { linux, repository, VmwareLab } from '../lab/vmware/vmwareLab.ts';
-import { detail, labName, step } from './steps.ts';
+import { waitUntil } from '../support/progress.ts';
+import { detail, duration, labName, step } from './steps.ts';
 import { travel } from './travel.ts';
 
 /** The steps of `npm run demo:vmware`. */
@@ -54,7 +55,9 @@ await travel(async (app) => {
   const [e1, e2] = [site.site.host('e1'), site.site.host('e2')];
   await step('Add the ESXi hosts, and let each prove itself', async () => {
     for (const host of [e1, e2]) await site.add(host);
-    const failed = (await site.probes()).flatMap(({ steps }) => steps).find(({ result }) => result !== 'passed');
+    const failed = (await site.probes())
+      .flatMap(({ steps }) => steps)
+      .find(({ result }) => result !== 'passed');
     if (failed !== undefined) throw new Error(`A probe has failed: ${JSON.stringify(failed)}`);
   });
   await step(`Start the guest ${guest} on e1`, async () => {
@@ -67,13 +70,36 @@ await travel(async (app) => {
   await step('Back up its changes', () => backUp(site, e1, 'changes'));
   const committed = await step('Back up its changes again', () => backUp(site, e1, 'changes'));
   await step(`Restore it to e2 as ${copy}, and compare`, async () => {
-    await site.vmcl('backup', 'restore-to-vmware', guest, '-r', repository, '--host=e2', '--datastore=datastore1', `--as=${copy}`);
+    await site.vmcl(
+      'backup',
+      'restore-to-vmware',
+      guest,
+      '-r',
+      repository,
+      '--host=e2',
+      '--datastore=datastore1',
+      `--as=${copy}`,
+    );
     await site.sees(copy);
     await site.vmcl('vmware', 'start', copy);
     await check(e2.database(copy), committed);
     await site.vmcl('vmware', 'force-off', copy);
   });
-  await moveToKvm(site, e1);
+  await step('Protect both hosts, and cut the power of e1', async () => {
+    await site.protect(guest);
+    const before = await e1.database(guest).untilWriting();
+    const cutAt = Date.now();
+    await e1.powerCut();
+    await site.runsOn(e2, guest);
+    detail(`e2 has restarted it after ${duration(cutAt)}.`);
+    await check(e2.database(guest), before);
+  });
+  await step('Boot e1, which forgets the guest', async () => {
+    await e1.boot();
+    await waitUntil('e1 has no VM', async () => (await e1.vms()).length === 0, { timerS: 60 });
+    await site.sees(guest, 'e2');
+  });
+  await moveToKvm(site, e2);
   await step('Look at what the ESXi hosts were asked', async () => {
     await site.tidy();
     const refused = [e1, e2].flatMap((host) => [...host.refused(), ...host.destroyed()]);

@@ -29,7 +29,13 @@ export async function addVmwareHost(
       `The VMware host at ${other.address} is called ${name}.`,
       'Choose another name, or remove that one first.',
     );
-  const pinned = { ...address, ...(await withHost(host, address, ({ vmware }) => vmware.setUp())) };
+  const setUp = ({ vmware }: Reached): Promise<{ certificate: string }> =>
+    vmware.setUp().catch(async (error: unknown) => {
+      // The account may exist already, and nobody would know of it.
+      if (!hosts.some((each) => each.name === name)) await vmware.tearDown().catch(() => undefined);
+      throw error;
+    });
+  const pinned = { ...address, ...(await withHost(host, address, setUp)) };
   const { product, version } = await withHost(host, pinned, ({ vmware }) => vmware.state());
   const self = await nodeNameOf(host);
   const added = { ...pinned, setUpAt: host.clock.now() };

@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../src/contract/errors.ts';
+import type { HostCallName } from '../../../src/contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
 import type { ProbeReport } from '../../../src/contract/vmware/probe.ts';
@@ -64,6 +65,33 @@ export class VmwareLab {
 
   async json<T>(...args: string[]): Promise<T> {
     return JSON.parse(await this.vmcl(...args, '--json')) as T;
+  }
+
+  /** Makes a call of the console. */
+  async call(method: HostCallName, params: object): Promise<void> {
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
+    const stdin = `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+    // The end of its input would cancel the call.
+    const script = `out=$(mktemp); { cat; until grep -q '"id":1' $out; do sleep 0.2; done; } | vmcl serve >$out; cat $out`;
+    const answer = await this.lab.exec(linux, ['sh', '-c', script], { stdin, timeoutMs: commandMs });
+    if (answer.includes('"error":')) throw new Error(answer);
+  }
+
+  /** Protects all hosts, and waits until the keeper has seen this VM run. */
+  async protect(vm: string): Promise<void> {
+    await this.vmcl('vmware', 'protect', ...this.site.hosts.map(({ name }) => name));
+    const uuid = await this.sees(vm);
+    const isNoted = async (): Promise<boolean> =>
+      (await this.lab.run(linux, ['grep', '-q', uuid, '/var/lib/minime/vmware/_failover.json'])).exitCode ===
+      0;
+    await waitUntil(`${vm} is in the run record`, isNoted);
+  }
+
+  /** Allows for the time until a host is suspected, and its locks lapse. */
+  async runsOn(host: EsxiHost, vm: string): Promise<void> {
+    const runs = async (): Promise<boolean> =>
+      (await host.vms()).some(({ name, on, question }) => name === vm && on && question === undefined);
+    await waitUntil(`${vm} runs on ${host.name}`, runs, { timerS: 60 });
   }
 
   status(): Promise<VmwareSection> {

@@ -21,6 +21,7 @@ export const monitoredSections = [
   'policy',
   'failover',
   'backups',
+  'vmware',
 ] as const satisfies readonly SectionName[];
 
 /** False on a host that is alone: it has no quorum, and no other host that could protect its VMs. */

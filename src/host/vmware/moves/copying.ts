@@ -14,7 +14,7 @@ export interface Step {
   host: Host;
   move: KvmMove;
   signal: AbortSignal;
-  show(step: string, share?: number): void;
+  show: (step: string, share?: number) => void;
 }
 
 export async function repositoryOf({ host, move }: Pick<Step, 'host' | 'move'>): Promise<string> {

@@ -3,7 +3,7 @@ import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hos
 import { GiB, hourMs } from '../../../../util/units.ts';
 import { noEngine } from '../../../linux/pacemaker/compose.ts';
 
-export type Monitored = Omit<Sections, 'load' | 'history' | 'trials'>;
+export type Monitored = Omit<Sections, 'load' | 'history' | 'trials' | 'vmware'>;
 
 const now = 1_700_000_000_000;
 
