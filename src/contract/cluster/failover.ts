@@ -140,6 +140,8 @@ export const failoverRecordSchema = z.object({
   vms: z.array(failoverVmSchema),
   /** Set if the failover was caused on purpose, with what was expected of it. */
   drill: drillSchema.optional(),
+  /** Set if the failed host is an ESXi host. */
+  ofVmware: z.literal(true).optional(),
   /**
    * The complete first plan, with every refusal. Later plans concern single VMs and appear in their
    * `reasons`.
@@ -166,6 +168,8 @@ export const failoverSummarySchema = z.object({
   ended: time.optional(),
   /** True if a fire drill caused it. */
   drill: z.boolean().optional(),
+  /** Set if the failed host is an ESXi host. */
+  ofVmware: z.literal(true).optional(),
   /** How many VMs should run, run, stay down, and were refused because their definition cannot be trusted. */
   counts: z.object({
     total: z.number().int().nonnegative(),
@@ -231,6 +235,7 @@ export function summaryOf(record: FailoverRecord): FailoverSummary {
     ...(record.times.detected === undefined ? {} : { detected: record.times.detected }),
     begun: record.times.begun,
     ...(record.drill === undefined ? {} : { drill: true }),
+    ...(record.ofVmware === undefined ? {} : { ofVmware: true }),
     ...(record.times.ended === undefined ? {} : { ended: record.times.ended }),
     counts: {
       total: record.vms.filter(({ outcome }) => outcome !== 'not-wanted').length,

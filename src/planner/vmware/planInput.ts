@@ -38,7 +38,7 @@ function planVm(vm: VmwareVmView, home: SiteHost, all: readonly SiteHost[]): Pla
   };
 }
 
-function planHost(host: SiteHost): PlanHost {
+export function planHost(host: SiteHost): PlanHost {
   const { memory = { total: 1, used: 0 }, cpu = { cores: 1, mhz: 0, usedMhz: 0 } } = host.state ?? {};
   // ESXi counts only the memory that a guest has touched so far.
   const promised = runningOn(host).reduce((sum, vm) => sum + vm.memory, 0);

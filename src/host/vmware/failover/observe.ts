@@ -174,6 +174,7 @@ function open(
       fencing,
       vms,
       drill,
+      ofVmware: true,
       findings: [],
     },
   });

@@ -99,7 +99,7 @@ export const setUp = {
   plan: 'What Minime does there',
   steps: (fingerprint: string) => [
     `Adds a key to ${esxiKeysFile}. Whoever has the cluster key is then root on this host.`,
-    'Creates an account for the API, with three privileges: read disks, fetch files of VMs, and switch on changed block tracking.',
+    'Creates an account for the API, with four privileges: read disks, open them for random access, fetch files of VMs, and switch on changed block tracking.',
     `Pins its certificate, and its host key: ${fingerprint}.`,
     'Probes it with a VM of 32 MB, which is removed again.',
     'Switches on changed block tracking for the VMs that it backs up, where that needs no restart.',
