@@ -5,7 +5,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import pMap from 'p-map';
 import { publicKeyOf } from '../../src/host/linux/esxi/credentials.ts';
 import { esxiHost } from '../../src/host/linux/esxi/esxiHost.ts';
 import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
@@ -35,26 +34,38 @@ export async function nfcAgainstTls(rounds: number): Promise<{ nfcRate: number; 
   const login = { clusterId: 'bench', clusterKey: randomBytes(32) };
   const { name, address, sshPort, apiPort } = host;
   const hostKey = host.hostKey.split(' ').slice(0, 2).join(' ');
-  const esxi = esxiHost({ name, address, sshPort, apiPort, hostKey }, login, { runner: new ChildRunner(), folder });
+  const esxi = esxiHost({ name, address, sshPort, apiPort, hostKey }, login, {
+    runner: new ChildRunner(),
+    folder,
+  });
   const { id, disks } = await host.addVm({ name: 'bench', disks: [{ sizeMiB: diskMib }] });
   const file = disks['scsi0:0'] ?? '';
   const files = [host.file('/etc/vmware/ssl'), host.file(file.replace('.vmdk', '-flat.vmdk'))];
-  const server = spawn(process.execPath, ['--eval', plainServer, ...files], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const server = spawn(process.execPath, ['--eval', plainServer, ...files], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   try {
     const port = Number(String((await once(server.stdout, 'data'))[0]));
-    for (let at = 0; at < diskMib; at += 16) await host.write('bench', 'scsi0:0', at * MiB, randomBytes(16 * MiB));
+    for (let at = 0; at < diskMib; at += 16)
+      await host.write('bench', 'scsi0:0', at * MiB, randomBytes(16 * MiB));
     host.authorize(publicKeyOf(login));
     await esxi.setUp();
     await esxi.snapshot(id, 'bench', false);
     const overNfc = async (): Promise<void> => {
       const disk = await esxi.openDisk(id, file);
-      const read = async (at: number): Promise<void> => void (await disk.read(at * MiB, MiB));
-      await pMap(Array.from({ length: diskMib }, (_, at) => at), read, { concurrency: 8 });
+      let next = 0;
+      // As a backup does, each of the reads in flight keeps its buffer.
+      const read = async (buffer: Buffer): Promise<void> => {
+        while (next < diskMib) await disk.read(next++ * MiB, MiB, buffer);
+      };
+      await Promise.all(Array.from({ length: 8 }, () => read(Buffer.alloc(MiB))));
       await disk.close();
     };
-    const overTls = () => once(connect({ host: '127.0.0.1', port, rejectUnauthorized: false }).resume(), 'end');
+    const overTls = () =>
+      once(connect({ host: '127.0.0.1', port, rejectUnauthorized: false }).resume(), 'end');
     const rates = [];
-    for (let round = 0; round < rounds; round++) rates.push({ nfcRate: await rateOf(overNfc), tlsRate: await rateOf(overTls) });
+    for (let round = 0; round < rounds; round++)
+      rates.push({ nfcRate: await rateOf(overNfc), tlsRate: await rateOf(overTls) });
     return rates;
   } finally {
     server.kill();

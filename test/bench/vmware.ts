@@ -22,10 +22,18 @@ subprocess.run(['sh', '-ec', sys.argv[1]], check=True, stdout=subprocess.DEVNULL
 print(time.monotonic() - start, resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)`;
 
 const median = (values: number[]): number =>
-  Math.round(100 * quantile(values.toSorted((one, other) => one - other), 0.5)) / 100;
+  Math.round(
+    100 *
+      quantile(
+        values.toSorted((one, other) => one - other),
+        0.5,
+      ),
+  ) / 100;
 
 async function timed(site: VmwareLab, script: string): Promise<{ seconds: number; mb: number }> {
-  const [seconds = 0, kib = 0] = (await site.lab.exec(linux, ['python3', '-c', timing, script])).split(' ').map(Number);
+  const [seconds = 0, kib = 0] = (await site.lab.exec(linux, ['python3', '-c', timing, script]))
+    .split(' ')
+    .map(Number);
   return { seconds, mb: (kib * 1024) / 1e6 };
 }
 

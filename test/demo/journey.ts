@@ -68,6 +68,8 @@ async function journey(lab: Lab, console_: LabConsole): Promise<void> {
 }
 
 await travel(async (app) => {
-  const lab = await step('Start three hosts', () => Lab.fresh({ name: labName, hosts: 3, onProgress: detail }));
+  const lab = await step('Start three hosts', () =>
+    Lab.fresh({ name: labName, hosts: 3, onProgress: detail }),
+  );
   await journey(lab, await LabConsole.open(lab, app));
 });

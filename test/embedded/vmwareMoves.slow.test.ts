@@ -67,7 +67,7 @@ describe('a move to KVM', () => {
       await ready(site, ['db', 'web']);
       await order(site, { kind: 'switch' }, ['web', 'db']);
       const seen = new Set<string>();
-      await site.wait(120, () => !seen.add(`${runsOn(site, 'db')}/${runsOn(site)}`));
+      await site.wait(120, () => !seen.add(`${runsOn(site, 'db').join()}/${runsOn(site).join()}`));
       expect([...seen]).toEqual(['e2/e1', '/e1', 'n2/e1', 'n2/', 'n2/n2']);
     }));
 

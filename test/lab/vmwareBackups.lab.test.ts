@@ -151,7 +151,7 @@ describe('faults', () => {
     await shell('systemctl kill --signal=KILL doomed; systemctl kill --signal=KILL minime-agent');
     await site.tidy(60);
     await e1.set({ nfc: true, cloneMs: 0 });
-    await exactBackup('web', uuid);
+    expect((await exactBackup('web', uuid)).disks[0]?.read.what).toBe('changes');
   });
 
   it('tracking that lies is found out', async () => {
@@ -161,13 +161,11 @@ describe('faults', () => {
   });
 
   it('a datastore that runs short ends the backup', async () => {
-    await e1.set({ answerMs: 500 });
+    await e1.write('web', slot, 8 * MiB, randomBytes(40 * MiB));
     const failing = refusal('backup', 'run', uuid, '-r', repository, '--full', '--limit=1');
     await waitUntil('there is a snapshot', async () => (await e1.vm('web')).snapshots.length > 0);
-    await e1.write('web', slot, 0, randomBytes(4096));
     await e1.setFree('shared', 50 * MiB);
-    await e1.set({ answerMs: 0 });
-    await failing.catch(() => undefined);
+    expect(await failing).toContain('The backup of web was ended');
     await site.tidy();
     expect(await failedBackup(uuid)).toContain('the datastore shared has only');
     await e1.setFree('shared', 50_000 * MiB);

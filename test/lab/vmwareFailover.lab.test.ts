@@ -32,11 +32,11 @@ beforeAll(async () => {
   await e1.addVm({ name: 'spare', start: false });
   await site.sees('spare');
   await site.protect('web');
-  expect(await bootsOn(e1, 'web')).toBe(1);
 });
 afterAll(() => site?.lab.down());
 
 it('after a power cut, what ran runs on the other host', async () => {
+  expect(await bootsOn(e1, 'web')).toBe(1);
   await e1.powerCut();
   await site.runsOn(e2, 'web');
   expect(await bootsOn(e2, 'web')).toBe(2);

@@ -133,7 +133,7 @@ describe('backups of VMware VMs', () => {
     VmwareSite.run({ vms: [{ ...web, autostart: true }] }, async (site) => {
       await site.backUp('web');
       await site.wait(10);
-      await happen(site);
+      await Promise.resolve(happen(site));
       await site.wait(60);
       await expectExactPoint(site);
       expect((await lastDisk(site))?.readAll).toMatch(why);

@@ -37,9 +37,21 @@ export const vmwareHostViewSchema = z.object({
   /** As in the settings. */
   name: z.string(),
   /** What it last said. Absent if it has never answered. */
-  state: vmwareStateSchema.extend({ vms: z.array(vmwareVmViewSchema) }).optional(),
-  /** Present while it does not answer: why, and since when (Unix milliseconds). `state` is then from before. */
-  silent: z.object({ since: z.number(), error: errorInfoSchema }).optional(),
+  state: vmwareStateSchema
+    .extend({
+      /** Those that are registered on it. */
+      vms: z.array(vmwareVmViewSchema),
+    })
+    .optional(),
+  /** Present while it does not answer. `state` is then from before. */
+  silent: z
+    .object({
+      /** Unix milliseconds. */
+      since: z.number(),
+      /** Why. */
+      error: errorInfoSchema,
+    })
+    .optional(),
   /** When all its `.vmx` files were last compared with their copies. */
   copiedAt: z.number().optional(),
   /** True while its probe runs. */

@@ -30,9 +30,13 @@ export const probeReportSchema = z.object({
   /** `skipped`: an earlier step failed, or no second host shares a datastore. */
   steps: z.array(
     z.object({
+      /** Which step. */
       step: z.string(),
+      /** What came of it. */
       result: z.enum(['passed', 'failed', 'skipped']),
+      /** How long it took. */
       milliseconds: z.number(),
+      /** Why it has failed. */
       error: errorInfoSchema.optional(),
     }),
   ),

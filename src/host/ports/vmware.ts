@@ -11,7 +11,8 @@ export interface Area {
 /** A disk that nobody writes. Reads may overlap in time, and be of any size and offset within the disk. */
 export interface DiskReader {
   readonly size: number;
-  read(offset: number, length: number): Promise<Buffer>;
+  /** May use `into`, if that is large enough. */
+  read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
   /** Ascending. All else reads as zeros. The whole disk if the host does not know. */
   allocated(): Promise<Area[]>;
   /** Pending reads reject. Never rejects. */

@@ -25,7 +25,8 @@ export const ownSnapshots = (prefix: string, vm: VmwareVm): VmwareVm['snapshots'
   vm.snapshots.filter(({ name }) => idOf(prefix, name) !== undefined);
 
 /** True for the probe VM of any cluster. */
-export const isProbeVm = ({ vmx }: Pick<VmwareVm, 'vmx'>): boolean => /\/minime-\w+-probe-[^/]+\/[^/]+$/.test(vmx);
+export const isProbeVm = ({ vmx }: Pick<VmwareVm, 'vmx'>): boolean =>
+  /\/minime-\w+-probe-[^/]+\/[^/]+$/.test(vmx);
 
 /** Those that can hold ordinary files, the emptiest first. */
 export const usableDatastores = ({ datastores }: VmwareState): Datastore[] =>

@@ -4,7 +4,8 @@ import { GiB, MiB } from '../../util/units.ts';
 import { size } from '../../util/words.ts';
 
 /** What Minime leaves free, since VMs with thin disks or snapshots stop when their datastore is full. */
-export const reserveOf = ({ capacity }: Datastore): number => Math.min(Math.max(capacity / 50, 64 * MiB), 20 * GiB);
+export const reserveOf = ({ capacity }: Datastore): number =>
+  Math.min(Math.max(capacity / 50, 64 * MiB), 20 * GiB);
 
 /** Throws `storage` unless this many bytes can be taken. `what`: begins the message. */
 export function mustHaveRoom(datastore: Datastore, bytes: number, what: string): void {

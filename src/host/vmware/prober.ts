@@ -1,6 +1,6 @@
 import { hasPassed, offers } from '../../contract/vmware/probe.ts';
-import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
+import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
 import { usableDatastores } from '../vmware-hosts/ownThings.ts';
@@ -17,7 +17,11 @@ const againMs = 30 * minuteMs;
 
 function secondFor({ known, state }: Candidate, all: readonly Candidate[]): ProbeOptions['second'] {
   for (const { id } of usableDatastores(state)) {
-    const other = all.find((each) => each.known.name !== known.name && each.state.datastores.some((one) => one.id === id && one.accessible));
+    const other = all.find(
+      (each) =>
+        each.known.name !== known.name &&
+        each.state.datastores.some((one) => one.id === id && one.accessible),
+    );
     if (other !== undefined) return { host: other.known.name, datastore: id };
   }
   return undefined;
@@ -27,7 +31,9 @@ function isDue(candidate: Candidate, all: readonly Candidate[], now: number): bo
   const { probe, probeWanted } = candidate.known;
   if (probe === undefined || probeWanted === true || probe.build !== candidate.state.build) return true;
   if (!offers(probe, 'backup')) return Math.abs(now - probe.at) >= againMs;
-  const wasAlone = hasPassed(probe, 'start') && probe.steps.some(({ step, result }) => step === 'lock' && result === 'skipped');
+  const wasAlone =
+    hasPassed(probe, 'start') &&
+    probe.steps.some(({ step, result }) => step === 'lock' && result === 'skipped');
   return wasAlone && secondFor(candidate, all) !== undefined;
 }
 
@@ -51,7 +57,8 @@ export class Prober {
     const { clock, log } = this.#host;
     const all = answering.filter(({ state }) => !state.maintenance);
     const mayTry = ({ name, probe }: KnownVmwareHost): boolean =>
-      clock.elapsed() - (this.#failedAt.get(name) ?? -minuteMs) >= minuteMs && (this.#savedAt.get(name) ?? probe?.at) === probe?.at;
+      clock.elapsed() - (this.#failedAt.get(name) ?? -minuteMs) >= minuteMs &&
+      (this.#savedAt.get(name) ?? probe?.at) === probe?.at;
     const due = all.find((each) => mayTry(each.known) && isDue(each, all, clock.now()));
     if (due === undefined) return;
     const { name } = due.known;
@@ -74,7 +81,11 @@ export class Prober {
   }
 
   async #probe(name: string, second: ProbeOptions['second']): Promise<void> {
-    const probe = await this.#host.backupWork.do('probe-vmware', { host: name, second }, { signal: this.#end.signal });
+    const probe = await this.#host.backupWork.do(
+      'probe-vmware',
+      { host: name, second },
+      { signal: this.#end.signal },
+    );
     await changeHost(this.#host, name, { probe, probeWanted: undefined });
     this.#savedAt.set(name, probe.at);
   }

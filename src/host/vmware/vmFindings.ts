@@ -32,15 +32,18 @@ export function vmFindings(vm: VmwareVm, { host, prefix, state, twin, onKvm }: S
   }
   const obstacle = obstacleOf(state, vm);
   const found: Finding[] = [];
-  if (obstacle !== undefined) found.push(findingOf(obstacle, { ...of, id: 'vmware-vm-unsupported', severity: 'error' }));
-  if (twin !== undefined) found.push(findingOf(sameUuid(vm.name, twin), { ...of, id: 'vmware-same-uuid', severity: 'error' }));
+  if (obstacle !== undefined)
+    found.push(findingOf(obstacle, { ...of, id: 'vmware-vm-unsupported', severity: 'error' }));
+  if (twin !== undefined)
+    found.push(findingOf(sameUuid(vm.name, twin), { ...of, id: 'vmware-same-uuid', severity: 'error' }));
   if (onKvm !== undefined) {
     found.push({
       ...of,
       id: 'vmware-vm-twice',
       severity: 'error',
       title: `${vm.name} is on both ${host} and ${onKvm}${vm.power === 'on' ? `, and runs on ${host}` : ''}. Only the one on ${onKvm} is backed up.`,
-      cause: 'It was moved, restored or imported to KVM. The two have the same addresses, and different data.',
+      cause:
+        'It was moved, restored or imported to KVM. The two have the same addresses, and different data.',
       remedy: `Keep one: shut the other down, and unregister or undefine it.`,
     });
   }
@@ -70,7 +73,9 @@ export function vmFindings(vm: VmwareVm, { host, prefix, state, twin, onKvm }: S
       id: 'vmware-vm-untracked',
       severity: 'info',
       title: `Each backup of ${vm.name} reads its disks whole: changed block tracking is off.`,
-      remedy: hasSnapshots ? 'Delete its snapshots, then choose Track changes.' : 'Choose Track changes. That restarts it once.',
+      remedy: hasSnapshots
+        ? 'Delete its snapshots, then choose Track changes.'
+        : 'Choose Track changes. That restarts it once.',
     });
   }
   if (hasSnapshots) {

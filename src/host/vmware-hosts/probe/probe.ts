@@ -93,7 +93,11 @@ class Probe {
     await removeOwn(this.#reached, this.#folder);
     await vmware.makeFolder(this.#folder);
     const writer = await vmware.createDisk(`${this.#folder}/probe.vmdk`, probeDiskBytes);
-    await writer.write(0, probeStart()).finally(() => writer.close());
+    try {
+      await writer.write(0, probeStart());
+    } finally {
+      await writer.close();
+    }
     await readWhole(vmware.openFlatDisk(`${this.#folder}/probe.vmdk`));
     await vmware.writeFile(`${this.#folder}/probe.vmx`, probeVmx(ownName(prefix, 'probe')));
   }

@@ -12,18 +12,24 @@ export interface Shot {
 }
 
 export const wrong = (message: string): MinimeError =>
-  new MinimeError({ kind: 'tool-failed', message, remedy: 'Save the report of the probe, and send it to us.' });
+  new MinimeError({
+    kind: 'tool-failed',
+    message,
+    remedy: 'Save the report of the probe, and send it to us.',
+  });
 
 /** Reads the probe's disk as a backup does: only what the host calls allocated. Rejects unless it holds what it must. */
 export async function readWhole(opening: Promise<DiskReader>): Promise<Buffer> {
   const reader = await opening;
   try {
-    if (reader.size !== probeDiskBytes) throw wrong(`The disk has ${reader.size} bytes instead of ${probeDiskBytes}.`);
+    if (reader.size !== probeDiskBytes)
+      throw wrong(`The disk has ${reader.size} bytes instead of ${probeDiskBytes}.`);
     const disk = Buffer.alloc(probeDiskBytes);
     const allocated = await reader.allocated();
     for (let at = 0; at < disk.length; at += MiB) (await reader.read(at, MiB)).copy(disk, at);
     if (lastRecordIn(disk) === undefined) throw wrong('The disk does not hold what was written to it.');
-    if (!covers(allocated, Buffer.alloc(probeDiskBytes), disk)) throw wrong('The host calls blocks with data empty.');
+    if (!covers(allocated, Buffer.alloc(probeDiskBytes), disk))
+      throw wrong('The host calls blocks with data empty.');
     return disk;
   } finally {
     await reader.close();
@@ -33,11 +39,17 @@ export async function readWhole(opening: Promise<DiskReader>): Promise<Buffer> {
 /** True if the disks differ only within the areas. */
 export function covers(areas: readonly Area[], before: Buffer, now: Buffer): boolean {
   const patched = Buffer.from(before);
-  for (const { start, length } of areas.filter((area) => area.start < now.length)) now.copy(patched, start, start, start + length);
+  for (const { start, length } of areas.filter((area) => area.start < now.length))
+    now.copy(patched, start, start, start + length);
   return patched.equals(now);
 }
 
-export async function readClone({ vmware }: Reached, folder: string, { id, disk }: Shot, signal: AbortSignal): Promise<Buffer> {
+export async function readClone(
+  { vmware }: Reached,
+  folder: string,
+  { id, disk }: Shot,
+  signal: AbortSignal,
+): Promise<Buffer> {
   const clone = `${folder}/clone-${id.replace(/\W/g, '-')}.vmdk`;
   await vmware.cloneDisk(disk.file, clone, { signal, onShare: () => undefined });
   return await readWhole(vmware.openFlatDisk(clone));

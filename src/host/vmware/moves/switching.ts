@@ -18,13 +18,16 @@ export async function switchOver(step: Step): Promise<void> {
     await withHost(host, move.from, async (reached) => {
       const { vmware } = reached;
       const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), move.uuid, move.from);
-      const isThere = (await vmware.state()).vms.some(({ uuid, vmx }) => uuid === move.uuid || vmx === move.vmx);
+      const isThere = (await vmware.state()).vms.some(
+        ({ uuid, vmx }) => uuid === move.uuid || vmx === move.vmx,
+      );
       if (move.point !== undefined && !isThere) return;
       if (was === undefined) {
         if ((await vmNow()).power === 'on') await pass(step, 'Copying what has changed', false);
         await settled(reached, step);
         const { power, autostart, vmx, name } = await vmNow();
-        if (power === 'suspended') throw new MinimeError({ kind: 'conflict', message: `${name} is suspended.`, remedy: 'Resume it.' });
+        if (power === 'suspended')
+          throw new MinimeError({ kind: 'conflict', message: `${name} is suspended.`, remedy: 'Resume it.' });
         await advance(host, move, { was: { running: power === 'on', autostart }, vmx });
         was = { running: power === 'on', autostart };
       }
@@ -39,14 +42,19 @@ export async function switchOver(step: Step): Promise<void> {
       await advance(host, move, { point: last.point.name });
       const before = vm;
       vm = await vmNow();
-      if (last.point.consistency !== 'clean' || vm.power !== 'off' || vm.id !== before.id) throw startedAgain(vm.name);
+      if (last.point.consistency !== 'clean' || vm.power !== 'off' || vm.id !== before.id)
+        throw startedAgain(vm.name);
       signal.throwIfAborted();
       await vmware.unregister(vm.id);
     });
   } catch (error) {
     signal.throwIfAborted();
     if (toErrorInfo(error).kind === 'cancelled') throw error;
-    await advance(host, move, { phase: was === undefined ? 'failed' : 'returning', error: toErrorInfo(error), stuck: undefined });
+    await advance(host, move, {
+      phase: was === undefined ? 'failed' : 'returning',
+      error: toErrorInfo(error),
+      stuck: undefined,
+    });
     tell(host, `${move.name} could not be moved to KVM. It stays on ${move.from}.`, toErrorInfo(error));
     return;
   }
@@ -56,7 +64,11 @@ export async function switchOver(step: Step): Promise<void> {
 /** A snapshot that is being removed would add to the downtime. */
 async function settled(reached: Reached, { move, signal, show }: Step): Promise<void> {
   show('Waiting until its snapshot is removed');
-  await stateOnce(reached, (state) => ownSnapshots(reached.prefix, vmIn(state, move.uuid, move.from)).length === 0, { ms: 60 * minuteMs, signal });
+  await stateOnce(
+    reached,
+    (state) => ownSnapshots(reached.prefix, vmIn(state, move.uuid, move.from)).length === 0,
+    { ms: 60 * minuteMs, signal },
+  );
 }
 
 /** Waits for as long as it takes: a guest that shuts down after its move was given up would stay down. */
@@ -79,4 +91,8 @@ async function bringDown(reached: Reached, vm: VmwareVm, { host, move, signal, s
 }
 
 const startedAgain = (name: string): MinimeError =>
-  new MinimeError({ kind: 'conflict', message: `${name} was started again during its switch.`, remedy: 'Begin the move again.' });
+  new MinimeError({
+    kind: 'conflict',
+    message: `${name} was started again during its switch.`,
+    remedy: 'Begin the move again.',
+  });

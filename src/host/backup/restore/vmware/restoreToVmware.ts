@@ -1,5 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import type { BackupWorkResult, RestoreTarget, WorkProgress } from '../../../../contract/backups/backupWork.ts';
+import type {
+  BackupWorkResult,
+  RestoreTarget,
+  WorkProgress,
+} from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
@@ -51,7 +55,9 @@ export async function restoreToVmware(
     ...(manifest.leftOut ?? []).map(leftOutText),
     ...(copy === undefined
       ? await mustBeLost(host, manifest.vm, 'vmware')
-      : ['It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.']),
+      : [
+          'It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.',
+        ]),
   ];
   return await withHost(host, to.host, async (reached) => {
     const { vmware, known } = reached;
@@ -61,14 +67,22 @@ export async function restoreToVmware(
       throw restoreConflict(`${known.name} has a VM ${copy.name} already.`);
     const datastore = datastoreNamed(state, to);
     let needed = 0;
-    for (const disk of manifest.disks) needed += await dataBytes(point.repository, storedDisk(points, point, disk));
+    for (const disk of manifest.disks)
+      needed += await dataBytes(point.repository, storedDisk(points, point, disk));
     mustHaveRoom(datastore, needed, `${vm.name} is not restored`);
     const base = vm.name.replace(/[^\w.-]+/g, '_').replace(/^(minime-|[.-])/, '_$1');
     const folder = await freeFolder(reached, datastore, base);
     const fileOf = ({ target }: ManifestDisk): string => `${base}-${target}.vmdk`;
     for (const network of new Set(machine.cards.map((card) => card.network)))
-      if (!state.networks.includes(network)) notes.push(`${known.name} has no port group ${network}: choose another before you start it.`);
-    const result = { vm, disks: manifest.disks.map((disk) => `${folder}/${fileOf(disk)}`), replaced: [], started: false, notes };
+      if (!state.networks.includes(network))
+        notes.push(`${known.name} has no port group ${network}: choose another before you start it.`);
+    const result = {
+      vm,
+      disks: manifest.disks.map((disk) => `${folder}/${fileOf(disk)}`),
+      replaced: [],
+      started: false,
+      notes,
+    };
     if (preview) return result;
     await keepForRestore(point, host.clock.now());
     const slots = [...targetsOf(machine)].map(([slot, target]) => {
@@ -77,9 +91,13 @@ export async function restoreToVmware(
     });
     await inNewFolder(reached, datastore, folder, async (partial) => {
       const progress = progressOf(2 * needed, onProgress);
-      for (const disk of manifest.disks) await writeDisk(reached, source, disk, `${partial}/${fileOf(disk)}`, progress);
+      for (const disk of manifest.disks)
+        await writeDisk(reached, source, disk, `${partial}/${fileOf(disk)}`, progress);
       if (nvram !== undefined) await vmware.writeFile(`${partial}/${base}.nvram`, nvram);
-      await vmware.writeFile(`${partial}/${base}.vmx`, Buffer.from(restoredVmx(vmx, { base, disks: new Map(slots), copy })));
+      await vmware.writeFile(
+        `${partial}/${base}.vmx`,
+        Buffer.from(restoredVmx(vmx, { base, disks: new Map(slots), copy })),
+      );
       source.signal.throwIfAborted();
     });
     await register(reached, `${folder}/${base}.vmx`);

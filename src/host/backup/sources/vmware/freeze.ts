@@ -26,9 +26,14 @@ export async function thaw({ host, vmware, prefix }: Reached, uuid: string): Pro
 }
 
 /** The state once the VM has no snapshot of ours. Rejects with `busy` if the host takes long to remove one. */
-export async function withoutOurs(reached: Reached, uuid: string, signal?: AbortSignal): Promise<VmwareState> {
+export async function withoutOurs(
+  reached: Reached,
+  uuid: string,
+  signal?: AbortSignal,
+): Promise<VmwareState> {
   const { known, prefix, vmware } = reached;
-  const isFree = (state: VmwareState): boolean => ownSnapshots(prefix, vmIn(state, uuid, known.name)).length === 0;
+  const isFree = (state: VmwareState): boolean =>
+    ownSnapshots(prefix, vmIn(state, uuid, known.name)).length === 0;
   const now = await vmware.state();
   if (isFree(now)) return now;
   // Most often its removal is under way.
@@ -58,6 +63,9 @@ export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean
     const { kind, message, cause = '' } = toErrorInfo(error);
     if (kind !== 'tool-failed') throw error;
     await withoutOurs(reached, vm.uuid);
-    return { ...(await take(false)), whyCrash: `VMware Tools could not quiesce it. ${message} ${cause}`.trim() };
+    return {
+      ...(await take(false)),
+      whyCrash: `VMware Tools could not quiesce it. ${message} ${cause}`.trim(),
+    };
   }
 }

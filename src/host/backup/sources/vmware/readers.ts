@@ -1,6 +1,11 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { hasPassed } from '../../../../contract/vmware/probe.ts';
-import { type Datastore, datastoreOf, type VmwareDisk, type VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import {
+  type Datastore,
+  datastoreOf,
+  type VmwareDisk,
+  type VmwareVm,
+} from '../../../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
 import type { DiskReader } from '../../../ports/vmware.ts';
 import { ownFolder, usableDatastores } from '../../../vmware-hosts/ownThings.ts';
@@ -58,7 +63,9 @@ export class Readers {
       } catch (error) {
         const { kind, message, cause = '', remedy = '' } = toErrorInfo(error);
         if (kind === 'host-key-changed' || !hasPassed(known.probe, 'clone')) throw error;
-        this.warnings.push(`${disk.slot} could not be read over NFC, and was read over SSH. ${message} ${cause} ${remedy}`.trim());
+        this.warnings.push(
+          `${disk.slot} could not be read over NFC, and was read over SSH. ${message} ${cause} ${remedy}`.trim(),
+        );
       }
     }
     const { power, snapshots, needsConsolidation } = this.#vm;
@@ -83,7 +90,12 @@ export class Readers {
       await vmware.makeFolder(folder);
     }
     // Only while a VM has a snapshot of ours does its host report the free space soon enough for `RoomGuard`.
-    if (this.#vm.power === 'off') mustHaveRoom(datastoreOf(await vmware.state(), `${this.clonesOn.path}/`) ?? this.clonesOn, disk.size, `${this.#vm.name} cannot be cloned`);
+    if (this.#vm.power === 'off')
+      mustHaveRoom(
+        datastoreOf(await vmware.state(), `${this.clonesOn.path}/`) ?? this.clonesOn,
+        disk.size,
+        `${this.#vm.name} cannot be cloned`,
+      );
     const clone = `${ownFolder(this.#reached, this.clonesOn, this.#vm.uuid)}/disk-${disk.key}.vmdk`;
     const onShare = (): void => {
       this.clonedAt = host.clock.elapsed();

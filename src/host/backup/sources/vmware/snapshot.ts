@@ -29,7 +29,9 @@ export async function snapshotOf(
   const obstacle = obstacleOf(state, vm);
   if (obstacle !== undefined) throw obstacle;
   const room = new RoomGuard(vm.name);
-  const datastores = [vm.vmx, ...vm.disks.map(({ file }) => file)].flatMap((file) => datastoreOf(state, file) ?? []);
+  const datastores = [vm.vmx, ...vm.disks.map(({ file }) => file)].flatMap(
+    (file) => datastoreOf(state, file) ?? [],
+  );
   if (vm.power !== 'off') {
     room.begin(datastores, host.clock.elapsed());
     await trackIfPossible(reached, vm, state.freeLicence);
@@ -46,7 +48,10 @@ export async function snapshotOf(
       if (typeof found === 'string') doubt ??= found;
       else changes.set(target, found);
     }
-    return { definition, snapshot: reading(reached, { frozen, disks, changes, room, warnings }, { leftOut, doubt }) };
+    return {
+      definition,
+      snapshot: reading(reached, { frozen, disks, changes, room, warnings }, { leftOut, doubt }),
+    };
   } catch (error) {
     await thaw(reached, uuid);
     throw error;
@@ -120,11 +125,12 @@ function reading(
       const disk = disks.get(target);
       if (disk === undefined) throw new RangeError(`no disk ${target} in this snapshot`);
       const { reader, via } = await readers.of(disk);
-      const areas = (what === 'changes' ? changes.get(target) : undefined) ?? joined(await reader.allocated());
+      const areas =
+        (what === 'changes' ? changes.get(target) : undefined) ?? joined(await reader.allocated());
       return {
         size: reader.size,
         via,
-        read: (offset, length) => reader.read(offset, length),
+        read: (offset, length, into) => reader.read(offset, length, into),
         extents: async (offset, length) => extentsOf(areas, offset, length),
         close: async () => undefined,
         destroy: () => void reader.close(),

@@ -20,12 +20,16 @@ export async function changesOf(
   before: string | undefined,
 ): Promise<Area[] | string> {
   const now = trackedOf(disk);
-  if (!hasPassed(known.probe, 'tracking')) return `changed block tracking has failed the probe of ${known.name}`;
+  if (!hasPassed(known.probe, 'tracking'))
+    return `changed block tracking has failed the probe of ${known.name}`;
   if (now === undefined) return 'changed block tracking is off';
   if (before === undefined) return 'changed block tracking was off at the last point';
-  if (epochOf(before) !== epochOf(now)) return 'its changed block tracking was reset, as after a power failure';
+  if (epochOf(before) !== epochOf(now))
+    return 'its changed block tracking was reset, as after a power failure';
   try {
-    return joined(await vmware.changedAreas(vm.id, snapshot, disk, before.slice(before.lastIndexOf(':') + 1)));
+    return joined(
+      await vmware.changedAreas(vm.id, snapshot, disk, before.slice(before.lastIndexOf(':') + 1)),
+    );
   } catch (error) {
     const { kind, message, cause = '' } = toErrorInfo(error);
     if (kind === 'unreachable' || kind === 'cancelled') throw error;
@@ -34,9 +38,15 @@ export async function changesOf(
 }
 
 /** Where that needs no restart. If it fails, the disks are read whole, and the point says so. */
-export async function trackIfPossible({ host, vmware, known }: Reached, vm: VmwareVm, isFree: boolean): Promise<void> {
+export async function trackIfPossible(
+  { host, vmware, known }: Reached,
+  vm: VmwareVm,
+  isFree: boolean,
+): Promise<void> {
   if (vm.tracksChanges || isFree || vm.snapshots.length > 0 || !hasPassed(known.probe, 'tracking')) return;
   await vmware
     .enableTracking(vm.id)
-    .catch((error: unknown) => host.log.warn({ error, vm: vm.name }, 'cannot switch changed block tracking on'));
+    .catch((error: unknown) =>
+      host.log.warn({ error, vm: vm.name }, 'cannot switch changed block tracking on'),
+    );
 }

@@ -54,5 +54,9 @@ export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Prom
     if (target !== undefined) await add(vmwareFiles.descriptor(target), file).catch(() => undefined);
   }
   const { memory, vcpus } = machine;
-  return { definition: { kind: 'libvirt', memory, vcpus, disks: [...targets.values()], files }, targets, warnings };
+  return {
+    definition: { kind: 'libvirt', memory, vcpus, disks: [...targets.values()], files },
+    targets,
+    warnings,
+  };
 }

@@ -1,8 +1,8 @@
-import type { Host } from '../../../host.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { domainName } from '../../../../vmware/domain.ts';
+import type { Host } from '../../../host.ts';
 import { keptVms } from '../../../vmware-hosts/keptVms.ts';
 import { reach } from '../../../vmware-hosts/reach.ts';
-import { MinimeError } from '../../../../contract/errors.ts';
 import type { BackupSource, Definition, SourceVm } from '../source.ts';
 import { snapshotOf } from './snapshot.ts';
 
@@ -22,7 +22,9 @@ export function withVmware(host: Host, own: BackupSource): BackupSource {
       const [here, kept] = await Promise.all([own.vms(), keptVms(host)]);
       const others = kept.map(({ uuid, name, power, host: vmwareHost, findings }): VmwareSourceVm => {
         const twin = findings.find(({ id }) => id === 'vmware-same-uuid');
-        const refusal = twin && new MinimeError({ kind: 'conflict', message: twin.title, cause: twin.cause, remedy: twin.remedy });
+        const refusal =
+          twin &&
+          new MinimeError({ kind: 'conflict', message: twin.title, cause: twin.cause, remedy: twin.remedy });
         const state = power === 'off' ? 'shut-off' : 'running';
         return { uuid, name: domainName(name), state, isBeingRestored: false, vmwareHost, refusal };
       });

@@ -66,10 +66,12 @@ export async function openNfcReader(file: string, options: NfcOptions): Promise<
     });
   return {
     size,
-    async read(offset, length) {
+    async read(offset, length, into) {
       mustLieWithin(size, offset, length);
       const start = offset - (offset % sector);
-      const bytes = Buffer.allocUnsafe(Math.ceil((offset + length) / sector) * sector - start);
+      const whole = Math.ceil((offset + length) / sector) * sector - start;
+      const bytes =
+        into !== undefined && into.length >= whole ? into.subarray(0, whole) : Buffer.allocUnsafe(whole);
       const open = await current();
       await inParts(bytes, largestRead, (part, at) => inFlight(() => open.read(part, start + at)));
       return bytes.subarray(offset - start, offset - start + length);
