@@ -10,12 +10,13 @@ import type { Finding } from '../../../src/contract/finding.ts';
 import type { FindingId } from '../../../src/contract/findingIds.ts';
 import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
+import { isEsxiHost, keeperMember } from '../clusters/keeper.ts';
 import { until } from '../host-power/until.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { fetchRecord } from './records.ts';
 
-const FENCE_MS = 5 * 60_000;
+export const FENCE_MS = 5 * 60_000;
 /** A long list of VMs takes time to start. */
 const FAILOVER_MS = 30 * 60_000;
 /** A server may take this long to boot. */
@@ -39,7 +40,10 @@ export async function runDrill(
   { step, finding, signal }: OperationContext,
 ): Promise<void> {
   const cluster = findCluster(sessions.views(), clusterId);
-  const { name, session } = quorateMember(sessions, cluster, (member) => member !== target);
+  const isEsxi = isEsxiHost(sessions.views(), clusterId, target);
+  const { name, session } = isEsxi
+    ? keeperMember(sessions, clusterId)
+    : quorateMember(sessions, cluster, (member) => member !== target);
   const during = async <T>(
     id: string,
     title: string,
@@ -58,7 +62,9 @@ export async function runDrill(
   };
 
   const rehearsal = await during('drill/rehearse', `${name} rehearses the failure of ${target}`, name, () =>
-    ask(session, 'drill.rehearse', { target }),
+    isEsxi
+      ? ask(session, 'vmware.rehearse', { target }, { timeoutMs: FENCE_MS })
+      : ask(session, 'drill.rehearse', { target }),
   );
   const obstacle = rehearsal.findings.find(({ severity }) => severity === 'error');
   if (obstacle !== undefined) throw refused(target, obstacle);
@@ -68,7 +74,7 @@ export async function runDrill(
     const result = await session
       .vmcl()
       .call(
-        'drill.begin',
+        isEsxi ? 'vmware.drill' : 'drill.begin',
         { target, by, expected: expectedOf(rehearsal) },
         { signal, timeoutMs: FENCE_MS, onProgress: (detail) => step('drill/fence', { detail }) },
       );
@@ -86,6 +92,11 @@ export async function runDrill(
       waitForFailover({ sessions, clusterId, target, known, signal }),
     );
     for (const each of record === null ? [returnedFirst(target)] : compared(record, target)) finding(each);
+  }
+  if (isEsxi) {
+    const title = `${target} stays off until you switch it on.`;
+    finding({ id: 'drill-result', severity: 'info', host: target, subject: 'power', title });
+    return;
   }
   await during('drill/return', `Wait until ${target} is a member again`, target, () =>
     until(

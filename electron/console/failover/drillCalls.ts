@@ -4,12 +4,13 @@ import { predictTimes } from '../../../src/planner/predictTimes.ts';
 import { ask, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
 import { readClusterState } from '../clusters/clusterState.ts';
+import { isEsxiHost, keeperMember, vmwareOf } from '../clusters/keeper.ts';
 import { requireUnlocked } from '../deploy/index.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
-import { runDrill } from './drill.ts';
-import { timeFigures } from './figures.ts';
+import { FENCE_MS, runDrill } from './drill.ts';
+import { esxiFigures, timeFigures } from './figures.ts';
 import type { PastRecords } from './records.ts';
 
 type DrillCalls = CallsOf<'drill'>;
@@ -26,16 +27,27 @@ export function createDrillCalls({ sessions, operations, records, editor }: Dril
   return {
     async 'drill.rehearse'({ clusterId, target }): Promise<RehearsedFailure> {
       const cluster = findCluster(sessions.views(), clusterId);
-      requireMember(cluster, target);
-      const { session } = quorateMember(sessions, cluster, (name) => name !== target);
-      const rehearsal = await ask(session, 'drill.rehearse', { target });
+      const isEsxi = isEsxiHost(sessions.views(), clusterId, target);
+      if (!isEsxi) requireMember(cluster, target);
+      const rehearsal = await (isEsxi
+        ? ask(
+            keeperMember(sessions, clusterId).session,
+            'vmware.rehearse',
+            { target },
+            { timeoutMs: FENCE_MS },
+          )
+        : ask(quorateMember(sessions, cluster, (name) => name !== target).session, 'drill.rehearse', {
+            target,
+          }));
       const state = readClusterState(sessions.views(), clusterId);
-      const figures = timeFigures(state.cluster, state.hosts.length, records.of(clusterId));
+      const figures = isEsxi
+        ? esxiFigures(vmwareOf(sessions.views(), clusterId), [target])
+        : timeFigures(state.cluster, state.hosts.length, records.of(clusterId));
       return { rehearsal, ...predictTimes(rehearsal.plan, state.policy ?? initialPolicy, figures) };
     },
     'drill.run'({ clusterId, target, confirm }) {
       const cluster = findCluster(sessions.views(), clusterId);
-      requireMember(cluster, target);
+      if (!isEsxiHost(sessions.views(), clusterId, target)) requireMember(cluster, target);
       requireConfirmation(confirm, target);
       const title = `Fire drill: ${target} fails`;
       const changes = [clusterId, ...cluster.ref.members.map(({ hostId }) => hostId)];

@@ -300,3 +300,34 @@ describe('calls about one host', () => {
     await expect(calls['maintenance.enter']({ clusterId: CLUSTER, node })).rejects.toThrow(message);
   });
 });
+
+describe('with ESXi hosts', () => {
+  const known = { name: 'e1', address: 'e1', sshPort: 22, apiPort: 443, hostKey: 'ssh-ed25519 AAAA' };
+  const vmware = { settings: { home: 'n2', hosts: [known], networks: {} }, moves: [], problems: [] };
+  const down = [{ uuid: UUID, name: 'crm' }];
+  const kept: Sections['vmware'] = {
+    ...{ ...vmware, keeper: { hosts: [{ name: 'e1' }], progress: {} } },
+    problems: [{ id: 'vmware-vms-down', severity: 'error', title: 'crm is down.', down }],
+  };
+
+  test('a decision about their VMs goes to the keeper', async () => {
+    const answers = { 'vm.decide': {}, 'vmware.decide': {} };
+    const { calls, asked } = await setUp({
+      n1: { sections: { vmware }, answers },
+      n2: { sections: { vmware: kept }, answers },
+    });
+    await calls['vm.decide']({ clusterId: CLUSTER, uuids: [ID, UUID], what: 'leave-off' });
+    expect(asked).toMatchObject([
+      ['n2', 'vmware.decide', { uuids: [UUID], what: 'leave-off' }],
+      ['n1', 'vm.decide', { uuids: [ID] }],
+    ]);
+  });
+
+  test('a forecast needs the keeper, and hosts of one kind', async () => {
+    const { calls } = await setUp({ n1: { sections: { vmware } } });
+    const forecast = (...failed: string[]) =>
+      calls['policy.forecast']({ clusterId: CLUSTER, policy: initialPolicy, failed });
+    expect(() => forecast('e1')).toThrow('What runs on the ESXi hosts is not known');
+    expect(() => forecast('e1', 'n1')).toThrow('fail over apart from each other');
+  });
+});

@@ -3,6 +3,7 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
 import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
+import { keeperMember, vmwareOf } from '../clusters/keeper.ts';
 import { vmNames } from '../clusters/vmNames.ts';
 import type { CallHandlers, CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
@@ -64,7 +65,19 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
       askMember(sessions, clusterId, node, 'vm.resume', { uuids, by: editor }),
     async 'vm.decide'({ clusterId, uuids, what }) {
       const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));
-      return await ask(session, 'vm.decide', { uuids, what, by: editor });
+      const problems = vmwareOf(sessions.views(), clusterId)?.problems ?? [];
+      const ofEsxi = new Set(problems.flatMap(({ down = [] }) => down.map(({ uuid }) => uuid)));
+      const [esxi, kvm] = [
+        uuids.filter((uuid) => ofEsxi.has(uuid)),
+        uuids.filter((uuid) => !ofEsxi.has(uuid)),
+      ];
+      if (esxi.length > 0)
+        await ask(keeperMember(sessions, clusterId).session, 'vmware.decide', {
+          uuids: esxi,
+          what,
+          by: editor,
+        });
+      return kvm.length === 0 ? {} : await ask(session, 'vm.decide', { uuids: kvm, what, by: editor });
     },
     'moves.cancel': ({ clusterId, node }) => askMember(sessions, clusterId, node, 'moves.cancel', {}),
   };

@@ -2,6 +2,7 @@ import type { ClusterSection } from '../../../src/contract/cluster/clusterState.
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import { expectedFencingS } from '../../../src/contract/cluster/fencingTime.ts';
 import { leaseOf } from '../../../src/contract/cluster/storageLocks.ts';
+import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
 import type { TimeFigures } from '../../../src/planner/predictTimes.ts';
 
 /**
@@ -45,6 +46,28 @@ export function timeFigures(
     leaseS: leaseOf(cluster?.folderLocks ?? []),
     startS: (uuid) => median(starts.get(uuid) ?? []) ?? anyStartS,
     agentS: experience.agentS,
+  };
+}
+
+/** Seconds until another host breaks the locks of a dead one. Sources: VMware's KB 330024 and 1007909, and the lease of Linux. */
+const lockS: Partial<Record<string, number>> = { vmfs: 16, nfs: 35, nfs41: 90 };
+
+/** For ESXi hosts: they are suspected after 20 s and not fenced. The first start waits for their locks. Not measured on a real host. */
+export function esxiFigures(site: VmwareSection | undefined, failed: readonly string[]): TimeFigures {
+  const waits = (site?.keeper?.hosts ?? []).flatMap(({ name, state }) => {
+    if (state === undefined || !failed.includes(name)) return [];
+    const used = new Set(
+      state.vms.flatMap(({ power, needs }) => (power === 'on' ? (needs?.datastores ?? []) : [])),
+    );
+    return state.datastores.filter(({ id }) => used.has(id)).map(({ type }) => lockS[type] ?? 0);
+  });
+  const { preparationS, startS, agentS } = experience;
+  return {
+    detectionS: 20,
+    fencingS: 0,
+    preparationS: preparationS + Math.max(0, ...waits),
+    startS: () => startS,
+    agentS,
   };
 }
 

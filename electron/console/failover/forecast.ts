@@ -6,9 +6,11 @@ import { MinimeError } from '../../../src/contract/errors.ts';
 import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
+import { vmwarePlanInput } from '../../../src/planner/vmware/planInput.ts';
 import { readClusterState } from '../clusters/clusterState.ts';
+import { isEsxiHost, vmwareOf } from '../clusters/keeper.ts';
 import { surveysOf } from '../clusters/surveys.ts';
-import { timeFigures } from './figures.ts';
+import { esxiFigures, timeFigures } from './figures.ts';
 
 export interface ForecastQuestion {
   clusterId: string;
@@ -24,6 +26,7 @@ export interface ForecastQuestion {
  */
 export function forecast(views: readonly HostView[], question: ForecastQuestion): Forecast {
   const { clusterId, policy, failed, records } = question;
+  if (failed.some((name) => isEsxiHost(views, clusterId, name))) return esxiForecast(views, question);
   const state = readClusterState(views, clusterId);
   const { surveys, silent } = surveysOf(state, failed);
   for (const name of failed) {
@@ -45,4 +48,22 @@ export function forecast(views: readonly HostView[], question: ForecastQuestion)
     plan: { ...planned, hosts: planned.hosts.filter(({ host }) => !unknown.has(host)) },
     ...predictTimes(planned, policy, timeFigures(state.cluster, state.hosts.length, records)),
   };
+}
+
+function esxiForecast(views: readonly HostView[], { clusterId, policy, failed }: ForecastQuestion): Forecast {
+  const site = vmwareOf(views, clusterId);
+  if (!failed.every((name) => isEsxiHost(views, clusterId, name)))
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: 'ESXi hosts and Linux hosts fail over apart from each other.',
+      remedy: 'Choose hosts of one kind.',
+    });
+  if (site?.keeper === undefined)
+    throw new MinimeError({
+      kind: 'unreachable',
+      message: 'What runs on the ESXi hosts is not known to this console.',
+      remedy: 'Connect to the host that looks after them, then try again.',
+    });
+  const planned = plan({ ...vmwarePlanInput(site, policy), failed });
+  return { plan: planned, ...predictTimes(planned, policy, esxiFigures(site, failed)) };
 }

@@ -86,7 +86,10 @@ export function followRecords(options: {
     const { history, cluster } = view.sections;
     // The first sections of a host arrive before it accepts calls.
     if (cluster?.id === undefined || !isOnline(view)) return;
-    const ended = (history?.failovers ?? []).filter((failover) => failover.ended !== undefined);
+    const ended = (history?.failovers ?? []).filter(
+      // ESXi hosts have other durations.
+      ({ ended: at, ofVmware }) => at !== undefined && ofVmware === undefined,
+    );
     for (const { id } of ended.slice(0, MAX_RECORDS)) void fetch(cluster.id, id);
   };
   const end = events.onEvent(({ name, data }) => {

@@ -1,8 +1,8 @@
 import { minuteMs } from '../../../src/util/units.ts';
-import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
-import { findCluster } from '../clusters/clusterRef.ts';
+import { ask, askMember } from '../clusters/ask.ts';
+import { requireConfirmation } from '../clusters/clusterRef.ts';
+import { keeperMember } from '../clusters/keeper.ts';
 import type { CallsOf } from '../dispatch.ts';
-import type { HostSession } from '../sessions/hostSession.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { FoundHosts } from './foundHosts.ts';
 import { withRootKey } from './rootKey.ts';
@@ -18,15 +18,7 @@ interface VmwareCallsOptions {
 
 /** The calls about ESXi hosts. The console itself talks to one only to authorise the key of its cluster. */
 export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOptions): CallsOf<'vmware'> {
-  /** While there is none, any host takes the calls that only change the settings. */
-  const keeperOf = (clusterId: string): HostSession => {
-    const cluster = findCluster(sessions.views(), clusterId);
-    const keepers = onlineMembers(sessions, cluster).flatMap(({ name, session }) => {
-      const { vmware, cluster: own } = session.view().sections;
-      return vmware?.keeper !== undefined && own?.quorate === true ? [name] : [];
-    });
-    return quorateMember(sessions, cluster, (name) => keepers.length === 0 || keepers.includes(name)).session;
-  };
+  const keeperOf = (clusterId: string) => keeperMember(sessions, clusterId).session;
   /** An attempt that fails still needs the login, to take the key out again. */
   let attempts: Promise<unknown> = Promise.resolve();
   return {
@@ -55,6 +47,17 @@ export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOp
     'vmware.act': ({ clusterId, ...order }) =>
       ask(keeperOf(clusterId), 'vmware.act', { ...order, by }, patient),
     'vmware.move': ({ clusterId, order }) => ask(keeperOf(clusterId), 'vmware.move', { order, by }),
+    'vmware.protect': ({ clusterId, ...order }) =>
+      ask(keeperOf(clusterId), 'vmware.protect', { ...order, by }, patient),
+    'vmware.testBoard': ({ clusterId, ...board }) =>
+      ask(keeperOf(clusterId), 'vmware.testBoard', board, patient),
+    'vmware.toKvm': ({ clusterId, ...order }) => ask(keeperOf(clusterId), 'vmware.toKvm', { ...order, by }),
+    async 'vmware.confirmOff'({ clusterId, target, confirm }) {
+      requireConfirmation(confirm, target);
+      return await ask(keeperOf(clusterId), 'vmware.confirmOff', { target, by }, patient);
+    },
+    'vmware.planStop': ({ clusterId, ...order }) =>
+      ask(keeperOf(clusterId), 'vmware.planStop', { ...order, by }),
     'vmware.previewImport': ({ clusterId, node, from }) =>
       askMember(sessions, clusterId, node, 'backup.previewImport', from),
   };

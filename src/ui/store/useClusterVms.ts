@@ -5,7 +5,9 @@ import type { Cluster } from './selectors/clusters.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
 
 /** What it takes to find a VM in a list. */
-export type ListedVm = Pick<VmRow, 'uuid' | 'name' | 'home' | 'runningOn'>;
+export interface ListedVm extends Pick<VmRow, 'uuid' | 'name' | 'home'> {
+  runningOn: readonly { name: string }[];
+}
 
 export interface ClusterVms<Row extends ListedVm = VmRow> {
   rows: Row[];

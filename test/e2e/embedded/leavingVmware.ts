@@ -3,7 +3,7 @@ import { axeFindings } from '../../support/pageFindings.ts';
 import { freshConsoles } from './consoles.ts';
 import { breakIt, openTab, startEmbedded } from './steps.ts';
 
-/** A VM of an embedded ESXi host is backed up, moved to KVM, and taken back. Each step builds on the one before. */
+/** A VM of an embedded ESXi host is backed up, moved to KVM, and taken back. Then hosts fail over. Each step builds on the one before. */
 export function leavingVmware(): void {
   describe('the ESXi hosts of the embedded cluster', { concurrent: false }, () => {
     const consoles = freshConsoles();
@@ -64,6 +64,57 @@ export function leavingVmware(): void {
       await rowOf('ESXi hosts', 'esxi-2').getByText('Not answering').waitFor();
       await breakIt(page, 'Boot esxi-2');
       await rowOf('ESXi hosts', 'esxi-2').getByText('Online').waitFor();
+    });
+
+    test('one click protects both hosts, and the what-if and the dry run know them', async () => {
+      const { page } = consoles;
+      await openTab(page, 'VMware');
+      await press('Protect…');
+      await page.getByText('6 of 6 VMs can start on another ESXi host').waitFor();
+      expect(await axeFindings(page)).toEqual([]);
+      await confirm('Protect 2 hosts');
+      await page.getByText('Failover is on for 2 of 2 hosts').waitFor();
+      await openTab(page, 'Priorities');
+      await page.getByRole('button', { name: /^esxi-1/ }).click();
+      await page.getByText(/^3 VMs would start/).waitFor();
+      await page.getByText(/VMware’s locks take about/).waitFor();
+      await openTab(page, 'Fire drill');
+      await page.getByRole('main').getByLabel('Host', { exact: true }).selectOption('esxi-1');
+      await press('Dry run');
+      await page.getByText('3 VMs would restart').waitFor();
+    });
+
+    test('the VMs of a killed host run on the other one', async () => {
+      const { page } = consoles;
+      await openTab(page, 'Overview');
+      await breakIt(page, 'Kill esxi-1');
+      const card = page.getByRole('region', { name: /^esxi-1 failed/ });
+      await card.getByText('3 of 3 VMs running again').waitFor();
+      await card.getByText('Running on esxi-2: accounting, crm and intranet.').waitFor();
+      expect(await axeFindings(page)).toEqual([]);
+      await openTab(page, 'VMware');
+      await rowOf('VMs on ESXi', 'accounting')
+        .filter({ hasText: /Running\s*esxi-2/ })
+        .waitFor();
+    });
+
+    test('a real drill cuts the power through the board', async () => {
+      const { page } = consoles;
+      await breakIt(page, 'Boot esxi-1');
+      await rowOf('ESXi hosts', 'esxi-1').getByText('Online').waitFor();
+      await press('Actions for esxi-2');
+      await page.getByRole('menuitem', { name: 'Management board…' }).click();
+      await page.getByLabel('Address').fill('esxi-2-board.invalid');
+      await confirm('Test');
+      await page.getByText('The board answers: the power is on.').waitFor();
+      await confirm('Save');
+      await page.getByText('Board at esxi-2-board.invalid').waitFor();
+      await openTab(page, 'Fire drill');
+      await page.getByRole('main').getByLabel('Host', { exact: true }).selectOption('esxi-2');
+      await press('Real drill…');
+      await page.getByRole('dialog').getByRole('textbox').fill('esxi-2');
+      await confirm('Fence esxi-2');
+      await page.getByText('Every VM ended up as in the dry run.').waitFor();
     });
   });
 }

@@ -19,6 +19,26 @@ export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'vmware-protected', scenario: 'vmwareProtected', hash },
+  {
+    name: 'vmware-protect',
+    scenario: 'vmwareProtected',
+    hash,
+    act: (page) => pressFor(page, 'Change protection'),
+  },
+  {
+    name: 'vmware-board',
+    scenario: 'vmwareProtected',
+    hash,
+    act: (page) => choose(page, 'esxi-2', 'Management board'),
+  },
+  {
+    name: 'vmware-to-kvm',
+    scenario: 'vmwareProtected',
+    hash,
+    act: (page) => choose(page, 'accounting', 'Failover to KVM'),
+  },
+  { name: 'vmware-incident', scenario: 'esxiFailed', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'vmware-found', scenario: 'esxiFound', hash: '#/hosts' },
   {
     name: 'vmware-probe',

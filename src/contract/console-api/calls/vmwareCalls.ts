@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { backupWork } from '../../backups/backupWork.ts';
 import { vmwareCalls as ofHosts } from '../../host-api/vmwareCalls.ts';
+import { vmwareFailoverCalls as ofFailover } from '../../host-api/vmwareFailoverCalls.ts';
 import { vmwareAddressSchema } from '../../vmware/vmwareAddress.ts';
 import { clusterId, nothing, ofNode } from './shapes.ts';
 
@@ -49,6 +50,27 @@ export const vmwareCalls = {
   },
   'vmware.move': {
     input: clusterId.extend(ofHosts['vmware.move'].params.omit({ by: true }).shape),
+    output: nothing,
+  },
+  'vmware.protect': {
+    input: clusterId.extend(ofFailover['vmware.protect'].params.omit({ by: true }).shape),
+    output: nothing,
+  },
+  'vmware.testBoard': {
+    input: clusterId.extend(ofFailover['vmware.testBoard'].params.shape),
+    output: ofFailover['vmware.testBoard'].result,
+  },
+  'vmware.toKvm': {
+    input: clusterId.extend(ofFailover['vmware.toKvm'].params.omit({ by: true }).shape),
+    output: nothing,
+  },
+  /** `confirm`: the name of the host, as the admin has typed it. */
+  'vmware.confirmOff': {
+    input: clusterId.extend({ target: vmwareAddressSchema.shape.name, confirm: z.string() }),
+    output: nothing,
+  },
+  'vmware.planStop': {
+    input: clusterId.extend(ofFailover['vmware.planStop'].params.omit({ by: true }).shape),
     output: nothing,
   },
   /** What an import on `node` would make. `backups.ask` starts it. */

@@ -11,10 +11,11 @@ interface DrillDialogProps {
   target: string;
   /** Number of VMs that run on the host. */
   vms: number;
+  isEsxi: boolean;
   close: () => void;
 }
 
-export function DrillDialog({ clusterId, target, vms, close }: DrillDialogProps) {
+export function DrillDialog({ clusterId, target, vms, isEsxi, close }: DrillDialogProps) {
   const call = useCall();
   const begin = async () => {
     const { operationId } = await call('drill.run', { clusterId, target, confirm: target });
@@ -30,9 +31,9 @@ export function DrillDialog({ clusterId, target, vms, close }: DrillDialogProps)
       close={close}
     >
       <p>
-        {words.real} <strong>{words.reset(target)}</strong> {words.vms(vms)}
+        {words.real} <strong>{(isEsxi ? texts.esxi : words).reset(target)}</strong> {words.vms(vms)}
       </p>
-      <p>{words.then}</p>
+      <p>{(isEsxi ? texts.esxi : words).then}</p>
     </ConfirmByTyping>
   );
 }

@@ -11,6 +11,7 @@ import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import { runsNow, selectVmware } from '../../store/selectors/vmware.ts';
 import { DrillDialog } from './DrillDialog.tsx';
 import { RehearsalResult } from './RehearsalResult.tsx';
 import { texts } from './texts.ts';
@@ -32,12 +33,18 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
   const id = useId();
   const call = useCall();
   const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
-  const online = cluster.view.members.filter((member) => member.online).map(({ name }) => name);
+  const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
+  const members = cluster.view.members.filter((member) => member.online).map(({ name }) => name);
+  const guarded = (vmware?.hosts ?? []).filter(({ live, known }) => live && known.protected);
+  const online = [...(cluster.view.alone ? [] : members), ...guarded.map(({ name }) => name)];
   const running = (name: string) =>
+    (vmware?.vms.filter((vm) => vm.host.name === name && runsNow(vm)).length ?? 0) +
     rows.filter((row) => isActive(row.state) && row.runningOn.some((host) => host.name === name)).length;
   const [chosen, setChosen] = useState<string | null>(null);
   // A host stays selected if it goes down: the result and the open dialog are about this one.
   const target = chosen ?? online[0] ?? '';
+  const esxi = vmware?.hosts.find(({ name }) => name === target);
+  const canFence = esxi === undefined ? members.length > 1 : esxi.known.board !== undefined;
   const isOnline = online.includes(target);
   const hosts = isOnline || target === '' ? online : [...online, target];
   const [result, setResult] = useState<RehearsedFailure | null>(null);
@@ -79,7 +86,7 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
               </Button>
               <Button
                 variant="danger"
-                isDisabled={pending || !isOnline || online.length < 2}
+                isDisabled={pending || !isOnline || !canFence}
                 onClick={() => {
                   setChosen(target);
                   setConfirming(true);
@@ -88,7 +95,13 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
                 {texts.real}
               </Button>
             </div>
-            <p className="mm-dim">{texts.difference}</p>
+            <p className="mm-dim">
+              {target === ''
+                ? texts.esxi.none
+                : esxi === undefined
+                  ? texts.difference
+                  : texts.esxi.difference(canFence)}
+            </p>
           </div>
         </Panel>
       ) : (
@@ -96,13 +109,22 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
       )}
       {error === null ? null : <ErrorNotice error={error} />}
       <div role="status" className="mm-stack">
-        {pending ? texts.underWay : shown === null ? null : <RehearsalResult result={shown} />}
+        {pending ? (
+          esxi === undefined ? (
+            texts.underWay
+          ) : (
+            texts.esxi.underWay
+          )
+        ) : shown === null ? null : (
+          <RehearsalResult result={shown} isEsxi={esxi !== undefined} />
+        )}
       </div>
       {confirming ? (
         <DrillDialog
           clusterId={clusterId}
           target={target}
           vms={running(target)}
+          isEsxi={esxi !== undefined}
           close={() => setConfirming(false)}
         />
       ) : null}

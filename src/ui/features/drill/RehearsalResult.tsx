@@ -11,7 +11,7 @@ import { texts } from './texts.ts';
 const words = texts.result;
 const { columns } = words;
 
-export function RehearsalResult({ result }: { result: RehearsedFailure }) {
+export function RehearsalResult({ result, isEsxi }: { result: RehearsedFailure; isEsxi: boolean }) {
   const { rehearsal, startsAfterS, startedAtS } = result;
   const { target, by, vms, notWanted, took, findings } = rehearsal;
   const verdict = verdictOf(rehearsal);
@@ -26,12 +26,14 @@ export function RehearsalResult({ result }: { result: RehearsedFailure }) {
           <dd>{vms.length === 0 ? words.none : words.after(formatForecast(last))}</dd>
           <dt>{words.checked}</dt>
           <dd>
-            {words.took(
-              by,
-              formatDuration(took.survey),
-              formatDuration(took.disk),
-              formatDuration(took.checks),
-            )}
+            {isEsxi
+              ? texts.esxi.took(by)
+              : words.took(
+                  by,
+                  formatDuration(took.survey),
+                  formatDuration(took.disk),
+                  formatDuration(took.checks),
+                )}
           </dd>
           {notWanted === 0 ? null : (
             <>

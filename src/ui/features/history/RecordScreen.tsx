@@ -47,7 +47,7 @@ export function RecordScreen({ cluster, id }: { cluster: Cluster; id: string }) 
         <>
           {state === 'interrupted' ? (
             <Alert variant="warning" isInline component="p" title={words.notFinished}>
-              {words.notFinishedWhy}
+              {record.ofVmware ? words.notFinishedEsxi : words.notFinishedWhy}
             </Alert>
           ) : null}
           <p className="mm-dim">{texts.failovers.kinds[record.kind]}</p>

@@ -9,10 +9,12 @@ import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { UnfencedHost } from '../../store/selectors/failovers.ts';
 import type { ShownIncident } from '../../store/selectors/problems/concerns.ts';
+import type { Incident } from '../../store/selectors/problems/incidents.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
+import { ConfirmOffDialog } from '../confirm-off/ConfirmOffDialog.tsx';
+import { confirmOff } from '../confirm-off/texts.ts';
 import { AcknowledgeButton } from '../problems/AcknowledgeButton.tsx';
 import { ProblemActions } from '../problems/ProblemActions.tsx';
-import { ConfirmOffDialog } from './ConfirmOffDialog.tsx';
 import { fencingProgress, incidentNow, needsConfirmation } from './fencing.ts';
 import { HomeButtons } from './HomeButtons.tsx';
 import { IncidentVms } from './IncidentVms.tsx';
@@ -66,9 +68,47 @@ export function IncidentCard({ cluster, shown, isHidden }: IncidentCardProps) {
       {places === '' ? null : <p>{places}</p>}
       <IncidentVms cluster={cluster} incident={incident} />
       {next === '' ? null : <p>{next}</p>}
-      <HomeButtons cluster={cluster} incident={incident} />
+      {failover?.ofVmware ? (
+        <ConfirmEsxiOff cluster={cluster} incident={incident} />
+      ) : (
+        <HomeButtons cluster={cluster} incident={incident} />
+      )}
       <Consequences cluster={cluster} problems={consequences} isBeingHandled={stage !== 'over'} />
     </Card>
+  );
+}
+
+/** Offered only while it could help: VMs are down, and the host is not known to be off. */
+function ConfirmEsxiOff({
+  cluster,
+  incident: { absent, failover, vms },
+}: {
+  cluster: Cluster;
+  incident: Incident;
+}) {
+  const [confirming, setConfirming] = useState(false);
+  const [host] = absent;
+  if (host === undefined || cluster.id === null) return null;
+  const helps = failover?.details?.times.fenced === undefined && vms.some(({ state }) => state === 'down');
+  return (
+    <>
+      {helps ? (
+        <div>
+          <Button variant="danger" size="sm" onClick={() => setConfirming(true)}>
+            {confirmOff.open(host)}
+          </Button>
+        </div>
+      ) : null}
+      {confirming ? (
+        <ConfirmOffDialog
+          clusterId={cluster.id}
+          host={host}
+          blocksAllVms={false}
+          isEsxi
+          close={() => setConfirming(false)}
+        />
+      ) : null}
+    </>
   );
 }
 
@@ -105,7 +145,7 @@ function Waiting({ cluster, unfenced, vms, consequences, isHidden }: WaitingProp
       {cluster.id !== null && needsConfirmation(unfenced, isOverdue) ? (
         <div>
           <Button variant="danger" size="sm" onClick={() => setConfirming(true)}>
-            {texts.confirmOff.open(name)}
+            {confirmOff.open(name)}
           </Button>
         </div>
       ) : null}

@@ -43,7 +43,7 @@ interface LeftVmsProps extends IncidentVmsProps {
   start: (vm: IncidentVm) => void;
 }
 
-function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
+function LeftVms({ cluster, incident: { vms, stage, failover }, start }: LeftVmsProps) {
   const all = vmRowsOf(useConsole(selectVmRows), cluster.key);
   const doing = useConsole(selectVmActions);
   // VMs that only wait for their turn are counted in the headline.
@@ -71,7 +71,7 @@ function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
             {left.map((vm) => (
               <li key={vm.uuid}>
                 <strong>
-                  <VmName clusterKey={cluster.key} vm={vm} />
+                  <VmName clusterKey={failover?.ofVmware ? null : cluster.key} vm={vm} />
                 </strong>
                 <Standing vm={vm} aheadMs={cluster.viewFrom.connection.clockAheadMs ?? 0} />
                 {vm.holder === null || vm.state === 'starting' || vm.state === 'waiting' ? null : (

@@ -65,7 +65,7 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   const facts: Fact[] = [];
   if (how.length > 0) {
     const text = times?.fenced === undefined ? how.join('; ') : words.fenced(atMoment(times.fenced, now));
-    facts.push({ tone: 'ok', text });
+    facts.push({ tone: failover?.ofVmware && times?.fenced === undefined ? 'info' : 'ok', text });
   }
   if (stage === 'over' && wanted > 0)
     facts.push({ tone: running === wanted ? 'ok' : 'warning', text: words.runningAgain(running, wanted) });
@@ -119,7 +119,8 @@ export function nextWords(
       return vms.length > 0 ? words.notBegun : words.gone;
     case 'over': {
       const moved = stateCount(incident, 'away') > 0;
-      const home = moved ? [movesHomeAutomatically ? words.homeAutomatically : words.homeByYou] : [];
+      const ofKvm = movesHomeAutomatically ? words.homeAutomatically : words.homeByYou;
+      const home = moved ? [failover?.ofVmware ? words.stay : ofKvm] : [];
       if (absent.length > 0) return [words.findOut(listed(absent), absent.length), ...home].join(' ');
       return moved ? [words.back(listed(hosts), hosts.length), ...home].join(' ') : '';
     }

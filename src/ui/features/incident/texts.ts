@@ -42,25 +42,6 @@ const waiting: Record<UnfencedHost['fencing'] | 'overdue', (host: string) => Wor
   }),
 };
 
-const confirmOff = {
-  open: (host: string) => `Confirm that ${host} is off…`,
-  title: (host: string) => `Is ${host} definitely powered off?`,
-  expected: 'the name of the host',
-  startAll: (host: string) => `${host} is off: start all VMs`,
-  startElsewhere: (host: string) => `${host} is off: start its VMs elsewhere`,
-  allStart: (host: string) =>
-    `The other host stops waiting for ${host}. It starts its own VMs and those of ${host}.`,
-  elsewhere: (host: string) =>
-    `The cluster takes your word for it and starts the VMs of ${host} on other hosts.`,
-  danger: (host: string) =>
-    `If ${host} still runs, the same VM runs twice, and both write to the same disk. That destroys it.`,
-  makeSure: [
-    'No answer is not proof: its network may be down while its VMs keep running.',
-    'Power it off at its management board or its power strip, or pull its power cord.',
-    'Look at it, or ask someone standing in front of it. Then leave it off until the failover has finished.',
-  ],
-};
-
 /** `who` lists the hosts ("n1 and n2"), `hosts` is their number. */
 const title = {
   failed: (who: string, when: string) => (when === '' ? `${who} failed` : `${who} failed ${when}`),
@@ -104,6 +85,7 @@ const next = {
   back: (who: string, hosts: number) => `${who} ${hosts === 1 ? 'is' : 'are'} back.`,
   homeAutomatically: 'VMs that moved return home automatically.',
   homeByYou: 'VMs that moved stay where they are until you move them home.',
+  stay: 'VMs that moved stay where they are.',
   moveHome: (vms: number, host: string) => `Move ${count(vms, 'VM')} home to ${host}`,
   notMoved: (vm: string, reason: string) => `${vm} was not moved: ${reason.replace(/\.$/, '')}.`,
   moving: (host: string) => `Moving VMs to ${host}`,
@@ -122,4 +104,4 @@ const vms = {
     seconds > 0 ? `${cause.replace(/\.$/, '')}, about ${seconds} s more.` : cause,
 };
 
-export const texts = { waiting, confirmOff, title, facts, next, vms };
+export const texts = { waiting, title, facts, next, vms };

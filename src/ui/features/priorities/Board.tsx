@@ -1,10 +1,12 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
+import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { ClusterVms } from '../../store/useClusterVms.ts';
+import { selectVmware } from '../../store/selectors/vmware.ts';
 import { PriorityList } from './list/PriorityList.tsx';
 import { placeText } from './list/placeText.ts';
 import type { Carry } from './list/useOrderList.ts';
+import { type PolicyVms, usePolicyHosts } from './members.ts';
 import { applyChange } from './model/applyChange.ts';
 import { RulesTab } from './rules/RulesTab.tsx';
 import { FailoverTab } from './settings/FailoverTab.tsx';
@@ -19,7 +21,7 @@ import { WhatIfPanel } from './whatif/WhatIfPanel.tsx';
 interface BoardProps {
   cluster: Cluster;
   priorities: Priorities;
-  vms: ClusterVms;
+  vms: PolicyVms;
   readOnly: boolean;
 }
 
@@ -35,16 +37,26 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   const { policy, inForce, edited, state, actions } = priorities;
   const [tab, setTab] = useState<TabName>('order');
   const [carry, setCarry] = useState<Carry | null>(null);
-  const hosts = useMemo(() => cluster.hosts.map(({ name }) => name), [cluster.hosts]);
+  const all = usePolicyHosts(cluster);
+  const hosts = useMemo(() => all.map(({ name }) => name), [all]);
+  // Nothing takes over from a single Linux host.
+  const mayFail = useMemo(
+    () => all.filter(({ isEsxi }) => isEsxi || !cluster.view.alone),
+    [all, cluster.view.alone],
+  );
+  const isAlone = mayFail.length === 0;
   const running = useMemo(() => runningByHost(vms.rows), [vms.rows]);
-  const failed = useMemo(() => failedHosts(state.failed, hosts, running), [state.failed, hosts, running]);
+  // As text, so that new load figures do not ask for a new forecast.
+  const failing = failedHosts(state.failed, mayFail, running).join('\n');
+  const failed = useMemo(() => (failing === '' ? [] : failing.split('\n')), [failing]);
+  const toKvm = useConsole((now) => selectVmware(now)[cluster.key]?.settings.toKvm);
   const carriedTo = carry?.change ?? null;
   const preview = useMemo(() => {
     if (carriedTo === null) return policy;
     const applied = applyChange(policy, carriedTo);
     return 'policy' in applied ? applied.policy : policy;
   }, [policy, carriedTo]);
-  const whatIf = useForecast(cluster.view.alone ? null : cluster.id, preview, inForce.policy, failed);
+  const whatIf = useForecast(isAlone ? null : cluster.id, preview, inForce.policy, failed);
   const aboutCarried = () => {
     if (carry === null || carriedTo === null) return null;
     const moved = common.vms(carry.vms, vms.nameOf);
@@ -54,9 +66,9 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   };
   const about = aboutCarried() ?? (edited ? texts.about.draft : texts.about.current);
   return (
-    <div className={cluster.view.alone ? 'mm-prio-screen mm-prio-alone' : 'mm-prio-screen'}>
+    <div className={isAlone ? 'mm-prio-screen mm-prio-alone' : 'mm-prio-screen'}>
       <div className="mm-panel mm-prio-main">
-        <TabStrip tab={tab} setTab={setTab} isAlone={cluster.view.alone === true} />
+        <TabStrip tab={tab} setTab={setTab} isAlone={isAlone} />
         <section id={PANEL} role="tabpanel" aria-label={common.parts[tab]} className="mm-prio-tabpanel">
           {tab === 'order' ? (
             <PriorityList
@@ -73,22 +85,18 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
           ) : tab === 'rules' ? (
             <RulesTab policy={policy} vms={vms} hosts={hosts} readOnly={readOnly} change={actions.change} />
           ) : tab === 'thresholds' ? (
-            <ThresholdsTab
-              policy={policy}
-              hosts={cluster.hosts}
-              readOnly={readOnly}
-              change={actions.change}
-            />
+            <ThresholdsTab policy={policy} hosts={all} readOnly={readOnly} change={actions.change} />
           ) : (
             <FailoverTab settings={policy.failover} readOnly={readOnly} change={actions.change} />
           )}
         </section>
       </div>
-      {cluster.view.alone ? null : (
+      {isAlone ? null : (
         <WhatIfPanel
           whatIf={whatIf}
           policy={policy}
-          hosts={cluster.hosts}
+          hosts={mayFail}
+          toKvm={toKvm}
           running={running}
           failed={failed}
           setFailed={actions.setFailed}

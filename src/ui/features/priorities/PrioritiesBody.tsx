@@ -1,7 +1,6 @@
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Screen } from '../../components/layout/Screen.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { useClusterVms } from '../../store/useClusterVms.ts';
 import { ConflictDialog } from './apply/ConflictDialog.tsx';
 import { DiscardDialog } from './apply/DiscardDialog.tsx';
 import { HeadActions } from './apply/HeadActions.tsx';
@@ -9,6 +8,7 @@ import { Notices } from './apply/Notices.tsx';
 import { ReviewDialog } from './apply/ReviewDialog.tsx';
 import { useApply } from './apply/useApply.ts';
 import { Board } from './Board.tsx';
+import { usePolicyVms } from './members.ts';
 import { movedIn } from './model/draft.ts';
 import { policyDiff } from './model/policyDiff.ts';
 import { readOnlyReason } from './readOnlyReason.ts';
@@ -24,7 +24,7 @@ interface PrioritiesBodyProps {
 
 export function PrioritiesBody({ cluster, priorities, title, status }: PrioritiesBodyProps) {
   const { policy, draft, inForce, outdated, state, actions } = priorities;
-  const vms = useClusterVms(cluster);
+  const vms = usePolicyVms(cluster);
   const [dialog, setDialog] = useState<'review' | 'conflict' | 'discard' | null>(null);
   const close = () => setDialog(null);
   useUndoKeys(actions.undo, actions.redo);

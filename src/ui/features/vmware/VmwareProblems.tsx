@@ -2,6 +2,7 @@ import { isOfFamily } from '../../../contract/findingIds.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
+import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';
@@ -27,6 +28,11 @@ export function VmwareProblems({ cluster }: { cluster: Cluster }) {
                 action={
                   <div className="mm-finding-action">
                     <EsxiRemedy cluster={cluster} finding={finding} />
+                    {finding.down === undefined ? null : (
+                      <a href={routeHref({ screen: 'cluster', key: cluster.key, tab: 'overview' })}>
+                        {words.decide}
+                      </a>
+                    )}
                   </div>
                 }
               />

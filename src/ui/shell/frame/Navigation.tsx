@@ -135,7 +135,7 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
       onExpand={(_event, expand) => setOpen(expand)}
     >
       {tabs
-        .filter((tab) => (!isAlone || tab !== 'drill') && (hasEsxi || tab !== 'vmware'))
+        .filter((tab) => (!isAlone || hasEsxi || tab !== 'drill') && (hasEsxi || tab !== 'vmware'))
         .map((tab) => (
           <Item
             key={tab}

@@ -57,7 +57,7 @@ function leftVms(
   const isOff = (name: string): boolean =>
     view.members.some((member) => member.name === name && !member.online) &&
     !unfenced.some((host) => host.name === name);
-  const told = latestVmRecords(failovers);
+  const told = latestVmRecords(failovers.filter(({ ofVmware }) => !ofVmware));
   /** The VMs that ran on a host whose failover is about to begin. Undefined if it has begun. */
   const awaiting = (home: string): ReadonlySet<string> | undefined => {
     const lost = hosts.find(({ name }) => name === home);

@@ -6,6 +6,7 @@ import type {
   VmwareVmView,
 } from '../../../contract/host-api/vmwareSection.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
+import type { SiteHost } from '../../../planner/vmware/places.ts';
 import { memoize } from '../memoize.ts';
 import type { ConsoleState } from '../state.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
@@ -27,6 +28,7 @@ export interface ClusterVmware {
   settings: VmwareSettings;
   moves: readonly KvmMove[];
   progress: KeeperView['progress'];
+  points: NonNullable<KeeperView['points']>;
   /** The host that reports all this. */
   from: HostIdentity;
   /** The connected host that looks after the ESXi hosts now. */
@@ -50,6 +52,11 @@ export const selectVmware = memoize(
 
 export const hasEsxiHosts = (state: ConsoleState, clusterKey: string): boolean =>
   (selectVmware(state)[clusterKey]?.hosts.length ?? 0) > 0;
+
+export const siteHostOf = ({ known, state, silent }: EsxiHost): SiteHost => ({ ...known, state, silent });
+
+/** True if it is known to run now. */
+export const runsNow = ({ host, valid, power }: EsxiVm): boolean => host.live && valid && power === 'on';
 
 const byName = new Intl.Collator('en', { numeric: true });
 const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
@@ -81,6 +88,7 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
   return {
     ...{ settings, moves, from: best.host, keeper, hosts },
     progress: (keeper === null ? undefined : last?.section.keeper?.progress) ?? {},
+    points: last?.section.keeper?.points ?? {},
     vms: hosts
       .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
       .sort((a, b) => byName.compare(a.name, b.name)),

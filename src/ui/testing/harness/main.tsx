@@ -53,6 +53,8 @@ const known: Record<string, () => Snapshot> = {
   hundreds: largeClusters.hundreds,
   thousands: largeClusters.thousands,
   vmware: vmware.vmware,
+  vmwareProtected: vmware.vmwareProtected,
+  esxiFailed: () => vmware.esxiFailed(),
   vmwareTroubled: vmware.vmwareTroubled,
   vmwareThousands: vmware.vmwareThousands,
   esxiFound: vmware.esxiFound,

@@ -15,13 +15,15 @@ const words = texts.reasons;
 interface RecordVmDetailsProps {
   vm: FailoverVm;
   planned: Plan['vms'][number] | null;
+  /** False for a VM of an ESXi host. */
+  hasQuorumDisk: boolean;
 }
 
 /** Why a VM is where it is: reasons, attempts, and what the plan found for every host. */
-export function RecordVmDetails({ vm, planned }: RecordVmDetailsProps) {
+export function RecordVmDetails({ vm, planned, hasQuorumDisk }: RecordVmDetailsProps) {
   /** The plan below lists these reasons too. */
   const refused = new Set(planned?.refused.map(refusalText));
-  const movedTo = vm.outcome === 'running' && vm.host !== vm.home ? vm.host : undefined;
+  const movedTo = hasQuorumDisk && vm.outcome === 'running' && vm.host !== vm.home ? vm.host : undefined;
   return (
     <div className="mm-record-details">
       {vm.reasons

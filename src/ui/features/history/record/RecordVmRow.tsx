@@ -14,11 +14,20 @@ interface RecordVmRowProps {
   /** What the plan found for this VM. Null if the plan did not include it. */
   plan: Plan['vms'][number] | null;
   isRunning: boolean;
+  hasQuorumDisk: boolean;
   isOpen: boolean;
   toggle: () => void;
 }
 
-export function RecordVmRow({ row, index, plan, isRunning, isOpen, toggle }: RecordVmRowProps) {
+export function RecordVmRow({
+  row,
+  index,
+  plan,
+  isRunning,
+  hasQuorumDisk,
+  isOpen,
+  toggle,
+}: RecordVmRowProps) {
   const { vm, planned, afterMs } = row;
   const standing = recordVmStatus(vm, isRunning);
   const elsewhere = vm.host !== undefined && planned !== undefined && vm.host !== planned.host;
@@ -60,7 +69,7 @@ export function RecordVmRow({ row, index, plan, isRunning, isOpen, toggle }: Rec
       {isOpen ? (
         <Tr isExpanded>
           <Td colSpan={9}>
-            <RecordVmDetails vm={vm} planned={plan} />
+            <RecordVmDetails vm={vm} planned={plan} hasQuorumDisk={hasQuorumDisk} />
           </Td>
         </Tr>
       ) : null}

@@ -76,6 +76,7 @@ export function RecordVmsPanel({ record, isRunning }: RecordVmsPanelProps) {
               index={index}
               plan={record.plan?.vms.find(({ uuid }) => uuid === row.vm.uuid) ?? null}
               isRunning={isRunning}
+              hasQuorumDisk={record.ofVmware === undefined}
               isOpen={open.has(row.vm.uuid)}
               toggle={() => toggle(row.vm.uuid)}
             />

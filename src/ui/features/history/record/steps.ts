@@ -48,7 +48,8 @@ function knownSteps(record: FailoverRecord): Known[] {
     { id: 'mounted', name: words.steps.mounted, at: times.mounted },
   ];
   return [
-    ...(kind === 'failover' ? ofFailover : []),
+    // An ESXi host has no quorum disk, and is fenced later, if at all.
+    ...(kind === 'failover' ? ofFailover.slice(0, record.ofVmware ? 1 : undefined) : []),
     { id: 'begun', name: kind === 'failover' ? words.steps.begun : words.rejoinBegun, at: times.begun },
     { id: 'planned', name: words.steps.planned, at: times.planned },
     ...startsAndEnd(runningAt, times.ended),

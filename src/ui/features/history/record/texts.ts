@@ -151,6 +151,8 @@ export const texts = {
   tryAgain: 'Try again',
   fetching: 'Fetching the record',
   notFinished: 'This failover has not finished',
+  notFinishedEsxi:
+    'No connected host is working on it. The next host that looks after the ESXi hosts finishes it.',
   notFinishedWhy: 'No connected host is working on it. The next host that gets the quorum disk finishes it.',
   findings: 'Problems during the failover',
   outcomes,

@@ -7,7 +7,7 @@ import {
   type RefObject,
   useEffect,
 } from 'react';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { PolicyVms } from '../members.ts';
 import type { ListRow } from '../model/listRows.ts';
 import { texts } from '../texts/list.ts';
 import type { Outcomes } from '../whatif/outcomes.ts';
@@ -19,7 +19,7 @@ export interface ListGridProps {
   scroller: RefObject<HTMLDivElement | null>;
   rows: ListRow[];
   edges: number[];
-  vms: ClusterVms;
+  vms: PolicyVms;
   marks: ReadonlyMap<string, string>;
   outcomes: Outcomes;
   /** The hosts whose failure is forecast. */

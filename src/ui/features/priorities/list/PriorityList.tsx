@@ -2,7 +2,8 @@ import { Button } from '@patternfly/react-core';
 import { type ReactNode, useCallback, useDeferredValue, useMemo, useState } from 'react';
 import type { Policy, Tier } from '../../../../contract/cluster/policy.ts';
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
-import { type ClusterVms, matches } from '../../../store/useClusterVms.ts';
+import { matches } from '../../../store/useClusterVms.ts';
+import type { PolicyVms } from '../members.ts';
 import type { Change } from '../model/change.ts';
 import { type ListRow, listRows } from '../model/listRows.ts';
 import { GroupDialog } from '../rules/GroupDialog.tsx';
@@ -19,7 +20,7 @@ import { type Carry, useOrderList } from './useOrderList.ts';
 
 interface PriorityListProps {
   policy: Policy;
-  vms: ClusterVms;
+  vms: PolicyVms;
   hosts: string[];
   outcomes: Outcomes;
   failed: string[];

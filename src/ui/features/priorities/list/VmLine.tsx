@@ -5,7 +5,7 @@ import { isActive } from '../../../../contract/vm/vm.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { formatForecast } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { PolicyVm } from '../members.ts';
 import type { VmListRow } from '../model/listRows.ts';
 import { texts } from '../texts/list.ts';
 import { texts as whatIf } from '../texts/whatif.ts';
@@ -16,7 +16,7 @@ export interface VmLineProps {
   index: number;
   top: number;
   name: string;
-  vm: VmRow | undefined;
+  vm: PolicyVm | undefined;
   marks: string | undefined;
   outcome: Outcome | undefined;
   failed: readonly string[];
@@ -85,7 +85,7 @@ export const VmLine = memo(function VmLine(props: VmLineProps) {
 const words = texts.outcome;
 
 interface OutcomeCellProps {
-  vm: VmRow | undefined;
+  vm: PolicyVm | undefined;
   outcome: Outcome | undefined;
   failed: readonly string[];
 }
@@ -123,7 +123,7 @@ function OutcomeCell({ vm, outcome, failed }: OutcomeCellProps) {
   );
 }
 
-function undisturbed(vm: VmRow | undefined, failed: readonly string[]): string {
+function undisturbed(vm: PolicyVm | undefined, failed: readonly string[]): string {
   if (vm === undefined) return '';
   if (!isActive(vm.state)) return words.notRunning;
   // The forecast has not arrived, or has failed.

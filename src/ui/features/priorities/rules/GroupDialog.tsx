@@ -2,9 +2,9 @@ import { FormGroup, Radio } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { GroupRule, Policy } from '../../../../contract/cluster/policy.ts';
 import { TextField } from '../../../components/fields/TextField.tsx';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { Dialog } from '../Dialog.tsx';
+import type { PolicyVms } from '../members.ts';
 import type { Change } from '../model/change.ts';
 import { texts } from '../texts/rules.ts';
 
@@ -15,7 +15,7 @@ interface GroupDialogProps {
   /** The rule to edit, or the initial values of a new one. */
   group: GroupRule;
   isNew: boolean;
-  vms: ClusterVms;
+  vms: PolicyVms;
   change: (change: Change) => string | null;
   close: () => void;
 }

@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react';
 import type { GroupRule, Policy } from '../../../../contract/cluster/policy.ts';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
-import type { ClusterVms } from '../../../store/useClusterVms.ts';
+import type { PolicyVms } from '../members.ts';
 import type { Change } from '../model/change.ts';
 import { texts as common } from '../texts/common.ts';
 import { texts } from '../texts/rules.ts';
@@ -13,7 +13,7 @@ import { VmRulesDialog } from './VmRulesDialog.tsx';
 
 interface RulesTabProps {
   policy: Policy;
-  vms: ClusterVms;
+  vms: PolicyVms;
   hosts: string[];
   readOnly: boolean;
   change: (change: Change) => string | null;

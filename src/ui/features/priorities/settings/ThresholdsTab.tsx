@@ -5,14 +5,14 @@ import { GiB } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { ClusterHost } from '../../../store/selectors/clusters.ts';
+import { loadOf, type PolicyHost } from '../members.ts';
 import type { Change } from '../model/change.ts';
 import { exceeds, ThresholdBar } from '../ThresholdBar.tsx';
 import { texts } from '../texts/settings.ts';
 
 interface ThresholdsTabProps {
   policy: Policy;
-  hosts: ClusterHost[];
+  hosts: PolicyHost[];
   readOnly: boolean;
   change: (change: Change) => void;
 }
@@ -28,7 +28,7 @@ const stepOf = (maxGiB: number) => (maxGiB > 64 ? 1 : 0.5);
 /** What every host must keep free, and the thresholds of single hosts, beside their current load. */
 export function ThresholdsTab({ policy, hosts, readOnly, change }: ThresholdsTabProps) {
   const most = useConsole((state) =>
-    Math.max(0, ...hosts.map(({ host }) => state.sections.load[host?.id ?? '']?.memoryTotal ?? 0)),
+    Math.max(0, ...hosts.map((host) => loadOf(state, host)?.memoryTotal ?? 0)),
   );
   const { minFreeMemory, maxCpuPercent } = policy.thresholds.cluster;
   const set = (part: keyof Thresholds, value: number) =>
@@ -60,15 +60,8 @@ export function ThresholdsTab({ policy, hosts, readOnly, change }: ThresholdsTab
           isDisabled={readOnly}
           onChange={(value) => set('maxCpuPercent', value)}
         />
-        {hosts.map(({ name, host }) => (
-          <HostThresholds
-            key={name}
-            name={name}
-            hostId={host?.id ?? ''}
-            policy={policy}
-            readOnly={readOnly}
-            change={change}
-          />
+        {hosts.map((host) => (
+          <HostThresholds key={host.name} host={host} policy={policy} readOnly={readOnly} change={change} />
         ))}
       </div>
       <OverCpuChoice value={policy.thresholds.overCpu} readOnly={readOnly} change={change} />
@@ -77,15 +70,15 @@ export function ThresholdsTab({ policy, hosts, readOnly, change }: ThresholdsTab
 }
 
 interface HostThresholdsProps {
-  name: string;
-  hostId: string;
+  host: PolicyHost;
   policy: Policy;
   readOnly: boolean;
   change: (change: Change) => void;
 }
 
-function HostThresholds({ name, hostId, policy, readOnly, change }: HostThresholdsProps) {
-  const load = useConsole((state) => state.sections.load[hostId]);
+function HostThresholds({ host, policy, readOnly, change }: HostThresholdsProps) {
+  const { name } = host;
+  const load = useConsole((state) => loadOf(state, host));
   const own = policy.thresholds.hosts[name] ?? {};
   const { minFreeMemory, maxCpuPercent } = thresholdsOf(policy, name);
   const total = load?.memoryTotal ?? 0;

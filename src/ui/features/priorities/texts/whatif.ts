@@ -1,6 +1,6 @@
 import type { PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
 import { shorterLease } from '../../../../contract/cluster/storageLocks.ts';
-import { count } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 /** Why a VM stays down, in two words for a narrow column. */
 const briefCauses: Record<PlannedStaysDown['cause'], string> = {
@@ -18,6 +18,9 @@ const summary = {
   staysDown: (vms: number) => `${vms} would stay down`,
   differs: (vms: number) => `${count(vms, 'VM')} would end up differently than under the current policy.`,
   before: (time: string) => `Detection, fencing and mounting take about ${time} before the first start.`,
+  beforeEsxi: (time: string) => `Detection and VMware’s locks take about ${time} before the first start.`,
+  onKvm: (vms: readonly string[]) =>
+    `Would start on KVM from a restore point, once the host is confirmed to be off: ${firstOf(vms, 8)}.`,
   lease: (time: string) =>
     `No VM starts before the storage releases the host’s locks, after ${time}. ${shorterLease}`,
 };

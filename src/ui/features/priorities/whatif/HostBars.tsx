@@ -6,7 +6,7 @@ import { thresholdsOf } from '../../../../planner/figures.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { ClusterHost } from '../../../store/selectors/clusters.ts';
+import { loadOf, type PolicyHost } from '../members.ts';
 import { exceeds, ThresholdBar } from '../ThresholdBar.tsx';
 import { texts } from '../texts/whatif.ts';
 
@@ -15,7 +15,7 @@ const words = texts.hosts;
 interface HostBarsProps {
   plan: Plan;
   policy: Policy;
-  hosts: ClusterHost[];
+  hosts: PolicyHost[];
   maintenance: Record<string, unknown>;
 }
 
@@ -31,7 +31,7 @@ export const HostBars = memo(function HostBars({ plan, policy, hosts, maintenanc
           key={forecast.host}
           forecast={forecast}
           policy={policy}
-          hostId={hosts.find(({ name }) => name === forecast.host)?.host?.id ?? ''}
+          host={hosts.find(({ name }) => name === forecast.host)}
           inMaintenance={forecast.host in maintenance}
         />
       ))}
@@ -42,12 +42,12 @@ export const HostBars = memo(function HostBars({ plan, policy, hosts, maintenanc
 interface BarsProps {
   forecast: HostForecast;
   policy: Policy;
-  hostId: string;
+  host: PolicyHost | undefined;
   inMaintenance: boolean;
 }
 
-function Bars({ forecast, policy, hostId, inMaintenance }: BarsProps) {
-  const total = useConsole((state) => state.sections.load[hostId]?.memoryTotal) ?? 0;
+function Bars({ forecast, policy, host, inMaintenance }: BarsProps) {
+  const total = useConsole((state) => loadOf(state, host)?.memoryTotal) ?? 0;
   const { minFreeMemory, maxCpuPercent } = thresholdsOf(policy, forecast.host);
   const share = (left: number) => (total === 0 ? 0 : ((total - left) / total) * 100);
   const free = (bytes: number) => formatBytes(Math.max(0, bytes));

@@ -5,7 +5,7 @@ import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatForecast } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import type { ClusterHost } from '../../../store/selectors/clusters.ts';
+import type { PolicyHost } from '../members.ts';
 import { texts } from '../texts/whatif.ts';
 import { HostBars } from './HostBars.tsx';
 import { summaryOf } from './outcomes.ts';
@@ -15,7 +15,9 @@ import type { WhatIf } from './useForecast.ts';
 interface WhatIfPanelProps {
   whatIf: WhatIf;
   policy: Policy;
-  hosts: ClusterHost[];
+  hosts: PolicyHost[];
+  /** By UUID: the VMs of ESXi hosts that may fail over to KVM. */
+  toKvm: Record<string, unknown> | undefined;
   running: ReadonlyMap<string, number>;
   failed: string[];
   setFailed: (hosts: string[]) => void;
@@ -29,11 +31,18 @@ interface WhatIfPanelProps {
 
 /** What would happen if the selected hosts failed now. */
 export function WhatIfPanel(props: WhatIfPanelProps) {
-  const { whatIf, policy, hosts, running, failed, setFailed, maintenance, about } = props;
+  const { whatIf, policy, hosts, toKvm, running, failed, setFailed, maintenance, about } = props;
   const { forecast, outcomes, pending, error } = whatIf;
   const all = useMemo(() => [...outcomes.values()], [outcomes]);
-  const toggle = (name: string) =>
-    setFailed(failed.includes(name) ? failed.filter((other) => other !== name) : [...failed, name]);
+  const isEsxi = (name = '') => hosts.some((host) => host.name === name && host.isEsxi);
+  // ESXi hosts and Linux hosts fail over apart from each other.
+  const toggle = (name: string) => {
+    const others = failed.filter((other) => other !== name && isEsxi(other) === isEsxi(name));
+    setFailed(failed.includes(name) ? others : [...others, name]);
+  };
+  const onKvm = all.flatMap(({ planned }) =>
+    planned.outcome === 'stays-down' && planned.cause !== 'rule' && toKvm?.[planned.uuid] ? planned.name : [],
+  );
   return (
     <Panel
       title={texts.title}
@@ -60,7 +69,10 @@ export function WhatIfPanel(props: WhatIfPanelProps) {
       )}
       {failed.length === 0 || forecast === null ? null : (
         <div className="mm-prio-answer">
-          <SummaryLine whatIf={whatIf} about={about} />
+          <SummaryLine whatIf={whatIf} about={about} isEsxi={isEsxi(failed[0])} />
+          {onKvm.length > 0 && isEsxi(failed[0]) ? (
+            <Status tone="info">{texts.summary.onKvm(onKvm)}</Status>
+          ) : null}
           <HostBars plan={forecast.plan} policy={policy} hosts={hosts} maintenance={maintenance} />
           <PlanList outcomes={all} />
           {forecast.plan.search.exact ? null : <p className="mm-prio-note">{texts.searchLimit}</p>}
@@ -70,7 +82,15 @@ export function WhatIfPanel(props: WhatIfPanelProps) {
   );
 }
 
-function SummaryLine({ whatIf: { outcomes, forecast }, about }: { whatIf: WhatIf; about: string }) {
+function SummaryLine({
+  whatIf: { outcomes, forecast },
+  about,
+  isEsxi,
+}: {
+  whatIf: WhatIf;
+  about: string;
+  isEsxi: boolean;
+}) {
   const { starts, staysDown, overCpu, brokenRules: againstRule, lastAtS, differs } = summaryOf(outcomes);
   const words = texts.summary;
   if (outcomes.size === 0) return <Status tone="ok">{texts.noVms}</Status>;
@@ -89,7 +109,7 @@ function SummaryLine({ whatIf: { outcomes, forecast }, about }: { whatIf: WhatIf
         {forecast === null
           ? ''
           : forecast.leaseS === undefined
-            ? words.before(formatForecast(forecast.startsAfterS))
+            ? (isEsxi ? words.beforeEsxi : words.before)(formatForecast(forecast.startsAfterS))
             : words.lease(formatForecast(forecast.leaseS))}
       </span>
     </div>

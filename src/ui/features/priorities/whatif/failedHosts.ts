@@ -1,8 +1,8 @@
 import { isActive } from '../../../../contract/vm/vm.ts';
-import { type VmRow } from '../../../store/selectors/vms.ts';
+import type { PolicyHost, PolicyVm } from '../members.ts';
 
 /** Number of VMs that run on each host, by the host's name. */
-export function runningByHost(rows: readonly VmRow[]): Map<string, number> {
+export function runningByHost(rows: readonly PolicyVm[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { runningOn, state } of rows) {
     if (!isActive(state)) continue;
@@ -13,14 +13,16 @@ export function runningByHost(rows: readonly VmRow[]): Map<string, number> {
 
 /**
  * The hosts that fail in the forecast: the selected ones that are still in the cluster, or by default the
- * host with most VMs.
+ * Linux host with most VMs.
  */
 export function failedHosts(
   chosen: readonly string[] | null,
-  hosts: readonly string[],
+  hosts: readonly Pick<PolicyHost, 'name' | 'isEsxi'>[],
   running: ReadonlyMap<string, number>,
 ): string[] {
-  if (chosen !== null) return chosen.filter((host) => hosts.includes(host));
-  const [busiest] = hosts.toSorted((a, b) => (running.get(b) ?? 0) - (running.get(a) ?? 0));
-  return busiest === undefined ? [] : [busiest];
+  if (chosen !== null) return chosen.filter((host) => hosts.some(({ name }) => name === host));
+  const [busiest] = hosts.toSorted(
+    (a, b) => Number(a.isEsxi) - Number(b.isEsxi) || (running.get(b.name) ?? 0) - (running.get(a.name) ?? 0),
+  );
+  return busiest === undefined ? [] : [busiest.name];
 }

@@ -7,6 +7,7 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
+import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';
@@ -27,7 +28,9 @@ import { VmPriority } from './VmPriority.tsx';
 
 /** Everything known about one VM, and all actions on it. */
 export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
-  const { byUuid, nameOf } = useClusterVms(cluster);
+  const { byUuid } = useClusterVms(cluster);
+  // Its rules may name VMs of ESXi hosts.
+  const { nameOf } = useBackupVms(cluster);
   const row = byUuid.get(uuid);
   const action = useConsole((state) => selectVmActions(state).get(uuid));
   if (row === undefined) return <UnknownPlace what="VM" />;

@@ -1,19 +1,20 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { formatBytes } from '../../../../util/words.ts';
-import { ActionMenu } from '../../../components/ActionMenu.tsx';
+import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
 import { HostName } from '../../../components/HostName.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { board, ofHost, stop } from '../texts/failover.ts';
 import { probe as probeWords, hosts as words } from '../texts/hosts.ts';
-import { esxiStatus, probeStatus } from './esxiStatus.ts';
+import { esxiStatus, failoverStatus, probeStatus } from './esxiStatus.ts';
 
 const { columns } = words;
 
-export type HostDialog = 'probe' | 'set-up' | 'remove';
+export type HostDialog = 'probe' | 'set-up' | 'remove' | 'board' | 'stop' | 'confirm-off';
 
 interface EsxiHostRowProps {
   host: EsxiHost;
@@ -29,6 +30,12 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
   const { name, known, state, live, staleSince, copiedAt } = host;
   const status = esxiStatus(host);
   const probe = probeStatus(host);
+  const failover = failoverStatus(host);
+  const ofFailover: ActionMenuItem[] = [{ label: board.open, onClick: () => open('board') }];
+  if (known.protected || known.stopped)
+    ofFailover.push({ label: known.stopped ? stop.end : stop.begin, onClick: () => open('stop') });
+  if (known.protected && host.silent)
+    ofFailover.push({ label: ofHost.confirmOff, isDanger: true, onClick: () => open('confirm-off') });
   return (
     <Tr className={live ? '' : 'mm-stale'}>
       <Td dataLabel={columns.host} modifier="breakWord">
@@ -76,6 +83,12 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
       </Td>
       {href !== undefined ? null : (
         <>
+          <Td dataLabel={ofHost.column} modifier="breakWord">
+            <Status tone={failover.tone}>{failover.word}</Status>
+            {known.board === undefined ? null : (
+              <div className="mm-because">{ofHost.board(known.board.address)}</div>
+            )}
+          </Td>
           <Td dataLabel={columns.copied}>
             {copiedAt === undefined ? <span className="mm-dim">{words.notYet}</span> : <Age at={copiedAt} />}
           </Td>
@@ -95,6 +108,7 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
               size="sm"
               items={[
                 { label: words.showProbe, onClick: () => open('probe') },
+                ...ofFailover,
                 {
                   ...{ label: words.setUpAgain, description: words.setUpAgainHint, isDisabled: isEmbedded },
                   onClick: () => open('set-up'),

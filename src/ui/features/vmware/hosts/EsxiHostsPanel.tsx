@@ -1,3 +1,4 @@
+import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -5,6 +6,11 @@ import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmware } from '../../../store/selectors/vmware.ts';
+import { ConfirmOffDialog } from '../../confirm-off/ConfirmOffDialog.tsx';
+import { BoardDialog } from '../failover/BoardDialog.tsx';
+import { ProtectDialog } from '../failover/ProtectDialog.tsx';
+import { StopDialog } from '../failover/StopDialog.tsx';
+import { ofHost, protect } from '../texts/failover.ts';
 import { hosts as words } from '../texts/hosts.ts';
 import { EsxiHostRow, type HostDialog } from './EsxiHostRow.tsx';
 import { LogInDialog } from './LogInDialog.tsx';
@@ -15,14 +21,32 @@ const { columns } = words;
 
 /** The ESXi hosts of a cluster, if it has any. `isBrief`: for other screens, from which it leads to their own. */
 export function EsxiHostsPanel({ cluster, isBrief = false }: { cluster: Cluster; isBrief?: boolean }) {
-  const hosts = useConsole((state) => selectVmware(state)[cluster.key]?.hosts);
+  const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
+  const [isProtecting, setProtecting] = useState(false);
   const [open, setOpen] = useState<{ kind: HostDialog; name: string } | null>(null);
-  if (hosts === undefined || hosts.length === 0) return null;
+  if (vmware === undefined || vmware.hosts.length === 0) return null;
+  const { hosts } = vmware;
+  const guarded = hosts.filter(({ known }) => known.protected).length;
   const chosen = hosts.find(({ name }) => name === open?.name);
   const dialog = chosen && { clusterId: cluster.id ?? '', host: chosen, close: () => setOpen(null) };
   const href = routeHref({ screen: 'cluster', key: cluster.key, tab: 'vmware' });
   return (
-    <Panel title={words.title}>
+    <Panel
+      title={words.title}
+      summary={<span className="mm-dim">{protect.summary(guarded, hosts.length)}</span>}
+      actions={
+        isBrief ? undefined : (
+          <Button
+            variant="secondary"
+            size="sm"
+            isDisabled={vmware.keeper === null}
+            onClick={() => setProtecting(true)}
+          >
+            {guarded === 0 ? protect.open : protect.change}
+          </Button>
+        )
+      }
+    >
       <Table aria-label={words.title} variant="compact">
         <Thead>
           <Tr>
@@ -33,6 +57,7 @@ export function EsxiHostsPanel({ cluster, isBrief = false }: { cluster: Cluster;
             <Th>{columns.vms}</Th>
             {isBrief ? null : (
               <>
+                <Th>{ofHost.column}</Th>
                 <Th>{columns.copied}</Th>
                 <Th>{columns.probe}</Th>
                 <Th screenReaderText={columns.actions} />
@@ -52,6 +77,14 @@ export function EsxiHostsPanel({ cluster, isBrief = false }: { cluster: Cluster;
           ))}
         </Tbody>
       </Table>
+      {isProtecting ? (
+        <ProtectDialog clusterId={cluster.id ?? ''} vmware={vmware} close={() => setProtecting(false)} />
+      ) : null}
+      {dialog && open?.kind === 'board' ? <BoardDialog {...dialog} all={hosts} /> : null}
+      {dialog && open?.kind === 'stop' ? <StopDialog {...dialog} /> : null}
+      {dialog && open?.kind === 'confirm-off' ? (
+        <ConfirmOffDialog {...dialog} host={open.name} blocksAllVms={false} isEsxi />
+      ) : null}
       {dialog && open?.kind === 'probe' ? <ProbeDialog {...dialog} /> : null}
       {dialog && open?.kind === 'remove' ? <RemoveEsxiDialog {...dialog} /> : null}
       {dialog && open?.kind === 'set-up' ? (

@@ -1,6 +1,7 @@
 import { offers } from '../../../../contract/vmware/probe.ts';
 import type { Tone } from '../../../components/status/Status.tsx';
 import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { ofHost } from '../texts/failover.ts';
 import { hosts, probe as words } from '../texts/hosts.ts';
 
 interface Word {
@@ -24,4 +25,9 @@ export function probeStatus({ live, probing, known: { probe, probeWanted } }: Es
   return probe.steps.some(({ result }) => result === 'failed')
     ? { tone: 'warning', word: words.states.partly }
     : { tone: 'ok', word: words.states.passed };
+}
+
+export function failoverStatus({ known }: EsxiHost): Word {
+  if (known.stopped !== undefined) return { tone: 'warning', word: ofHost.stopped };
+  return known.protected ? { tone: 'ok', word: ofHost.on } : { tone: 'off', word: ofHost.off };
 }

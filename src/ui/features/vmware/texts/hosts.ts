@@ -3,7 +3,7 @@ import { count } from '../../../../util/words.ts';
 
 export const screen = {
   title: (cluster: string) => `VMware hosts of ${cluster}`,
-  context: 'ESXi hosts, backed up and moved to KVM from outside',
+  context: 'ESXi hosts, backed up, failed over and moved to KVM from outside',
   keeper: (host: string) => `Looked after by ${host}`,
   noKeeper: 'No connected host looks after them now',
   untried: 'VMware support has never run against a real ESXi.',
@@ -14,6 +14,7 @@ export const screen = {
   add: 'Add ESXi host',
   move: 'Move to KVM…',
   problems: 'Problems',
+  decide: 'Start them or leave them off on the Overview',
 };
 
 export const hosts = {

@@ -1,4 +1,5 @@
 import { Td, Tr } from '@patternfly/react-table';
+import type { ReactNode } from 'react';
 import { inSentences } from '../../../../contract/finding.ts';
 import type { VmwareAction } from '../../../../contract/host-api/vmwareCalls.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -11,6 +12,7 @@ import { routeHref } from '../../../routes/routes.ts';
 import type { BackupRow } from '../../../store/selectors/backups.ts';
 import type { EsxiVm } from '../../../store/selectors/vmware.ts';
 import { backupWord } from '../../backups/backupWords.ts';
+import { toKvm as kvmWords } from '../texts/failover.ts';
 import { screen } from '../texts/hosts.ts';
 import { vms as words } from '../texts/vms.ts';
 import { restartsForTracking } from './ConfirmActionDialog.tsx';
@@ -25,9 +27,13 @@ interface EsxiVmRowProps {
   whyNotMovable: string | undefined;
   act: (action: VmwareAction) => void;
   move: () => void;
+  /** Null while no host is protected. */
+  failover: ReactNode;
+  toKvm: () => void;
 }
 
-export function EsxiVmRow({ clusterKey, vm, backup, working, whyNotMovable, act, move }: EsxiVmRowProps) {
+export function EsxiVmRow(props: EsxiVmRowProps) {
+  const { clusterKey, vm, backup, working, whyNotMovable, act, move, failover, toKvm } = props;
   const { name, host, valid, vcpus, memory, size, findings } = vm;
   const { tone, word } = powerOf(vm, working);
   const item = (label: string, onClick: () => void, whyNot?: string): ActionMenuItem => ({
@@ -39,6 +45,8 @@ export function EsxiVmRow({ clusterKey, vm, backup, working, whyNotMovable, act,
     const whyNot = shutsDown && !vm.hasTools ? words.needsTools : undefined;
     return { ...item(words.actions[action], () => act(action), whyNot), isDanger: action === 'force-off' };
   });
+  // Also while its host is down, when it is needed most.
+  const ofFailover = host.known.protected ? [item(kvmWords.open, toKvm)] : [];
   return (
     <Tr className={host.live ? '' : 'mm-stale'}>
       <Td dataLabel={columns.name} modifier="breakWord">
@@ -66,12 +74,17 @@ export function EsxiVmRow({ clusterKey, vm, backup, working, whyNotMovable, act,
           <LastBackup clusterKey={clusterKey} row={backup} />
         )}
       </Td>
+      {failover === null ? null : (
+        <Td dataLabel={columns.failover} modifier="breakWord">
+          {failover}
+        </Td>
+      )}
       <Td dataLabel={columns.actions} modifier="fitContent">
         <ActionMenu
           label={words.actionsOf(name)}
           size="sm"
-          isDisabled={!host.live || !valid}
-          items={[...items, item(screen.move, move, whyNotMovable)]}
+          isDisabled={!valid || (!host.live && ofFailover.length === 0)}
+          items={host.live ? [...items, item(screen.move, move, whyNotMovable), ...ofFailover] : ofFailover}
         />
       </Td>
     </Tr>

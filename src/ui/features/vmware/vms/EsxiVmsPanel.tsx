@@ -6,8 +6,10 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
+import { type ClusterVmware, type EsxiVm, runsNow } from '../../../store/selectors/vmware.ts';
 import { matches } from '../../../store/useClusterVms.ts';
+import { FailoverCell } from '../failover/FailoverCell.tsx';
+import { ToKvmDialog } from '../failover/ToKvmDialog.tsx';
 import { listed, whyNotMovable } from '../moves/movable.ts';
 import { vms as words } from '../texts/vms.ts';
 import { ConfirmActionDialog, type Confirmed } from './ConfirmActionDialog.tsx';
@@ -25,7 +27,10 @@ interface EsxiVmsPanelProps {
 }
 
 /** The VMs of all ESXi hosts, a page at a time. */
-export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move }: EsxiVmsPanelProps) {
+export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelProps) {
+  const { vms, moves } = vmware;
+  const hasFailover = vmware.hosts.some(({ known }) => known.protected);
+  const [toKvm, setToKvm] = useState<EsxiVm | null>(null);
   const backups = useConsole(selectLastBackups);
   const actions = useEsxiActions(clusterId);
   const [filter, setFilter] = useState('');
@@ -34,7 +39,7 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move 
   const found = vms.filter((vm) => matches(listed(vm), filter));
   const pages = Math.max(1, Math.ceil(found.length / perPage));
   const page = Math.min(wantedPage, pages);
-  const running = vms.filter(({ host, valid, power }) => host.live && valid && power === 'on').length;
+  const running = vms.filter(runsNow).length;
   const find = (text: string): void => {
     setFilter(text);
     setPage(1);
@@ -80,11 +85,12 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move 
         <Table aria-label={words.title} variant="compact">
           <Thead>
             <Tr>
-              <Th width={35}>{columns.name}</Th>
+              <Th width={hasFailover ? 25 : 35}>{columns.name}</Th>
               <Th>{columns.power}</Th>
               <Th>{columns.host}</Th>
               <Th>{columns.size}</Th>
               <Th>{columns.backup}</Th>
+              {hasFailover ? <Th width={20}>{columns.failover}</Th> : null}
               <Th screenReaderText={columns.actions} />
             </Tr>
           </Thead>
@@ -99,10 +105,15 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware: { vms, moves }, move 
                 whyNotMovable={whyNotMovable(vm, moves)}
                 act={(action) => (action === 'start' ? actions.run(vm, action) : setAsked({ vm, action }))}
                 move={() => move(vm.uuid)}
+                failover={hasFailover ? <FailoverCell vm={vm} vmware={vmware} /> : null}
+                toKvm={() => setToKvm(vm)}
               />
             ))}
           </Tbody>
         </Table>
+      )}
+      {toKvm === null ? null : (
+        <ToKvmDialog {...{ cluster, clusterId, vmware }} vm={toKvm} close={() => setToKvm(null)} />
       )}
       {asked === null ? null : (
         <ConfirmActionDialog

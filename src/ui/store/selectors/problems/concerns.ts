@@ -6,6 +6,7 @@ import { memoize } from '../../memoize.ts';
 import type { ConsoleState } from '../../state.ts';
 import { type Cluster, selectClusters } from '../clusters.ts';
 import { isConsequence } from './consequences.ts';
+import { selectEsxiIncidents } from './esxiIncidents.ts';
 import { type Incident, selectIncidents } from './incidents.ts';
 import { byUrgency, type Health, healthOf, type Problem, selectProblems } from './problems.ts';
 
@@ -34,13 +35,20 @@ export interface Concerns {
 }
 
 export const selectConcerns = memoize(
-  [selectProblems, selectClusters, selectIncidents, (state: ConsoleState) => state.sections.policy] as const,
-  (problems, clusters, incidents, policies): Concerns => {
+  [
+    selectProblems,
+    selectClusters,
+    selectIncidents,
+    selectEsxiIncidents,
+    (state: ConsoleState) => state.sections.policy,
+  ] as const,
+  (problems, clusters, incidents, ofEsxi, policies): Concerns => {
     const shown = Object.fromEntries(
       clusters.map((cluster) => {
         const own = problems.filter(({ clusterKey }) => clusterKey === cluster.key);
         const words = wordsOf(cluster, policies);
-        return [cluster.key, showIncidents(incidents[cluster.key] ?? [], cluster, own, words)];
+        const all = [...(incidents[cluster.key] ?? []), ...(ofEsxi[cluster.key] ?? [])];
+        return [cluster.key, showIncidents(all, cluster, own, words)];
       }),
     );
     const all = Object.values(shown).flat();

@@ -31,10 +31,15 @@ const ofAnyHost: ReadonlySet<FindingId> = new Set<FindingId>(['readiness-no-room
  */
 export function isConsequence(
   { finding, hostId, staleSince }: Problem,
-  { hosts, absent }: Incident,
+  { hosts, absent, failover, vms }: Incident,
   cluster: Cluster,
 ): boolean {
   const { id, host, subject } = finding;
+  if (failover?.ofVmware === true) {
+    const isShown = ({ uuid }: { uuid: string }) => vms.some((vm) => vm.uuid === uuid && vm.state === 'down');
+    if (id === 'vmware-vms-down') return finding.down?.every(isShown) === true;
+    return id === 'vmware-host-silent' && absent.includes(host ?? '');
+  }
   if (host !== undefined && hosts.includes(host) && ofTheHost.has(id)) return true;
   if (absent.length === 0) return false;
   if (ofAnyHost.has(id)) return true;

@@ -30,12 +30,12 @@ export interface IncidentVm {
   name: string;
   home: string;
   state: 'home' | 'off' | 'away' | 'starting' | 'waiting' | 'down' | 'ruled';
-  on?: string;
+  on?: string | undefined;
   /** When it started running there. */
-  since?: number;
+  since?: number | undefined;
   reasons: string[];
   /** Absent if its host has an older version. */
-  why?: Why;
+  why?: Why | undefined;
   nextTry?: number;
   /** Set if only a backup can bring it back. */
   isLost?: true;
@@ -123,7 +123,8 @@ export function outagesOf(failovers: readonly Failover[], returns: readonly Retu
     ].some(({ at }) => at > from && at < to);
   const outages: Failover[][] = [];
   for (const failover of all) {
-    if (failover.kind !== 'failover' || failover.details === undefined) continue;
+    if (failover.kind !== 'failover' || failover.ofVmware === true || failover.details === undefined)
+      continue;
     const [host = ''] = failover.failed;
     const later = outages.find((outage) => {
       const first = outage.at(-1);

@@ -1,14 +1,13 @@
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import { texts } from './texts.ts';
-
-const words = texts.confirmOff;
+import { confirmOff as words } from './texts.ts';
 
 interface ConfirmOffDialogProps {
   clusterId: string;
   host: string;
   /** True if no VM of the cluster starts until this host is back or confirmed to be off. */
   blocksAllVms: boolean;
+  isEsxi?: boolean;
   close: () => void;
 }
 
@@ -16,7 +15,13 @@ interface ConfirmOffDialogProps {
  * The admin confirms that a host is off, because the cluster could not fence it. The most dangerous action in
  * this console.
  */
-export function ConfirmOffDialog({ clusterId, host, blocksAllVms: isAwaited, close }: ConfirmOffDialogProps) {
+export function ConfirmOffDialog({
+  clusterId,
+  host,
+  blocksAllVms: isAwaited,
+  isEsxi = false,
+  close,
+}: ConfirmOffDialogProps) {
   const call = useCall();
   return (
     <ConfirmByTyping
@@ -24,11 +29,18 @@ export function ConfirmOffDialog({ clusterId, host, blocksAllVms: isAwaited, clo
       expected={host}
       expectedIs={words.expected}
       action={isAwaited ? words.startAll(host) : words.startElsewhere(host)}
-      perform={() => call('failover.confirmFenced', { clusterId, target: host, confirm: host })}
+      perform={() =>
+        call(isEsxi ? 'vmware.confirmOff' : 'failover.confirmFenced', {
+          clusterId,
+          target: host,
+          confirm: host,
+        })
+      }
       close={close}
     >
       <p>
-        {isAwaited ? words.allStart(host) : words.elsewhere(host)} <strong>{words.danger(host)}</strong>
+        {isEsxi ? words.esxi(host) : isAwaited ? words.allStart(host) : words.elsewhere(host)}{' '}
+        <strong>{words.danger(host)}</strong>
       </p>
       <ul className="mm-certain">
         {words.makeSure.map((text) => (

@@ -1,0 +1,20 @@
+export const confirmOff = {
+  open: (host: string) => `Confirm that ${host} is off…`,
+  title: (host: string) => `Is ${host} definitely powered off?`,
+  expected: 'the name of the host',
+  startAll: (host: string) => `${host} is off: start all VMs`,
+  startElsewhere: (host: string) => `${host} is off: start its VMs elsewhere`,
+  allStart: (host: string) =>
+    `The other host stops waiting for ${host}. It starts its own VMs and those of ${host}.`,
+  elsewhere: (host: string) =>
+    `The cluster takes your word for it and starts the VMs of ${host} on other hosts.`,
+  esxi: (host: string) =>
+    `Minime takes your word for it. It then also starts those VMs of ${host} that no lock guards: VMs whose disks have none, and those that fail over to KVM.`,
+  danger: (host: string) =>
+    `If ${host} still runs, the same VM runs twice, and both write to the same disk. That destroys it.`,
+  makeSure: [
+    'No answer is not proof: its network may be down while its VMs keep running.',
+    'Power it off at its management board or its power strip, or pull its power cord.',
+    'Look at it, or ask someone standing in front of it. Then leave it off until the failover has finished.',
+  ],
+};

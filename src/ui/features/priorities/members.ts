@@ -1,0 +1,69 @@
+import { useMemo } from 'react';
+import { planHost } from '../../../planner/vmware/planInput.ts';
+import { useConsole } from '../../store/ConsoleContext.tsx';
+import type { Cluster } from '../../store/selectors/clusters.ts';
+import type { VmRow } from '../../store/selectors/vms.ts';
+import { type EsxiVm, runsNow, selectVmware, siteHostOf } from '../../store/selectors/vmware.ts';
+import type { ConsoleState } from '../../store/state.ts';
+import { type ClusterVms, type ListedVm, useClusterVms } from '../../store/useClusterVms.ts';
+
+/** The part of a row of the list of VMs that an ESXi host can tell as well. */
+export interface PolicyVm extends ListedVm, Pick<VmRow, 'state'> {
+  shown: { vm: { memory: number } };
+}
+
+export type PolicyVms = ClusterVms<PolicyVm>;
+
+/** The VMs that the policy applies to: those of the cluster, and of its ESXi hosts. */
+export function usePolicyVms(cluster: Cluster): PolicyVms {
+  const own = useClusterVms(cluster);
+  const ofEsxi = useConsole((state) => selectVmware(state)[cluster.key]?.vms);
+  return useMemo(() => {
+    if (ofEsxi === undefined || ofEsxi.length === 0) return own;
+    const byUuid = new Map<string, PolicyVm>(own.byUuid);
+    // After a failover, the failed host still lists the VM.
+    for (const vm of [...ofEsxi.filter(runsNow), ...ofEsxi.filter(({ valid }) => valid)])
+      if (!byUuid.has(vm.uuid)) byUuid.set(vm.uuid, rowOf(vm));
+    const nameOf = (uuid: string): string => byUuid.get(uuid)?.name ?? own.nameOf(uuid);
+    return { rows: [...byUuid.values()], byUuid, nameOf };
+  }, [own, ofEsxi]);
+}
+
+const rowOf = ({ uuid, name, memory, power, host }: EsxiVm): PolicyVm => ({
+  ...{ uuid, name, home: host.name, shown: { vm: { memory } } },
+  ...(power === 'on'
+    ? { state: 'running', runningOn: [{ name: host.name }] }
+    : { state: 'shut-off', runningOn: [] }),
+});
+
+interface Load {
+  memoryTotal: number;
+  memoryFree: number;
+  cpuPercent: number;
+}
+
+export type PolicyHost = { name: string } & (
+  | { isEsxi: false; hostId: string }
+  | { isEsxi: true; load: Load | undefined }
+);
+
+/** The hosts of the cluster, then its ESXi hosts. */
+export function usePolicyHosts(cluster: Cluster): PolicyHost[] {
+  const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts);
+  return useMemo(
+    () => [
+      ...cluster.hosts.map(({ name, host }): PolicyHost => ({ name, isEsxi: false, hostId: host?.id ?? '' })),
+      ...(esxi ?? []).map(
+        (host): PolicyHost => ({
+          name: host.name,
+          isEsxi: true,
+          load: host.state && planHost(siteHostOf(host)),
+        }),
+      ),
+    ],
+    [cluster.hosts, esxi],
+  );
+}
+
+export const loadOf = (state: ConsoleState, host: PolicyHost | undefined): Load | undefined =>
+  host?.isEsxi === false ? state.sections.load[host.hostId] : host?.load;

@@ -1,0 +1,113 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { afterEach, expect, it } from 'vitest';
+import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import { useConsole } from '../../store/ConsoleContext.tsx';
+import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
+import * as fixtures from '../../testing/fixtures/vmware.ts';
+import { renderConsole } from '../../testing/renderConsole.tsx';
+import { VmwareScreen } from './VmwareScreen.tsx';
+
+afterEach(cleanup);
+
+function OfCluster() {
+  const [cluster] = useConsole(selectClusters);
+  return cluster && <VmwareScreen cluster={cluster} />;
+}
+
+/** Resolves with a function that returns the calls so far. */
+async function show(snapshot: Snapshot) {
+  const done = () => ({});
+  const { bridge } = await act(() =>
+    renderConsole(<OfCluster />, snapshot, {
+      ...{ 'vmware.protect': done, 'vmware.toKvm': done, 'vmware.confirmOff': done, 'vmware.planStop': done },
+      'vmware.testBoard': () => ({ power: 'on' }),
+    }),
+  );
+  return () => bridge.calls.filter(({ name }) => name.startsWith('vmware.'));
+}
+
+const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
+const dialog = () => within(screen.getByRole('dialog'));
+const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
+const type = (label: RegExp, value: string) =>
+  fireEvent.change(dialog().getByLabelText(label), { target: { value } });
+async function choose(name: string, item: string) {
+  await click(screen.getByLabelText(`Actions for ${name}`));
+  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
+}
+
+it('protects all hosts at once, after saying why a VM cannot start elsewhere', async () => {
+  const snapshot = fixtures.vmware();
+  snapshot.hosts[0]?.sections.vmware?.keeper?.hosts[0]?.state?.networks.pop();
+  const calls = await show(snapshot);
+  await click(screen.getByText('Protect…'));
+  dialog().getByText('4 of 5 VMs can start on another ESXi host');
+  expect(dialog().getByText('phones').closest('tr')?.textContent).toContain(
+    'Not on esxi-1: it has no port group "DMZ".',
+  );
+  await confirm('Protect 2 hosts');
+  expect(calls()).toMatchObject([{ name: 'vmware.protect', input: { hosts: ['esxi-1', 'esxi-2'] } }]);
+});
+
+it('switches failover off, and plans a stop', async () => {
+  const calls = await show(fixtures.vmwareProtected());
+  await click(screen.getByText('Change protection…'));
+  await confirm('Select none');
+  await confirm('Switch failover off');
+  await choose('esxi-1', 'Plan a stop…');
+  await confirm('Plan the stop');
+  expect(calls()).toMatchObject([
+    { name: 'vmware.protect', input: { hosts: [] } },
+    { name: 'vmware.planStop', input: { name: 'esxi-1', stopped: true } },
+  ]);
+});
+
+it('tests and saves a board only once it is valid, and keeps the protected hosts', async () => {
+  const calls = await show(fixtures.vmwareProtected());
+  await choose('esxi-1', 'Management board…');
+  type(/^Address/, '192.0.2.121');
+  type(/^Password/, ' "$(x)" ');
+  type(/^Further options/, 'action=on');
+  await confirm('Test');
+  dialog().getByText(/The action cannot be set/);
+  type(/^Further options/, 'lanplus=1');
+  await confirm('Test');
+  dialog().getByText('The board answers: the power is on.');
+  await confirm('Save');
+  const board = {
+    agent: 'fence_ipmilan',
+    address: '192.0.2.121',
+    password: ' "$(x)" ',
+    options: { lanplus: '1' },
+  };
+  expect(calls()).toMatchObject([
+    { name: 'vmware.testBoard', input: { name: 'esxi-1', board } },
+    { name: 'vmware.protect', input: { hosts: ['esxi-1', 'esxi-2'], boards: { 'esxi-1': board } } },
+  ]);
+});
+
+it('shows the loss before a VM may fail over to KVM, and withdraws that choice', async () => {
+  const calls = await show(fixtures.vmwareProtected());
+  await choose('crm', 'Failover to KVM…');
+  dialog().getByText(/it would lose what it wrote in the last/);
+  type(/^Folder/, '/srv/vms');
+  await confirm('Save');
+  await choose('accounting', 'Failover to KVM…');
+  await click(dialog().getByLabelText('Start on KVM if no ESXi can take it'));
+  await confirm('Save');
+  expect(calls()).toMatchObject([
+    { input: { uuids: ['uuid-crm'], target: { to: 'kvm1', folder: '/srv/vms', repository: 'Backups' } } },
+    { input: { uuids: ['uuid-accounting'], target: null } },
+  ]);
+});
+
+it('takes the word that a silent host is off only with its name', async () => {
+  const calls = await show(fixtures.esxiFailed());
+  await choose('esxi-1', 'Confirm that it is off…');
+  await confirm('esxi-1 is off: start its VMs elsewhere');
+  expect(calls()).toEqual([]);
+  type(/name of the host/, 'esxi-1');
+  await confirm('esxi-1 is off: start its VMs elsewhere');
+  expect(calls()).toMatchObject([{ name: 'vmware.confirmOff', input: { target: 'esxi-1' } }]);
+});

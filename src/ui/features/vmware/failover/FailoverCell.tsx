@@ -1,0 +1,36 @@
+import { Status } from '../../../components/status/Status.tsx';
+import { Age } from '../../../components/time/Age.tsx';
+import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../store/selectors/vmware.ts';
+import { places as words } from '../texts/failover.ts';
+import { vmPlaces } from './vmPlaces.ts';
+
+/** Where a VM starts if its host fails. */
+export function FailoverCell({
+  vm,
+  vmware: { hosts: all, settings, points },
+}: {
+  vm: EsxiVm;
+  vmware: ClusterVmware;
+}) {
+  if (vm.host.known.protected !== true) return <Status tone="off">{words.off}</Status>;
+  const { hosts, reasons } = vmPlaces(vm, all.map(siteHostOf));
+  const [kvm, at] = [settings.toKvm?.[vm.uuid], points[vm.uuid]];
+  return (
+    <>
+      {hosts.length > 0 ? (
+        <Status tone="ok">{words.on(hosts)}</Status>
+      ) : kvm === undefined ? (
+        <Status tone="warning">{words.unprotected}</Status>
+      ) : (
+        <Status tone={at === undefined ? 'warning' : 'info'}>{words.kvm(kvm.to)}</Status>
+      )}
+      {hosts.length > 0 ? null : <div className="mm-because">{reasons.join(' ')}</div>}
+      {kvm === undefined ? null : (
+        <div className="mm-because">
+          {hosts.length > 0 ? `${words.elseKvm(kvm.to)}. ` : ''}
+          {at === undefined ? words.noPoint : <Age at={at} prefix={words.point} />}
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,121 @@
+import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { useId, useMemo, useState } from 'react';
+import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import { type ClusterVmware, siteHostOf } from '../../../store/selectors/vmware.ts';
+import { places, protect as words } from '../texts/failover.ts';
+import { vmPlaces } from './vmPlaces.ts';
+
+const mostRows = 100;
+
+interface ProtectDialogProps {
+  clusterId: string;
+  vmware: ClusterVmware;
+  close: () => void;
+}
+
+/** Chooses the hosts that take over from each other, and shows beforehand what that means for each VM. */
+export function ProtectDialog({ clusterId, vmware, close }: ProtectDialogProps) {
+  const call = useCall();
+  const id = useId();
+  const names = vmware.hosts.map(({ name }) => name);
+  const now = vmware.hosts.flatMap(({ name, known }) => (known.protected ? name : []));
+  const [wanted, setWanted] = useState(now.length === 0 ? names : now);
+  const hosts = names.filter((name) => wanted.includes(name));
+  const submit = async (): Promise<boolean> => {
+    await call('vmware.protect', { clusterId, hosts });
+    return true;
+  };
+  return (
+    <FormDialog
+      title={words.title}
+      description={words.intro}
+      action={words.action(hosts.length)}
+      size="medium"
+      isDanger={hosts.length === 0}
+      isDisabled={hosts.length + now.length === 0}
+      submit={submit}
+      close={close}
+    >
+      <FormGroup role="group" label={words.hosts} fieldId={id}>
+        <div className="mm-checks">
+          {names.map((name) => (
+            <Checkbox
+              key={name}
+              id={`${id}-${name}`}
+              label={name}
+              isChecked={hosts.includes(name)}
+              onChange={(_event, on) =>
+                setWanted(on ? [...hosts, name] : hosts.filter((one) => one !== name))
+              }
+            />
+          ))}
+        </div>
+        {hosts.length === 0 ? null : (
+          <Button variant="link" isInline onClick={() => setWanted([])}>
+            {words.none}
+          </Button>
+        )}
+      </FormGroup>
+      {hosts.length === 0 ? <p>{words.off}</p> : <Preview vmware={vmware} chosen={wanted} />}
+    </FormDialog>
+  );
+}
+
+function Preview({ vmware: { hosts, vms }, chosen }: { vmware: ClusterVmware; chosen: readonly string[] }) {
+  const rows = useMemo(() => {
+    const all = hosts.map((host) => ({
+      ...siteHostOf(host),
+      protected: chosen.includes(host.name) || undefined,
+    }));
+    return vms
+      .filter(({ host }) => chosen.includes(host.name))
+      .map((vm) => ({ vm, ...vmPlaces(vm, all) }))
+      .sort((a, b) => Number(a.hosts.length > 0) - Number(b.hosts.length > 0));
+  }, [hosts, vms, chosen]);
+  const can = rows.filter((row) => row.hosts.length > 0).length;
+  const { columns } = words;
+  return (
+    <div className="mm-stack">
+      <Status tone={can === rows.length ? 'ok' : 'warning'}>{words.verdict(can, rows.length)}</Status>
+      <Bounded rows={rows.length} label={words.preview}>
+        <Table aria-label={words.preview} variant="compact">
+          <Thead>
+            <Tr>
+              <Th width={25}>{columns.vm}</Th>
+              <Th width={20}>{columns.host}</Th>
+              <Th>{columns.places}</Th>
+            </Tr>
+          </Thead>
+          <Tbody>
+            {rows.slice(0, mostRows).map(({ vm, hosts: on, reasons }) => (
+              <Tr key={`${vm.host.name} ${vm.vmx}`}>
+                <Td dataLabel={columns.vm} modifier="breakWord">
+                  {vm.name}
+                </Td>
+                <Td dataLabel={columns.host} modifier="breakWord">
+                  {vm.host.name}
+                </Td>
+                <Td dataLabel={columns.places} modifier="breakWord">
+                  <Status tone={on.length === 0 ? 'warning' : 'ok'}>
+                    {on.length === 0 ? places.nowhere : places.on(on)}
+                  </Status>
+                  {reasons.map((reason) => (
+                    <div key={reason} className="mm-because">
+                      {reason}
+                    </div>
+                  ))}
+                </Td>
+              </Tr>
+            ))}
+          </Tbody>
+        </Table>
+      </Bounded>
+      {rows.length > mostRows ? <p className="mm-dim">{words.more(rows.length - mostRows)}</p> : null}
+      <p className="mm-dim">{words.room}</p>
+    </div>
+  );
+}

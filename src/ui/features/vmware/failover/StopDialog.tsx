@@ -1,0 +1,30 @@
+import { useState } from 'react';
+import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import type { EsxiHost } from '../../../store/selectors/vmware.ts';
+import { stop as words } from '../texts/failover.ts';
+
+/** Begins the planned stop of a host, or ends it. */
+export function StopDialog({
+  clusterId,
+  host: { name, known },
+  close,
+}: {
+  clusterId: string;
+  host: EsxiHost;
+  close: () => void;
+}) {
+  const call = useCall();
+  // The button must not turn into its opposite if another admin is faster.
+  const [stopped] = useState(known.stopped === undefined);
+  return (
+    <ActionDialog
+      title={words.title(name, stopped)}
+      action={words.action(stopped)}
+      perform={() => call('vmware.planStop', { clusterId, name, stopped })}
+      close={close}
+    >
+      <p>{words.meaning(stopped)}</p>
+    </ActionDialog>
+  );
+}

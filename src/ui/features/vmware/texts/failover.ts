@@ -1,0 +1,92 @@
+import { count, firstOf } from '../../../../util/words.ts';
+
+export const protect = {
+  open: 'Protect…',
+  change: 'Change protection…',
+  summary: (on: number, all: number) =>
+    on === 0 ? 'Failover is off' : `Failover is on for ${on} of ${count(all, 'host')}`,
+  title: 'Protect ESXi hosts',
+  intro: 'If one of these hosts fails, its VMs restart on the others, in the order of Priorities.',
+  hosts: 'Protected hosts',
+  action: (hosts: number) => (hosts === 0 ? 'Switch failover off' : `Protect ${count(hosts, 'host')}`),
+  none: 'Select none',
+  off: 'No VM of an ESXi host restarts anywhere. VMs that run are not touched.',
+  preview: 'Where each VM can start',
+  columns: { vm: 'VM', host: 'Host', places: 'Can start on' },
+  verdict: (can: number, all: number) => `${can} of ${count(all, 'VM')} can start on another ESXi host`,
+  more: (vms: number) =>
+    `${count(vms, 'more VM is', 'more VMs are')} not shown. Those that can start nowhere come first.`,
+  room: 'This compares datastores, port groups and hardware versions. Priorities shows whether there is room.',
+};
+
+export const places = {
+  on: (hosts: readonly string[]) => firstOf(hosts, 4),
+  nowhere: 'Nowhere',
+  unprotected: 'Unprotected',
+  off: 'Off',
+  because: (reason: string) => `Because ${reason}.`,
+  notOn: (hosts: readonly string[], reason: string) => `Not on ${firstOf(hosts, 4)}: ${reason}.`,
+  alone: 'no other host is protected',
+  kvm: (host: string) => `${host} (KVM)`,
+  elseKvm: (host: string) => `Else on ${host} (KVM)`,
+  point: 'Restore point:',
+  noPoint: 'It has no restore point yet.',
+};
+
+export const ofHost = {
+  column: 'Failover',
+  on: 'Protected',
+  off: 'Off',
+  stopped: 'Stop planned',
+  board: (address: string) => `Board at ${address}`,
+  confirmOff: 'Confirm that it is off…',
+};
+
+export const stop = {
+  begin: 'Plan a stop…',
+  end: 'End the planned stop…',
+  title: (host: string, begins: boolean) =>
+    begins ? `Plan a stop of ${host}?` : `End the planned stop of ${host}?`,
+  action: (begins: boolean) => (begins ? 'Plan the stop' : 'End the stop'),
+  meaning: (begins: boolean) =>
+    begins
+      ? 'Until you end the stop, it gets no VMs, and nothing restarts when it goes silent. Minime does not shut it down: do that on the host.'
+      : 'It gets VMs again. If it is silent, its VMs restart on the others.',
+};
+
+export const board = {
+  open: 'Management board…',
+  title: (host: string) => `Management board of ${host}`,
+  intro:
+    'Through it, Minime cuts the power of a host that has failed. VMs without locks, failover to KVM and real drills need that.',
+  agent: 'Fence agent',
+  agentHelp: 'Installed on the Linux hosts: fence_ipmilan, fence_redfish, …',
+  address: 'Address',
+  port: 'Port',
+  portHelp: 'Empty for the default.',
+  portProblem: 'A port is a number from 1 to 65535.',
+  user: 'User',
+  password: 'Password',
+  options: 'Further options',
+  optionsHelp: 'Such as: lanplus=1 cipher=17',
+  optionsProblem: 'Write name=value, separated by spaces. The action cannot be set.',
+  again: (options: readonly string[]) =>
+    `The console cannot read the stored password${options.length === 0 ? '' : `, or the values of ${options.join(', ')}`}. To change the board, enter all of it again.`,
+  test: 'Test',
+  power: (power: string) => `The board answers: the power is ${power}.`,
+  save: 'Save',
+  remove: 'Remove the board',
+};
+
+export const toKvm = {
+  open: 'Failover to KVM…',
+  title: (vm: string) => `Failover of ${vm} to KVM`,
+  choice: 'Start on KVM if no ESXi can take it',
+  meaning: (host: string, hasBoard: boolean) =>
+    `It starts from its last restore point, only once ${hasBoard ? `${host} is fenced, or ` : ''}you confirm that ${hasBoard ? 'it' : host} is off. ESXi’s autostart is switched off for it: Minime starts it after a boot.`,
+  loss: (age: string) => `If that happened now, it would lose what it wrote in the last ${age}.`,
+  noPoint: (repository: string) =>
+    `It has no whole restore point in ${repository}, so it could not start yet.`,
+  noRepository: 'It needs restore points. Set up backups first.',
+  save: 'Save',
+};

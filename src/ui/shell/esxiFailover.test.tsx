@@ -1,0 +1,61 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { afterEach, expect, it } from 'vitest';
+import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
+import { PrioritiesProvider } from '../features/priorities/PrioritiesContext.tsx';
+import { type Route, routeHref } from '../routes/routes.ts';
+import { CLUSTER_ID as key } from '../testing/fixtures/cluster.ts';
+import { policySection } from '../testing/fixtures/policy.ts';
+import { esxiFailed, esxiRecord, vmwareProtected } from '../testing/fixtures/vmware.ts';
+import { renderConsole } from '../testing/renderConsole.tsx';
+import { ScreenSwitch } from './ScreenSwitch.tsx';
+
+afterEach(cleanup);
+
+async function show(snapshot: Snapshot, route: Route) {
+  window.location.hash = routeHref(route);
+  const page = (
+    <PrioritiesProvider>
+      <ScreenSwitch />
+    </PrioritiesProvider>
+  );
+  await act(() => renderConsole(page, snapshot, { 'history.get': () => ({ record: esxiRecord }) }));
+}
+
+it('the card of a failed ESXi host offers only what works for it', async () => {
+  await show(esxiFailed(), { screen: 'cluster', key, tab: 'overview' });
+  const card = within(screen.getByRole('region', { name: /^esxi-1 failed/ }));
+  card.getByText('Running on esxi-2: crm.');
+  expect(card.getAllByRole('link').map(({ textContent }) => textContent)).toEqual(['Full record']);
+  card.getByText('Confirm that esxi-1 is off…');
+  card.getByText('2 related problems');
+  expect(card.queryByText(/Start on…|home/)).toBeNull();
+});
+
+it('the card goes away once the host is back, although its VMs stay where they are', async () => {
+  await show(esxiFailed(true), { screen: 'cluster', key, tab: 'overview' });
+  screen.getByText('Failover is on for 2 of 2 hosts');
+  expect(screen.queryByText(/esxi-1 failed/)).toBeNull();
+});
+
+it('its record does not speak of quorum disks', async () => {
+  await show(esxiFailed(), { screen: 'failover', key, id: esxiRecord.id });
+  fireEvent.click(await screen.findByText(/^Expand|^Show all/));
+  screen.getByText('crm');
+  expect(document.body.textContent).not.toMatch(/quorum disk/i);
+});
+
+it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs by name', async () => {
+  const snapshot = vmwareProtected();
+  for (const { sections } of snapshot.hosts) {
+    sections.policy = policySection(null);
+    if (sections.cluster !== undefined) sections.cluster.alone = true;
+  }
+  await show(snapshot, { screen: 'cluster', key, tab: 'priorities' });
+  expect(
+    [...document.querySelectorAll('.mm-prio-chip')].map(({ textContent }) => textContent?.split(' ')[0]),
+  ).toEqual(['esxi-1', 'esxi-2']);
+  expect(document.querySelector('[data-key="uuid-accounting"]')?.textContent).toContain(
+    'accountingesxi-116 GiB',
+  );
+});
