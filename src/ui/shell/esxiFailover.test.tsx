@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
 import { PrioritiesProvider } from '../features/priorities/PrioritiesContext.tsx';
 import { type Route, routeHref } from '../routes/routes.ts';
@@ -46,6 +46,11 @@ it('its record does not speak of quorum disks', async () => {
 });
 
 it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs by name', async () => {
+  // Without a layout, a list that draws only visible rows would be empty.
+  for (const property of ['clientHeight', 'offsetHeight'] as const) {
+    const height = vi.spyOn(HTMLElement.prototype, property, 'get').mockReturnValue(900);
+    onTestFinished(() => height.mockRestore());
+  }
   const snapshot = vmwareProtected();
   for (const { sections } of snapshot.hosts) {
     sections.policy = policySection(null);

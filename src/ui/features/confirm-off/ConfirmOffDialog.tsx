@@ -1,5 +1,6 @@
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
+import { KvmLosses } from './KvmLosses.tsx';
 import { confirmOff as words } from './texts.ts';
 
 interface ConfirmOffDialogProps {
@@ -42,6 +43,7 @@ export function ConfirmOffDialog({
         {isEsxi ? words.esxi(host) : isAwaited ? words.allStart(host) : words.elsewhere(host)}{' '}
         <strong>{words.danger(host)}</strong>
       </p>
+      {isEsxi ? <KvmLosses clusterId={clusterId} host={host} /> : null}
       <ul className="mm-certain">
         {words.makeSure.map((text) => (
           <li key={text}>{text}</li>

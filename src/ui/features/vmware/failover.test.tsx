@@ -107,6 +107,7 @@ it('takes the word that a silent host is off only with its name', async () => {
   await choose('esxi-1', 'Confirm that it is off…');
   await confirm('esxi-1 is off: start its VMs elsewhere');
   expect(calls()).toEqual([]);
+  dialog().getByText(/last restore point: accounting \(48 min\)/);
   type(/name of the host/, 'esxi-1');
   await confirm('esxi-1 is off: start its VMs elsewhere');
   expect(calls()).toMatchObject([{ name: 'vmware.confirmOff', input: { target: 'esxi-1' } }]);

@@ -89,18 +89,18 @@ export function ToKvmDialog({ cluster, clusterId, vmware, vm, close }: ToKvmDial
           <div className="mm-esxi-fields">
             <HostSelect label={prepare.host} value={to} hosts={hosts} onChange={setTo} />
             <HostSelect
-              label={prepare.repository}
+              label={words.repository}
               value={repository}
               hosts={repositories}
               onChange={setRepository}
             />
           </div>
           <TextField
-            label={prepare.folder}
+            label={words.folder}
             isRequired
             value={folder}
             problem={problem}
-            help={prepare.folderHelp}
+            help={words.folderHelp}
             onChange={(value) => {
               setFolder(value);
               setProblem(undefined);

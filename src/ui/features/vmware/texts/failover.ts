@@ -58,7 +58,7 @@ export const board = {
   open: 'Management board…',
   title: (host: string) => `Management board of ${host}`,
   intro:
-    'Through it, Minime cuts the power of a host that has failed. VMs without locks, failover to KVM and real drills need that.',
+    'Through it, Minime cuts the power of a host that has failed. Without one, there is no real drill, and VMs without locks or for KVM wait for your word.',
   agent: 'Fence agent',
   agentHelp: 'Installed on the Linux hosts: fence_ipmilan, fence_redfish, …',
   address: 'Address',
@@ -87,6 +87,9 @@ export const toKvm = {
   loss: (age: string) => `If that happened now, it would lose what it wrote in the last ${age}.`,
   noPoint: (repository: string) =>
     `It has no whole restore point in ${repository}, so it could not start yet.`,
+  repository: 'Restore points in',
+  folder: 'Folder for its disks',
+  folderHelp: 'An existing folder of that host.',
   noRepository: 'It needs restore points. Set up backups first.',
   save: 'Save',
 };
