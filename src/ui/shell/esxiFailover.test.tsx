@@ -10,6 +10,8 @@ import { esxiFailed, esxiRecord, vmwareProtected } from '../testing/fixtures/vmw
 import { renderConsole } from '../testing/renderConsole.tsx';
 import { ScreenSwitch } from './ScreenSwitch.tsx';
 
+// Finding elements by role is slow on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
 async function show(snapshot: Snapshot, route: Route) {

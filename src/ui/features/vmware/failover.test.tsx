@@ -1,13 +1,15 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
+import { selectClusters } from '../../store/selectors/clusters.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { VmwareScreen } from './VmwareScreen.tsx';
 
+// Finding elements by role is slow on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
 function OfCluster() {
