@@ -103,9 +103,12 @@ describe.each([
     await site.vmcl('vmware', 'start', await site.sees(copy));
     expect(sha256(await e2.read(copy, slot))).toBe(sha256(await e1.read(name, slot)));
   });
+});
 
+// Its test boot takes three minutes, so only once. The demo moves a guest with the likely answers.
+describe('still with the unlikely answers', () => {
   it('a guest moves to KVM without a gap in its records, and goes back', async () => {
-    const vm = `${preset}-records`;
+    const vm = 'records';
     await addVm({ name: vm, guest: 'records', autostart: true });
     await site.prepare(vm);
     await site.move(vm, 'ready', 300);
