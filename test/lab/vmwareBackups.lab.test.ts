@@ -58,13 +58,11 @@ describe.each([
   const name = `${preset} 'db' "1" $(reboot)`;
   let uuid = '';
 
-  it('a host passes its probe, or is told what it lacks', async () => {
+  it('a host passes its probe', async () => {
     for (const host of [e1, e2]) await host.set(switches);
     await site.vmcl('vmware', 'probe', 'e1', '--again');
     const [report] = await site.probes();
-    expect(report?.steps.filter(({ result }) => result !== 'passed').map(({ step }) => step)).toEqual(
-      switches.threePrivilegesSuffice ? [] : ['nfc'],
-    );
+    expect(report?.steps.filter(({ result }) => result !== 'passed').map(({ step }) => step)).toEqual([]);
     await site.tidy();
   });
 
@@ -75,7 +73,7 @@ describe.each([
     const { read, disks } = await exactBackup(name, uuid);
     expect(disks[0]).toMatchObject({
       read: { what: 'changes' },
-      via: switches.threePrivilegesSuffice ? 'nfc' : 'clone',
+      via: 'nfc',
     });
     expect(read).toBeLessThan(MiB);
   });
@@ -125,7 +123,7 @@ describe('still with the unlikely answers', () => {
     await site.vmcl('vmware', 'move', 'go-back', vm, '--yes');
     await site.until('it is back', ({ moves }) => moves.length === 0, 120);
     expect([(await e1.vm(vm)).on, await site.runsOnKvm(vm)]).toEqual([true, false]);
-    await site.vmcl('vmware', 'force-off', vm);
+    await site.vmcl('vmware', 'force-off', await site.sees(vm));
   });
 });
 
