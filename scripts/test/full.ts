@@ -57,7 +57,7 @@ for (const suite of suites) {
     continue;
   }
   console.log(
-    `...    ${suite.name}, about ${suite.minutes} min${suite.name === 'random' ? `, --seed ${seed}` : ''}`,
+    `...    ${suite.name}, about ${suite.minutes} min${suite.name.endsWith('random') ? `, --seed ${seed}` : ''}`,
   );
   results.push(await runSuite(suite));
 }

@@ -78,6 +78,19 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [...failingOver, 'src/planner', 'src/embedded', 'src/host/migration', 'test/scenarios'],
   },
   {
+    name: 'vmware-random',
+    needs: [],
+    runs: [
+      {
+        project: 'unit',
+        files: ['test/scenarios/vmwareRandom'],
+        env: { MINIME_DISASTERS: '10000', MINIME_SEED: String(seed) },
+      },
+    ],
+    minutes: 8,
+    guards: ['src/host/vmware/failover', 'src/planner/vmware', 'src/embedded/esxi', 'test/scenarios/vmware'],
+  },
+  {
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],

@@ -12,6 +12,7 @@ import { startBench } from './start.ts';
 import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
 import { vmwareBench } from './vmware.ts';
+import { vmwareFailoverBench } from './vmwareFailover.ts';
 
 /** Runs a benchmark. The last line of output is the result as JSON. Benchmarks never pass or fail. */
 const benches: Record<string, () => Promise<object>> = {
@@ -27,6 +28,7 @@ const benches: Record<string, () => Promise<object>> = {
   sync: syncBench,
   trial: trialBench,
   vmware: vmwareBench,
+  'vmware-failover': vmwareFailoverBench,
 };
 
 const command = new Command('npm run bench --').argument('<name>', Object.keys(benches).join(', ')).parse();

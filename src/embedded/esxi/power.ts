@@ -90,7 +90,7 @@ export function powerOn(esxi: Esxi, vm: Vm, by: Run['start']['by'], atOnce = fal
 /** Nothing protects a VM whose disks are all shared. */
 function filesToLock(vm: Vm): string[] {
   const { disks } = configOf(vm);
-  const own = disks.filter(({ shared }) => !shared).map(({ file }) => file);
+  const own = disks.filter(({ shared, isLocked }) => isLocked && !shared).map(({ file }) => file);
   return own.length === 0 && disks.length > 0 ? [] : [vm.vmx, ...own];
 }
 

@@ -18,7 +18,11 @@ export interface VmConfig extends Pick<VmwareVm, Shown | 'networks' | 'passedDev
   /** Where it ran last. */
   location: string | undefined;
   keepsUuid: boolean;
-  disks: (Pick<VmwareDisk, 'key' | 'slot' | 'file' | 'independent' | 'shared'> & { tracked: boolean })[];
+  disks: (Pick<VmwareDisk, 'key' | 'slot' | 'file' | 'independent' | 'shared'> & {
+    tracked: boolean;
+    /** The API does not show this. */
+    isLocked: boolean;
+  })[];
 }
 
 /** Parsing takes longer than all else in a start. */
@@ -77,8 +81,8 @@ function diskOf(vmx: Vmx, slot: string, file: string): VmConfig['disks'][number]
     independent: vmx.get(`${slot}.mode`)?.startsWith('independent') === true,
     shared:
       vmx.get(`${slot}.sharing`) === 'multi-writer' ||
-      (vmx.get(`${controllerOf(slot)}.sharedBus`) ?? 'none') !== 'none' ||
-      !isOn(vmx, 'disk.locking', true),
+      (vmx.get(`${controllerOf(slot)}.sharedBus`) ?? 'none') !== 'none',
+    isLocked: isOn(vmx, 'disk.locking', true),
     tracked: isOn(vmx, 'ctkEnabled') && isOn(vmx, `${slot}.ctkEnabled`),
   };
 }

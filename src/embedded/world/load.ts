@@ -28,7 +28,7 @@ export class MovingLoad {
 }
 
 /** Random numbers from 0 to 1 that depend only on the seed and the name (xorshift32 over an FNV-1a hash). */
-function drawsOf(seed: number, name: string): () => number {
+export function drawsOf(seed: number, name: string): () => number {
   let state = 0x811c9dc5 ^ seed;
   for (const character of name) state = Math.imul(state ^ character.charCodeAt(0), 0x01000193);
   state ||= 1;

@@ -23,9 +23,13 @@ const surveyEveryMs = 2 * minuteMs;
 /** The admin has chosen these, or the failover notifies of them. */
 const untold = new Set(['vmware-version', 'vmware-keeper-alone', 'vmware-stop-planned', 'vmware-vms-down']);
 
+/** VMs are down while these last, so each time is news. */
+const outages = new Set(['vmware-storage-lost', 'vmware-vm-asks']);
+
 const addressOf = ({ address, sshPort, apiPort, hostKey, certificate, setUpAt }: KnownVmwareHost): string =>
   JSON.stringify([address, sshPort, apiPort, hostKey, certificate, setUpAt]);
-const keyOf = ({ id, host, subject }: Finding): string => `${id} ${host} ${subject}`;
+const keyOf = ({ id, host, subject, title }: Finding): string =>
+  `${id} ${host} ${outages.has(id) ? title : subject}`;
 
 /** Looks after all VMware hosts of the cluster, while this host has the quorum disk of their home. */
 export class VmwareKeeper {
@@ -36,7 +40,7 @@ export class VmwareKeeper {
   readonly #prober: Prober;
   readonly #departures: Departures;
   #onKvm: { at: number; vms: ReadonlyMap<string, string> } = { at: Number.NEGATIVE_INFINITY, vms: new Map() };
-  /** When each problem was last seen, by `clock.elapsed`. */
+  /** Until when each problem is no news, by `clock.elapsed`. */
   readonly #told = new Map<string, number>();
   #vmCount = -1;
   readonly #wake: () => void;
@@ -67,6 +71,7 @@ export class VmwareKeeper {
         moves,
         onKvm: this.#onKvm.vms,
         probing,
+        isFailingOver: (name, vmx) => this.#failover?.handles(name, vmx) === true,
         now: clock.now(),
       });
     this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
@@ -140,14 +145,21 @@ export class VmwareKeeper {
     );
   }
 
-  /** Notifies of each problem once, and again only if it was gone for an hour. */
+  /** Notifies of each problem once, and again only if it was gone for an hour, or is an outage. */
   #tell(problems: readonly Finding[]): void {
     const now = this.#host.clock.elapsed();
-    for (const [key, at] of this.#told) if (now - at > 60 * minuteMs) this.#told.delete(key);
+    for (const [key, until] of this.#told) if (now > until) this.#told.delete(key);
     const [first, ...more] = problems.filter(
       (problem) => !untold.has(problem.id) && !this.#told.has(keyOf(problem)),
     );
-    for (const problem of problems) this.#told.set(keyOf(problem), now);
+    const present = new Set(problems.map(keyOf));
+    for (const [key, until] of this.#told)
+      if (until === Number.POSITIVE_INFINITY && !present.has(key)) this.#told.delete(key);
+    for (const problem of problems)
+      this.#told.set(
+        keyOf(problem),
+        outages.has(problem.id) ? Number.POSITIVE_INFINITY : now + 60 * minuteMs,
+      );
     if (first === undefined) return;
     const lines = [first.cause, first.remedy, ...more.slice(0, 30).map(({ title }) => title)];
     notifyInBackground(this.#host, {

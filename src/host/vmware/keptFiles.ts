@@ -36,6 +36,9 @@ export async function keeperDisk(host: Host, home: string): Promise<DiskKey | un
   return { ...disk, folder: join(isAlone(await host.config()) ? host.paths.state : disk.folder, 'vmware') };
 }
 
+export const hasNoLocks = (vmx: Buffer): boolean =>
+  /^[ \t]*disk\.locking[ \t]*=[ \t]*"?(false|no|0)\b/im.test(vmx.toString('latin1'));
+
 const withoutLoad = (state: VmwareState): string =>
   JSON.stringify(state, (key, value: unknown) =>
     ['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value,
@@ -113,10 +116,7 @@ export class KeptFiles {
       this.#copied.set(vm.uuid, { version: vm.changeVersion, hash: before?.hash ?? '' });
       return;
     }
-    this.unlocked.set(
-      vm.vmx,
-      /^[ \t]*disk\.locking[ \t]*=[ \t]*"?(false|no|0)\b/im.test(bytes.toString('latin1')),
-    );
+    this.unlocked.set(vm.vmx, hasNoLocks(bytes));
     const hash = createHash('sha256').update(vm.vmx).update(bytes).digest('hex');
     if (before?.hash !== hash) {
       const copy = {

@@ -21,6 +21,8 @@ export interface Situation {
   /** See `OnKvm`. */
   onKvm: ReadonlyMap<string, string>;
   probing: string | undefined;
+  /** See `EsxiFailover.handles`. */
+  isFailingOver: (host: string, vmx: string) => boolean;
   now: number;
 }
 
@@ -29,9 +31,11 @@ const silentMs = 30_000;
 const checkHost = 'Check the host, its SSH service and the network. If it was reinstalled, set it up again.';
 /** These stand only beside their VM: the backups report what they lack themselves. */
 const quiet: ReadonlySet<string> = new Set(['vmware-vm-unsupported', 'vmware-disk-left-out']);
+/** Every failover has these for a while, and reports itself what comes of it. */
+const passing: ReadonlySet<string> = new Set(['vmware-vm-invalid', 'vmware-vm-asks']);
 
 /** What consoles show of the VMware hosts. Pure. */
-export function keeperView({ watches, moves, onKvm, probing, now }: Situation): {
+export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now }: Situation): {
   hosts: VmwareHostView[];
   problems: Finding[];
 } {
@@ -61,8 +65,11 @@ export function keeperView({ watches, moves, onKvm, probing, now }: Situation): 
                 ? move.to
                 : undefined),
         });
-        if (live !== undefined)
-          problems.push(...findings.filter(({ id, severity }) => severity !== 'info' && !quiet.has(id)));
+        for (const finding of live === undefined ? [] : findings) {
+          const { id, severity } = finding;
+          if (severity !== 'info' && !quiet.has(id) && !(passing.has(id) && isFailingOver(name, vm.vmx)))
+            problems.push(finding);
+        }
         return {
           ...viewOf(vm, findings),
           needs: vm.valid

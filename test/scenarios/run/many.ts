@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Disaster, disasters, survive } from './random.ts';
 
-function numberIn(name: string, least: number): number | undefined {
+export function numberIn(name: string, least: number): number | undefined {
   const text = process.env[name];
   if (text === undefined) return undefined;
   if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);

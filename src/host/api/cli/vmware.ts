@@ -30,6 +30,7 @@ import { readVmwareSection } from '../sections/vmware.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from './backup/context.ts';
 import { exitCodes } from './exitCodes.ts';
+import { addDrillCommands } from './vmwareDrills.ts';
 import { probeLines, vmwareLines } from './vmwareText.ts';
 
 const actionTexts: Record<VmwareAction, string> = {
@@ -52,6 +53,7 @@ export function addVmwareCommands(program: Command, context: HostContext): void 
   addHostCommands(vmware, context);
   addVmCommands(vmware, context);
   addFailoverCommands(vmware, context);
+  addDrillCommands(vmware, context);
   addMoveCommands(
     vmware.command('move').description('move VMs to KVM; `status` shows how far they are'),
     context,

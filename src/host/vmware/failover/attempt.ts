@@ -3,17 +3,21 @@ import { limits } from '../../../contract/limits.ts';
 import { datastoreOf, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { isOn, parseVmx } from '../../../vmware/vmx.ts';
 import type { HostWatch } from '../hostWatch.ts';
+import { hasNoLocks } from '../keptFiles.ts';
 import type { Down, Stale } from './ledger.ts';
 import { entryIn, hasLostLock, runsWell } from './scene.ts';
 
-/** `open`: the host may still start it. After `locked` and `failed` it will not. */
+/** `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks. */
 export type Result =
   | { kind: 'started' }
   | { kind: 'shut-down' }
   | { kind: 'on-kvm'; host: string }
-  | { kind: 'locked' | 'failed' | 'open'; reason: string };
+  | { kind: 'unlocked' }
+  | { kind: 'locked' | 'invalid' | 'failed' | 'open'; reason: string; wasAsked?: boolean };
 
 export interface Gate {
+  /** True if no earlier attempt can have told this host to start the VM. */
+  isFirst: boolean;
   /** Rejects unless this keeper may still start this VM there. */
   check(): Promise<void>;
   /** Resolves when it is the turn of this VM. */
@@ -25,26 +29,33 @@ export interface Gate {
 /** Registers and starts a VM. Can be repeated from any point, and never rejects. */
 export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<Result> {
   const { vmware } = watch.reached;
+  let wasAsked = !gate.isFirst;
   try {
     const [entry, onKvm] = await Promise.all([validEntry(watch, vm, gate), gate.onKvm()]);
     if (onKvm !== undefined) return { kind: 'on-kvm', host: onKvm };
     if (!entry.valid) {
       await vmware.readFile(vm.vmx, limits.vmxFile.value);
-      return { kind: 'locked', reason: 'Its .vmx is locked or damaged.' };
+      return { kind: 'invalid', reason: 'Its .vmx is locked or damaged.' };
     }
     await gate.turn();
     const isOff = entry.power !== 'on' && entry.question === undefined;
-    if (isOff && vm.ignoresMark !== true && (await wasShutDown(watch, vm))) return { kind: 'shut-down' };
+    const bytes = isOff ? await readUnlessLocked(watch, vm) : undefined;
+    if (bytes !== undefined && vm.ignoresMark !== true && wasShutDown(bytes)) return { kind: 'shut-down' };
+    if (bytes !== undefined && vm.needs?.unlocked !== true && hasNoLocks(bytes)) return { kind: 'unlocked' };
     await gate.check();
+    wasAsked = true;
     await vmware.start(entry.id);
     await watch.refresh();
     return { kind: 'started' };
   } catch (error) {
     const { kind, message, cause = '' } = toErrorInfo(error);
-    const isOpen = ['timeout', 'unreachable', 'conflict', 'cancelled'].includes(kind);
+    // A host that hangs before it was asked must not keep the VM from the others.
+    const isOpen =
+      kind === 'cancelled' || (wasAsked && ['timeout', 'unreachable', 'conflict'].includes(kind));
     return {
       kind: kind === 'busy' ? 'locked' : isOpen ? 'open' : 'failed',
       reason: `${message} ${cause}`.trim(),
+      wasAsked,
     };
   }
 }
@@ -71,12 +82,20 @@ async function validEntry(watch: HostWatch, vm: Down, gate: Gate): Promise<Vmwar
   }
 }
 
-/** A file that cannot be read says nothing: one VM too many is better than one lost. */
-const wasShutDown = ({ reached }: HostWatch, { vmx }: Down): Promise<boolean> =>
-  reached.vmware
-    .readFile(vmx, limits.vmxFile.value)
-    .then((bytes) => isOn(parseVmx(bytes), 'cleanShutdown'))
-    .catch(() => false);
+const readUnlessLocked = ({ reached }: HostWatch, { vmx }: Down): Promise<Buffer | undefined> =>
+  reached.vmware.readFile(vmx, limits.vmxFile.value).catch((error: unknown) => {
+    if (['busy', 'invalid-input'].includes(toErrorInfo(error).kind)) return undefined;
+    throw error;
+  });
+
+/** A file that cannot be understood says nothing: one VM too many is better than one lost. */
+function wasShutDown(bytes: Buffer): boolean {
+  try {
+    return isOn(parseVmx(bytes), 'cleanShutdown');
+  } catch {
+    return false;
+  }
+}
 
 /** Unregisters a stale entry. A copy that has its locks, or needs none, is never powered off: its data may be the good ones. */
 export async function clean(

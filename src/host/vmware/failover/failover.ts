@@ -135,6 +135,14 @@ export class EsxiFailover {
     return journal.problem === undefined ? findings : [...findings, journal.problem];
   }
 
+  /** True if the failover is starting this VM, or will remove its entry from that host. */
+  handles(host: string, vmx: string): boolean {
+    const { down, stale } = this.#journal.ledger;
+    return (
+      down.some((vm) => vm.vmx === vmx) || stale.some((each) => each.host === host && each.vm.vmx === vmx)
+    );
+  }
+
   async stop(): Promise<void> {
     this.#work.stop();
     this.#reports.stop();

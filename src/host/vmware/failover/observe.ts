@@ -80,7 +80,9 @@ function noteRunning(ledger: Ledger, scene: Scene, sight: Sight, entry: HostEntr
   const before = new Map(entry.wanted.map((vm) => [vm.vmx, vm]));
   const fallen: Fallen[] = [];
   const facts = (vm: VmwareVm): Facts => {
-    const isUnlocked = sight.unlocked.get(vm.vmx) ?? before.get(vm.vmx)?.needs?.unlocked;
+    const isUnlocked =
+      sight.unlocked.get(vm.vmx) ??
+      (before.get(vm.vmx) ?? ledger.stale.find((each) => each.vm.vmx === vm.vmx)?.vm)?.needs?.unlocked;
     return factsOf({
       ...vm,
       needs: { ...needsOf(state, vm), ...(isUnlocked === true ? { unlocked: true } : {}) },

@@ -60,13 +60,14 @@ export class Work {
     if (verdict.kind === 'kvm') return this.#toKvm(scene, vm);
     const watch = watchOf(verdict.host);
     if (watch === undefined) return;
-    if (vm.target === undefined) {
+    const isFirst = vm.target === undefined;
+    if (isFirst) {
       line.attempts = [...line.attempts.slice(-19), { host: verdict.host, startedAt: scene.now }];
       line.planned ??= { host: verdict.host, position: ledger.down.indexOf(vm) + 1 };
       ledger.stale = ledger.stale.filter((each) => each.host !== verdict.host || each.vm.vmx !== vm.vmx);
       vm.target = verdict.host;
     }
-    this.#run(vm.vmx, 0, () => this.#start(watch, vm));
+    this.#run(vm.vmx, 0, () => this.#start(watch, vm, isFirst));
   }
 
   /** Lets VMs be powered on, tier by tier, and some at a time on each host. */
@@ -128,8 +129,12 @@ export class Work {
         stale.isOnKvm === true && phase !== 'moved' && phase !== 'starting' && phase !== 'stopping';
       if (!isBack && (live === undefined || watch === undefined || this.busy.has(vm.vmx))) continue;
       const running = hostsRunning(scene, vm.vmx);
-      // The only copy that runs is not stale, whoever has started it.
-      if (isBack || entryIn(live, vm.vmx) === undefined || (running.length === 1 && running[0] === host))
+      // The only copy that runs is not stale, whoever has started it. The others are.
+      const isTheOne = !isBack && running.length === 1 && running[0] === host;
+      if (isTheOne)
+        for (const [other, { state }] of scene.sights)
+          if (other !== host && entryIn(state, vm.vmx) !== undefined) markStale(ledger, other, vm);
+      if (isBack || isTheOne || entryIn(live, vm.vmx) === undefined)
         ledger.stale = ledger.stale.filter((each) => each !== stale);
       else if (watch !== undefined && !running.includes(host))
         this.#run(
@@ -174,13 +179,14 @@ export class Work {
     }
   }
 
-  async #start(watch: HostWatch, vm: Down): Promise<void> {
+  async #start(watch: HostWatch, vm: Down, isFirst: boolean): Promise<void> {
     const { target } = vm;
     const isSaved = await this.#journal.save();
     // With locks, the next keeper does no harm without the journal.
     const check = (): Promise<void> =>
       this.#check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true));
     const result = await attempt(watch, vm, {
+      isFirst,
       check,
       turn: () =>
         new Promise<void>((go) => {
@@ -210,14 +216,21 @@ export class Work {
     if (result.kind === 'on-kvm')
       return close(ledger, vm, now, { outcome: 'running-elsewhere', host: result.host, reasons: [] });
     if (result.kind === 'started') return this.#later(vm, 15_000, undefined);
-    const { reason } = result;
+    if (result.kind === 'unlocked') vm.needs &&= { ...vm.needs, unlocked: true };
+    const reason = 'reason' in result ? result.reason : 'Its disks have no lock.';
     if (result.kind === 'open') {
       const remedy = `Look at it in the Host Client of ${target}. If that host hangs, cut its power.`;
       return this.#later(vm, 15_000, { cause: `Its start on ${target} has not ended. ${reason}`, remedy });
     }
     endAttempt(lineOf(ledger, vm), 'failed', now, reason);
     if (target !== vm.from) markStale(ledger, target, vm);
-    [vm.target, vm.locked] = [undefined, result.kind === 'locked' || undefined];
+    [vm.target, vm.locked] = [undefined, ['locked', 'invalid'].includes(result.kind) || undefined];
+    if (result.kind === 'unlocked') return;
+    if (result.kind === 'invalid')
+      return this.#later(vm, 30_000, {
+        cause: `${target} calls it invalid. ${reason}`,
+        remedy: 'Unless it still runs somewhere, repair that file: "vmcl vmware vmx" prints its last copy.',
+      });
     if (result.kind === 'locked') {
       const cause = `Its files are locked, so it most likely still runs on ${vm.from}. Minime never breaks a lock.`;
       return this.#later(vm, 30_000, {
@@ -226,7 +239,7 @@ export class Work {
       });
     }
     // A start that fails may leave the mark of a clean shutdown.
-    vm.ignoresMark = true;
+    if (result.wasAsked === true) vm.ignoresMark = true;
     const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
     vm.failedOn = [
       ...vm.failedOn.filter(({ host }) => host !== target),

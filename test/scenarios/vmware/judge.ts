@@ -1,0 +1,206 @@
+import type { EsxiWorld } from '../../../src/embedded/esxi/esxiWorld.ts';
+import type { EsxiHost, Vm } from '../../../src/embedded/esxi/model.ts';
+import { GiB } from '../../../src/util/units.ts';
+import type { Disaster, DisasterVm, Fault } from './disaster.ts';
+import type { Keepers } from './keepers.ts';
+
+interface Wish {
+  /** `either`: its autostart is on, or nobody can know that it was shut down. */
+  to: 'run' | 'stay off' | 'either';
+  since: number;
+  /** Set until the keeper has had the time to see what was done on this host. */
+  unseenOn?: EsxiHost | undefined;
+}
+
+/** One call to the host and one look, with time to spare. */
+const noticeMs = 8000;
+
+const hasLocks = ({ settings }: DisasterVm): boolean => Object.keys(settings).length === 0;
+const writes = ({ run }: Vm): boolean => (run?.writers.length ?? 0) > 0;
+const hasStorage = ({ mounts }: EsxiHost): boolean => mounts.every(({ accessible }) => accessible);
+
+/** Knows what the admin wants, and judges by what really happens on the hosts. It never reads the keeper's journal. */
+export class Judge {
+  readonly #disaster: Disaster;
+  readonly #esxi: EsxiWorld;
+  readonly #keepers: Keepers;
+  readonly #wishes = new Map<DisasterVm, Wish>();
+  readonly #wrong = new Set<string>();
+  /** Since when the keeper has been able to ask each host. */
+  readonly #inSightSince = new Map<EsxiHost, number>();
+  /** Power cuts of a site that was whole, until something else happens. */
+  readonly #cuts: { vms: DisasterVm[]; from: number; until?: number }[] = [];
+  #isWhole = true;
+
+  constructor(disaster: Disaster, esxi: EsxiWorld, keepers: Keepers) {
+    this.#disaster = disaster;
+    this.#esxi = esxi;
+    this.#keepers = keepers;
+    for (const vm of disaster.site.vms)
+      this.#wishes.set(vm, { to: vm.running ? 'run' : vm.autostart ? 'either' : 'stay off', since: 0 });
+  }
+
+  look(): void {
+    const now = this.#esxi.clock.elapsed();
+    for (const host of this.#esxi.hosts.values())
+      if (!this.#isInSight(host)) this.#inSightSince.delete(host);
+      else if (!this.#inSightSince.has(host)) this.#inSightSince.set(host, now);
+    for (const [vm, wish] of this.#wishes) {
+      if (wish.unseenOn !== undefined && !(this.#isInSight(wish.unseenOn) && hasStorage(wish.unseenOn)))
+        wish.to = 'either';
+      if (now - wish.since > noticeMs) wish.unseenOn = undefined;
+      if (wish.to === 'stay off' && this.#esxi.registrations(vm.name).some(writes))
+        this.#wrong.add(`${vm.name} was shut down, and runs again`);
+    }
+  }
+
+  /** Before a fault begins, or ends. */
+  before({ kind, host }: Fault, ends = false): void {
+    this.look();
+    if (kind === 'keeper dies' || kind === 'keeper cut off') this.#inSightSince.clear();
+    if (kind === 'keeper dies' || kind === 'confirmed off') {
+      for (const wish of this.#wishes.values()) if (wish.unseenOn !== undefined && !ends) wish.to = 'either';
+      return;
+    }
+    this.repaired();
+    if (kind === 'power cut' && this.#isWhole) {
+      const vms = this.#disaster.site.vms.filter((vm) => vm.host === host && vm.running);
+      this.#cuts.push({ vms, from: this.#esxi.clock.elapsed() });
+    }
+    this.#isWhole = false;
+    if (ends) return;
+    for (const wish of this.#wishes.values()) if (wish.unseenOn?.name === host) wish.to = 'either';
+  }
+
+  repaired(): void {
+    for (const cut of this.#cuts) cut.until ??= this.#esxi.clock.elapsed();
+  }
+
+  /** From inside the guest, if that runs. */
+  shutDown(name: string): void {
+    const entry = this.#esxi.registrations(name).find(writes);
+    const vm = this.#disaster.site.vms.find((each) => each.name === name);
+    if (entry === undefined || vm === undefined) return;
+    const now = this.#esxi.clock.elapsed();
+    const runsSince = Math.max(0, ...(entry.run?.writers.map(({ from }) => from) ?? []));
+    const isKnown = now - Math.max(runsSince, this.#inSightSince.get(entry.host) ?? now) > noticeMs;
+    const isMarked = this.#esxi.switches.marksCleanShutdown;
+    this.#esxi.shutDownVm(name, entry.host.name);
+    this.#wishes.set(vm, {
+      to: vm.autostart || !(isKnown || (isMarked && runsSince === 0)) ? 'either' : 'stay off',
+      since: now,
+      unseenOn: isMarked ? undefined : entry.host,
+    });
+  }
+
+  /** False if the admin cannot: the host, or a VM on it, is not well. */
+  shutDownAllOn(name: string): boolean {
+    const host = this.#esxi.host(name);
+    const running = [...host.vms.values()].filter(({ run }) => run !== undefined);
+    if (host.power !== 'on' || host.hostdHangs || !running.every(writes)) return false;
+    for (const vm of running) this.shutDown(vm.name);
+    for (const wish of this.#wishes.values()) if (wish.unseenOn === host) wish.to = 'either';
+    return true;
+  }
+
+  /** Every wanted VM runs, or cannot, and a notification says so. */
+  whileBroken(): string[] {
+    return this.#wanted().flatMap((vm) => {
+      if (this.#esxi.registrations(vm.name).some(writes)) return [];
+      const last = this.#esxi.record.writers.findLast((writer) => writer.vm === vm.name);
+      const ranOn = this.#esxi.host(last?.host ?? vm.host);
+      if (this.#couldRun(vm, ranOn)) return `${vm.name} is down, although it could run`;
+      const { mails } = this.#keepers;
+      if (mails.some(({ at, text }) => at >= (last?.from ?? 0) && text.includes(vm.name))) return [];
+      // Of a host that lives, or may, nothing more can be known.
+      const isHidden = (host: EsxiHost): boolean =>
+        !this.#isInSight(host) &&
+        (host.power !== 'off' || host !== ranOn) &&
+        mails.some(({ text }) => text.includes(`${host.name} does not answer`));
+      return isHidden(ranOn) ? [] : `${vm.name} is down, and no notification says so`;
+    });
+  }
+
+  /** Every wanted VM runs, and each VM has one entry. */
+  afterRepair(): string[] {
+    const booting = [...this.#esxi.hosts.values()].filter(({ power }) => power !== 'on');
+    if (booting.length > 0) return booting.map(({ name }) => `${name} is not on`);
+    return [...this.#wishes].flatMap(([{ name }, { to }]) => {
+      const entries = this.#esxi.registrations(name);
+      if (to === 'run' && !entries.some(writes)) return `${name} is down after the repair`;
+      if (entries.length !== 1) return `${name} has ${entries.length} entries after the repair`;
+      return entries.some((entry) => entry.run !== undefined && !writes(entry)) ? `${name} is halted` : [];
+    });
+  }
+
+  always(): string[] {
+    const { twoWriters, lost } = this.#esxi.record;
+    return [
+      ...this.#keepers.crashes,
+      ...twoWriters.map(({ disk, hosts, at }) => `two writers of ${disk}: ${hosts.join(', ')} at ${at}`),
+      ...lost.map((path) => `${path} was deleted`),
+      ...this.#wrong,
+      ...this.#outOfOrder(),
+    ];
+  }
+
+  #wanted(): DisasterVm[] {
+    return [...this.#wishes].flatMap(([vm, { to }]) => (to === 'run' ? vm : []));
+  }
+
+  #isInSight({ power, connected, hostdHangs, hiddenFrom }: EsxiHost): boolean {
+    const { isAlive, isConnected, name } = this.#keepers;
+    return isAlive && isConnected && power === 'on' && connected && !hostdHangs && !hiddenFrom.includes(name);
+  }
+
+  /** Only the plain case: its host is off or cut off from everything, and all others are off or well. */
+  #couldRun(vm: DisasterVm, ranOn: EsxiHost): boolean {
+    const { boards, faults, policy } = this.#disaster;
+    const isGone = (host: EsxiHost): boolean =>
+      (host.power === 'off' || (!host.connected && !hasStorage(host))) &&
+      (hasLocks(vm) || (boards.includes(host.name) && host.boardAnswers));
+    const isWell = (host: EsxiHost): boolean =>
+      this.#isInSight(host) && hasStorage(host) && host.sshOn && !host.maintenance;
+    const hosts = [...this.#esxi.hosts.values()];
+    const isHindered = faults.some(
+      ({ kind, vm: name }) =>
+        kind === 'planned stop' ||
+        (name === vm.name && ['start asks', 'start fails', 'vmx damaged'].includes(kind)),
+    );
+    if (isHindered || vm.datastore === 'local' || !hosts.every((host) => isGone(host) || isWell(host)))
+      return false;
+    const all = this.#disaster.site.vms.reduce((sum, { memory }) => sum + memory * GiB, 2 * GiB);
+    return (
+      isWell(ranOn) ||
+      hosts.some((host) => isWell(host) && host.memory - all >= policy.thresholds.cluster.minFreeMemory)
+    );
+  }
+
+  /** Among VMs that wait for the same: a lower tier neither starts before a higher one is ready, nor takes its room. */
+  #outOfOrder(): string[] {
+    const { starts } = this.#esxi.record;
+    return this.#cuts.flatMap(({ vms, from, until = Number.POSITIVE_INFINITY }) => {
+      const startOf = ({ name }: DisasterVm) =>
+        starts.find(({ vm, at }) => vm === name && at > from && at < until);
+      const alike = vms.filter(({ datastore }) => datastore === 'shared');
+      return alike.flatMap((high) =>
+        alike.flatMap((low) => {
+          const [first, second] = [startOf(high), startOf(low)];
+          if (high.tier >= low.tier || hasLocks(high) !== hasLocks(low) || second === undefined) return [];
+          if (first === undefined)
+            return high.memory <= low.memory ? `${low.name} runs, but not ${high.name}` : [];
+          const ready = this.#disaster.policy.tiers[high.tier]?.readiness;
+          const waitMs =
+            ready?.kind === 'delay'
+              ? ready.seconds * 1000
+              : ready?.kind === 'guest-agent' && high.tools
+                ? this.#esxi.timing.toolsMs
+                : 0;
+          return second.askedAt < first.at + waitMs
+            ? `${low.name} started before ${high.name} was ready`
+            : [];
+        }),
+      );
+    });
+  }
+}

@@ -1,0 +1,165 @@
+import type { Policy } from '../../../src/contract/cluster/policy.ts';
+import type { EsxiWorld } from '../../../src/embedded/esxi/esxiWorld.ts';
+import { hostConfig } from '../../../src/embedded/hostConfig.ts';
+import { passedProbe } from '../../../src/embedded/testing/esxi.ts';
+import { MemoryFiles } from '../../../src/embedded/testing/memoryFiles.ts';
+import { sleepOn } from '../../../src/embedded/time/worldClock.ts';
+import { Life, never } from '../../../src/embedded/world/life.ts';
+import type { Host } from '../../../src/host/host.ts';
+import { setNotifications } from '../../../src/host/notify/settings.ts';
+import { setPolicy } from '../../../src/host/policy/policy.ts';
+import { vmwareStatusFile } from '../../../src/host/run-files/vmwareStatus.ts';
+import { routeFiles } from '../../../src/host/util/files.ts';
+import { protect } from '../../../src/host/vmware/failover/admin.ts';
+import { keepVmware } from '../../../src/host/vmware/keepVmware.ts';
+import { withHost } from '../../../src/host/vmware-hosts/reach.ts';
+import { vmwareSettings } from '../../../src/host/vmware-hosts/settings.ts';
+import { oneAtATime } from '../../../src/util/queue.ts';
+
+const root = '/keepers';
+const names = ['n1', 'n2'];
+const key = Buffer.alloc(32, 7);
+
+/**
+ * Two Linux hosts with only what the real keeper needs: documents, files, mail and calls to each other. A whole embedded
+ * cluster takes a hundred times as long.
+ */
+export class Keepers {
+  readonly mails: { at: number; text: string }[] = [];
+  /** What the keeper has thrown. */
+  readonly crashes: string[] = [];
+  /** Where the keeper runs, or last ran. */
+  name = 'n1';
+  isConnected = true;
+  /** For the commands of an admin. */
+  readonly admin: Host;
+  readonly #esxi: EsxiWorld;
+  readonly #files: MemoryFiles;
+  readonly #log: (text: string) => void;
+  readonly #route: { stop(): void };
+  readonly #documents = new Map<string, string>();
+  readonly #watchers = new Set<(what: string) => void>();
+  readonly #site = new Life();
+  #life: Life | undefined;
+
+  constructor(esxi: EsxiWorld, log: (text: string) => void) {
+    this.#esxi = esxi;
+    this.#log = log;
+    this.#files = new MemoryFiles(() => esxi.clock.now());
+    const watchFolder = () => ({ stop: () => undefined });
+    this.#route = routeFiles(root, Object.assign(this.#files, { watchFolder }));
+    this.admin = this.#host('n1', this.#site);
+  }
+
+  get isAlive(): boolean {
+    return this.#life?.over === false;
+  }
+
+  /** Protects all ESXi hosts. Time must pass meanwhile if some have boards. */
+  async setUp(policy: Policy, withBoards: readonly string[]): Promise<void> {
+    const [esxi, { admin }] = [this.#esxi, this];
+    const hosts = [...esxi.hosts.keys()];
+    for (const folder of ['disk', ...names.flatMap((name) => [`${name}/run`, `${name}/state`])])
+      await this.#files.mkdir(`${root}/${folder}`, { recursive: true });
+    await vmwareSettings.change(admin.engine, () => ({
+      home: 'n1',
+      hosts: hosts.map((name) => ({ ...esxi.addressOf(name), probe: passedProbe(esxi, name) })),
+      networks: {},
+    }));
+    await setPolicy(admin, policy, 'admin');
+    const email = { to: ['admin@example.org'] };
+    await setNotifications(admin, { email, webhook: null }, { revision: 0, by: 'admin' });
+    const boards = Object.fromEntries(withBoards.map((name) => [name, esxi.boardOf(name)]));
+    await protect(admin, { hosts, boards });
+  }
+
+  /** Does nothing while a keeper runs. */
+  start(name = this.name): void {
+    if (this.isAlive) return;
+    [this.name, this.#life] = [name, new Life(this.#site)];
+    const host = this.#host(name, this.#life);
+    keepVmware(host, 'n1', { status: vmwareStatusFile(host), signal: new AbortController().signal }).catch(
+      (error: unknown) => this.crashes.push((error as Error).stack ?? ''),
+    );
+  }
+
+  kill(): void {
+    this.#life?.end();
+  }
+
+  close(): void {
+    this.#site.end();
+    this.#route.stop();
+  }
+
+  #host(name: string, life: Life): Host {
+    const { clock } = this.#esxi;
+    const config = hostConfig('light', names, name);
+    const isConnected = (): boolean => this.isConnected || name !== this.name;
+    const now = <T>(work: () => T): Promise<T> => (life.over ? never() : Promise.resolve(work()));
+    const log = ({ error }: { error?: Error }, text: string): void =>
+      this.#log(`${name}: ${text} ${error?.message ?? ''}`);
+    const inTurn = oneAtATime();
+    const parts = {
+      clock: {
+        now: () => clock.now(),
+        elapsed: () => clock.elapsed(),
+        sleep: (ms: number, signal?: AbortSignal) => life.receive(sleepOn(clock, ms, signal)),
+      },
+      machine: { identity: async () => ({ hostname: name }) },
+      engine: this.#engine(life, now),
+      quorumDisks: { mounted: async () => [{ home: 'n1', folder: `${root}/disk` }] },
+      peers: {
+        call: async (other: string, call: string, params: { name: string }) => {
+          if (other !== name && !isConnected()) throw new Error(`${other} does not answer`);
+          if (call !== 'vmware.life') return { defined: [], running: [] };
+          return await withHost(this.#host(other, life), params.name, ({ vmware }) => vmware.signsOfLife());
+        },
+      },
+      messenger: {
+        // A mail is lost if its sender dies first.
+        mail: async ({ text }: { text: string }) => {
+          await life.receive(sleepOn(clock, 300));
+          this.mails.push({ at: clock.elapsed(), text });
+          this.#log(`mail: ${text.replaceAll('\n', ' ')}`);
+        },
+      },
+      vmware: this.#esxi.portFor({ host: name, life, isConnected }),
+      config: () => now(() => config),
+      clusterKey: () => now(() => key),
+      agent: { lookAtBackups: async () => undefined },
+      exclusively: <T>(_what: string, work: () => Promise<T>) => inTurn(work),
+      paths: {
+        state: `${root}/${name}/state`,
+        run: `${root}/${name}/run`,
+        history: `${root}/${name}/history`,
+      },
+      log: { info: () => undefined, warn: log, error: log },
+    };
+    return parts as unknown as Host;
+  }
+
+  #engine(life: Life, now: <T>(work: () => T) => Promise<T>): object {
+    const documents = this.#documents;
+    const state = { quorate: true, members: names.map((name) => ({ name, online: true })) };
+    return {
+      state: () => now(() => state),
+      documents: (prefix: string) =>
+        now(() => new Map([...documents].filter(([name]) => name.startsWith(prefix)))),
+      createDocument: (name: string, text: string) =>
+        now(() => {
+          if (documents.has(name)) return false;
+          documents.set(name, text);
+          for (const watcher of this.#watchers) watcher('state');
+          return true;
+        }),
+      removeDocument: (name: string) => now(() => void documents.delete(name)),
+      watch: (watcher: (what: string) => void) => {
+        const stop = (): void => void this.#watchers.delete(watcher);
+        this.#watchers.add(watcher);
+        life.onEnd(stop);
+        return { stop };
+      },
+    };
+  }
+}
