@@ -42,3 +42,9 @@ export async function removeOwn({ vmware }: Reached, folder: string): Promise<vo
   }
   await vmware.removeOwnFolder(folder);
 }
+
+/** Ends the clones of a killed backup. A snapshot that is removed while one reads from it leaves its deltas behind. */
+export async function removeClones(reached: Reached, uuid: string): Promise<void> {
+  for (const datastore of usableDatastores(await reached.vmware.state()))
+    await reached.vmware.removeOwnFolder(ownFolder(reached, datastore, uuid));
+}

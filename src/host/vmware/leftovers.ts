@@ -2,7 +2,15 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
-import { idOf, lockOf, ownSnapshots, removeOwn, usableDatastores } from '../vmware-hosts/ownThings.ts';
+import {
+  idOf,
+  isProbeVm,
+  lockOf,
+  ownSnapshots,
+  removeClones,
+  removeOwn,
+  usableDatastores,
+} from '../vmware-hosts/ownThings.ts';
 import type { Reached } from '../vmware-hosts/reach.ts';
 
 export interface Leftover {
@@ -73,13 +81,19 @@ export class Leftovers {
 
   #thingsIn({ vms }: VmwareState): Thing[] {
     const { vmware, prefix } = this.#reached;
-    const snapshots = vms.flatMap((vm) =>
-      ownSnapshots(prefix, vm).map(({ id, name }) => ({
-        what: `the snapshot ${name} (${id}) of ${vm.name}`,
-        id: name.slice(prefix.length),
-        remove: () => vmware.removeSnapshot(vm.id, id),
-      })),
-    );
+    // Those of a probe go with its folder.
+    const snapshots = vms
+      .filter((vm) => !isProbeVm(vm))
+      .flatMap((vm) =>
+        ownSnapshots(prefix, vm).map(({ id, name }) => ({
+          what: `the snapshot ${name} (${id}) of ${vm.name}`,
+          id: name.slice(prefix.length),
+          remove: async () => {
+            await removeClones(this.#reached, name.slice(prefix.length));
+            await vmware.removeSnapshot(vm.id, id);
+          },
+        })),
+      );
     const folders = [...new Set([...this.#folders, ...vms.map(({ vmx }) => posix.dirname(vmx))])].flatMap(
       (folder) => {
         const id = idOf(prefix, posix.basename(folder));

@@ -1,6 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
-import { ownName, ownSnapshots } from '../../../vmware-hosts/ownThings.ts';
+import { ownName, ownSnapshots, removeClones } from '../../../vmware-hosts/ownThings.ts';
 import { type Reached, stateOnce, vmIn } from '../../../vmware-hosts/reach.ts';
 
 /** The disks of a VM at one moment. */
@@ -39,6 +39,7 @@ export async function withoutOurs(
   // Most often its removal is under way.
   const soon = await stateOnce(reached, isFree, { ms: 5000, signal });
   if (soon !== undefined) return soon;
+  await removeClones(reached, uuid);
   await thaw(reached, uuid);
   const later = await stateOnce(reached, isFree, { ms: removalMs, signal });
   if (later !== undefined) return later;
