@@ -11,12 +11,14 @@ import { attempt, clean, type Result } from './attempt.ts';
 import { boardOf } from './boards.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
 import type { Journal } from './journal.ts';
-import { close, type Down, endAttempt, type HostEntry, lineOf, markStale } from './ledger.ts';
+import { close, type Down, endAttempt, type HostEntry, lineOf, markStale, type Stale } from './ledger.ts';
 import { entryIn, hostsRunning, isMoving, type Scene } from './scene.ts';
 import { handToKvm } from './toKvm.ts';
 
 /** A start that takes longer waits for locks, and leaves its turn to the next. */
 const turnMs = 3000;
+/** A registration whose answer was lost, or that waited for a hung hostd, shows within this time. */
+const lateMs = 15_000;
 
 /** All that the failover changes on hosts and boards. Each piece runs by itself, and may be cut off and repeated. */
 export class Work {
@@ -30,6 +32,8 @@ export class Work {
   readonly #notFenced = new Set<string>();
   /** VMs that can be powered on, and since when they are. */
   readonly #turns = new Map<Down, { at?: number; go: () => void }>();
+  /** Since when the host of each has been answering without it. */
+  readonly #absentSince = new WeakMap<Stale, number>();
   #kvm: { at: number; found: Promise<OnKvm> } | undefined;
 
   constructor(host: Host, journal: Journal, wake: () => void) {
@@ -127,6 +131,10 @@ export class Work {
       const phase = scene.moves.find(({ uuid }) => uuid === vm.uuid)?.phase;
       const isBack =
         stale.isOnKvm === true && phase !== 'moved' && phase !== 'starting' && phase !== 'stopping';
+      const isAbsent = live !== undefined && entryIn(live, vm.vmx) === undefined;
+      const absentSince = this.#absentSince.get(stale) ?? scene.now;
+      if (isAbsent) this.#absentSince.set(stale, absentSince);
+      else this.#absentSince.delete(stale);
       if (!isBack && (live === undefined || watch === undefined || this.busy.has(vm.vmx))) continue;
       const running = hostsRunning(scene, vm.vmx);
       // The only copy that runs is not stale, whoever has started it. The others are.
@@ -134,13 +142,16 @@ export class Work {
       if (isTheOne)
         for (const [other, { state }] of scene.sights)
           if (other !== host && entryIn(state, vm.vmx) !== undefined) markStale(ledger, other, vm);
-      if (isBack || isTheOne || entryIn(live, vm.vmx) === undefined)
+      if (isBack || isTheOne || (isAbsent && scene.now - absentSince >= lateMs))
         ledger.stale = ledger.stale.filter((each) => each !== stale);
-      else if (watch !== undefined && !running.includes(host))
+      else if (watch !== undefined && !isAbsent && !running.includes(host))
         this.#run(
           vm.vmx,
           10_000,
-          () => clean(watch, stale, () => this.#check(() => ledger.stale.includes(stale))),
+          async () => {
+            await clean(watch, stale, () => this.#check(() => ledger.stale.includes(stale)));
+            this.#absentSince.set(stale, Number.NEGATIVE_INFINITY);
+          },
           `clean ${host} ${vm.vmx}`,
         );
     }

@@ -1,0 +1,40 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { numberIn } from '../run/many.ts';
+import { disasterOf } from './disaster.ts';
+import { survive } from './survive.ts';
+
+/** Each part is a test file of its own, so that both workers share the disasters. */
+const parts = 2;
+/** Disasters in one test, so that a long run shows its progress. */
+const perTest = 50;
+
+const count = numberIn('MINIME_DISASTERS', parts) ?? 24;
+const seed = numberIn('MINIME_SEED', 0) ?? fc.readConfigureGlobal().seed ?? 0;
+const only = numberIn('MINIME_CASE', 0);
+
+function rangesOf(part: number): [number, number][] {
+  if (only !== undefined) return [[only, only + 1]];
+  const end = Math.floor((part * count) / parts);
+  const ranges: [number, number][] = [];
+  for (let from = Math.floor(((part - 1) * count) / parts); from < end; from += perTest)
+    ranges.push([from, Math.min(from + perTest, end)]);
+  return ranges;
+}
+
+/** Tries one part of the random disasters of ESXi hosts. */
+export function surviveMany(part: number): void {
+  it.each(rangesOf(part))(
+    `the VMs of ESXi hosts survive: seed ${seed}, from %i until %i`,
+    { timeout: 180_000 },
+    async (from, to) => {
+      for (let number = from; number < to; number++) {
+        const disaster = disasterOf(seed, number);
+        const { wrong, log } = await survive(disaster);
+        const again = `MINIME_SEED=${seed} MINIME_CASE=${number} npx vitest run --project unit test/scenarios/vmwareRandom.test.ts`;
+        const story = [...wrong, `To repeat it: ${again}`, JSON.stringify(disaster), ...log.slice(0, 200)];
+        expect(wrong.length === 0, `${story.join('\n')}\n`).toBe(true);
+      }
+    },
+  );
+}

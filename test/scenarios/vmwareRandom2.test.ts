@@ -1,0 +1,3 @@
+import { surviveMany } from './vmware/many.ts';
+
+surviveMany(2);
