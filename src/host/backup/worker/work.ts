@@ -24,12 +24,12 @@ import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { needsOf } from '../restore/kvm/pointContent.ts';
 import { restore } from '../restore/kvm/restore.ts';
 import { trialStart } from '../restore/kvm/trialStart.ts';
+import { isOfVmware } from '../restore/kvm/vmwareContent.ts';
 import { notStarted } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue, ownerOf } from '../run/inTurn.ts';
-import { vmwareFiles } from '../sources/vmware/vmFiles.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
 import { sshKeyOf } from '../targets/remote/sshKey.ts';
@@ -288,7 +288,7 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
     host: manifest.host,
     whyCrash: manifest.whyCrash,
     warnings: manifest.warnings,
-    ofVmware: manifest.files.some(({ path }) => path === vmwareFiles.vmx) || undefined,
+    ofVmware: isOfVmware(point) || undefined,
     kept,
     needs,
     usedBy: uses.filter((use) => use.point === folder).map(({ user }) => user.name),

@@ -12,7 +12,6 @@ import { namesIn } from '../../../util/filesIfThere.ts';
 import { mustHaveLeftVmware } from '../../../vmware-hosts/mustBeLost.ts';
 import type { Progress } from '../../progress.ts';
 import { mustBeOff } from '../../sources/mustBeOff.ts';
-import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
@@ -64,9 +63,8 @@ export async function restore(
   to: RestoreTo,
   { preview = false, ...options }: ReplacementOptions & { preview?: boolean | undefined },
 ): Promise<Restored & Partial<Replacement>> {
-  const { vm, files } = source.point.manifest;
-  const isOfVmware = to.kind === 'in-place' && files.some(({ path }) => path === vmwareFiles.vmx);
-  const warnings = isOfVmware ? await mustHaveLeftVmware(host, vm, preview) : [];
+  const mayBeThere = to.kind === 'in-place' && isOfVmware(source.point);
+  const warnings = mayBeThere ? await mustHaveLeftVmware(host, source.point.manifest.vm, preview) : [];
   if (!preview) await keepForRestore(source.point, host.clock.now());
   const { result, carryOut } = await (to.kind === 'images'
     ? planImages(source, to.folder, options)
