@@ -1,8 +1,10 @@
+import { join } from 'node:path';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { aborted, pause } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import type { VmwareStatus } from '../run-files/vmwareStatus.ts';
+import { rm } from '../util/files.ts';
 import { keeperHome, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
 import { VmwareKeeper } from './keeper.ts';
 import { keeperDisk } from './keptFiles.ts';
@@ -39,6 +41,9 @@ export async function keepVmware(
     }
     if (keeper === undefined) {
       const disk = await keeperDisk(host, home);
+      // What it kept as a single host would be stale if it were alone again.
+      const own = join(host.paths.state, 'vmware');
+      if (disk !== undefined && disk.folder !== own) await rm(own, { recursive: true, force: true });
       keeper = disk && new VmwareKeeper(host, disk, status, wake);
     }
     await keeper?.look(settings, moves);
