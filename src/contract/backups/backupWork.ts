@@ -68,6 +68,8 @@ export type Recovery = z.infer<typeof recoverySchema>;
 const storedVmSchema = z.object({
   /** From its latest point. Present only with `recent`. */
   recovery: recoverySchema.optional(),
+  /** True if its latest point was made on VMware. */
+  ofVmware: z.boolean().optional(),
   uuid: z.string(),
   name: z.string(),
   points: count,

@@ -41,6 +41,9 @@ export async function survey(
         uuid,
         name,
         points: names.length,
+        ...(newest?.manifest.files.some(({ path }) => path.startsWith('vmware/')) === true
+          ? { ofVmware: true }
+          : {}),
         ...(newest === undefined ? {} : { last: summaryOf(newest) }),
         ...(recent === 0
           ? {}

@@ -28,7 +28,9 @@ export function RestoreAllDialog({ clusterId, backups, lost, close }: RestoreAll
   const [id, now] = [useId(), useNow()];
   const [all] = useState(() => recoveryOrder(lost));
   /** UUIDs of those that the admin does not want, and of those whose restore has been requested. */
-  const [skipped, setSkipped] = useState<readonly string[]>([]);
+  const [skipped, setSkipped] = useState(() =>
+    all.flatMap(({ uuid, ofVmware }) => (ofVmware === true ? uuid : [])),
+  );
   const [folder, setFolder] = useState('/var/lib/libvirt/images');
   const [starts, setStarts] = useState(true);
   const [problem, setProblem] = useState<string>();
@@ -64,11 +66,12 @@ export function RestoreAllDialog({ clusterId, backups, lost, close }: RestoreAll
       close={close}
     >
       <div>
-        {all.map(({ uuid, name, last }) => (
+        {all.map(({ uuid, name, last, ofVmware }) => (
           <Checkbox
             key={uuid}
             id={`${id}-${uuid}`}
             label={words.vm(name, momentWord(last?.at ?? 0, now))}
+            description={ofVmware === true ? words.ofVmware : undefined}
             isChecked={!skipped.includes(uuid)}
             onChange={(_event, isChecked) =>
               setSkipped(isChecked ? skipped.filter((other) => other !== uuid) : [...skipped, uuid])

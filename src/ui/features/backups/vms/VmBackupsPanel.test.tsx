@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
@@ -39,4 +39,17 @@ it('lists VMs first whose backups fail, with cause and remedy', async () => {
   const isFailing = reasons.map((count) => count > 0);
   expect(isFailing.indexOf(false)).toBeGreaterThan(0);
   expect(isFailing.lastIndexOf(true)).toBeLessThan(isFailing.indexOf(false));
+});
+
+it('does not restore the VMs of ESXi with all others, unless they are chosen', async () => {
+  const stored = (folder: string) => {
+    const found = storedIn(folder);
+    const [vm] = found.vms;
+    const lost = vm && { ...vm, uuid: '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e', name: 'crm', ofVmware: true };
+    return { ...found, vms: lost === undefined ? [] : [lost] };
+  };
+  await act(() => renderConsole(<Shown />, backedUp(), { 'backups.stored': ({ folder }) => stored(folder) }));
+  fireEvent.click(await screen.findByRole('button', { name: 'Restore all…' }));
+  expect(screen.getByRole<HTMLInputElement>('checkbox', { name: /^crm/ }).checked).toBe(false);
+  expect(screen.getByText(/It was on ESXi/)).toBeTruthy();
 });
