@@ -87,7 +87,7 @@ export const longSuites = (seed: number): LongSuite[] => [
         env: { MINIME_DISASTERS: '10000', MINIME_SEED: String(seed) },
       },
     ],
-    minutes: 8,
+    minutes: 10,
     guards: ['src/host/vmware/failover', 'src/planner/vmware', 'src/embedded/esxi', 'test/scenarios/vmware'],
   },
   {

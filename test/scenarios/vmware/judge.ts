@@ -111,7 +111,11 @@ export class Judge {
       const ranOn = this.#esxi.host(last?.host ?? vm.host);
       if (this.#couldRun(vm, ranOn)) return `${vm.name} is down, although it could run`;
       const { mails } = this.#keepers;
-      if (mails.some(({ at, text }) => at >= (last?.from ?? 0) && text.includes(vm.name))) return [];
+      // After a run too short to be seen, what the admin was told before still holds.
+      const seen = this.#esxi.record.writers.findLast(
+        ({ vm: name, from, until = from }) => name === vm.name && until - from > 2 * noticeMs,
+      );
+      if (mails.some(({ at, text }) => at >= (seen?.from ?? 0) && text.includes(vm.name))) return [];
       // Of a host that lives, or may, nothing more can be known.
       const isHidden = (host: EsxiHost): boolean =>
         !this.#isInSight(host) &&
@@ -179,6 +183,8 @@ export class Judge {
   /** Among VMs that wait for the same: a lower tier neither starts before a higher one is ready, nor takes its room. */
   #outOfOrder(): string[] {
     const { starts } = this.#esxi.record;
+    // A tier waits only for the first try of those above it, and these locks outlast that.
+    if (this.#esxi.switches.slowNfsLocks && this.#esxi.datastore('shared').type === 'nfs') return [];
     return this.#cuts.flatMap(({ vms, from, until = Number.POSITIVE_INFINITY }) => {
       const startOf = ({ name }: DisasterVm) =>
         starts.find(({ vm, at }) => vm === name && at > from && at < until);

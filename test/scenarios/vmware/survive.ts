@@ -68,6 +68,8 @@ export async function survive(disaster: Disaster): Promise<{ wrong: string[]; lo
     // Boards may still cut the power of a host that was lost.
     const afterRepair = (): string[] => {
       for (const name of esxi.hosts.keys()) esxi.powerOn(name);
+      for (const vm of disaster.site.vms.flatMap(({ name }) => esxi.registrations(name)))
+        if (vm.run?.question?.kind === 'msg.device') answer(esxi, vm, vm.run.question.id, '1');
       return judge.afterRepair();
     };
     if (wrong.length === 0) wrong.push(...(await outcome(afterRepair, 20_000)));
@@ -117,10 +119,7 @@ function cause({ kind, host, vm }: Fault, esxi: EsxiWorld, keepers: Keepers, jud
     case 'start fails':
       return set({ failsToStart: [vm] }, { failsToStart: [] }, other);
     case 'start asks':
-      return both(set({ asksAtStart: { [vm]: 'msg.device' } }, { asksAtStart: {} }, other), () => {
-        for (const each of esxi.registrations(vm))
-          if (each.run?.question?.kind === 'msg.device') answer(esxi, each, each.run.question.id, '1');
-      });
+      return set({ asksAtStart: { [vm]: 'msg.device' } }, { asksAtStart: {} }, other);
     case 'vmx damaged':
       return damage(esxi, vm);
     case 'VM shut down':

@@ -11,7 +11,16 @@ import { attempt, clean, type Result } from './attempt.ts';
 import { boardOf } from './boards.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
 import type { Journal } from './journal.ts';
-import { close, type Down, endAttempt, type HostEntry, lineOf, markStale, type Stale } from './ledger.ts';
+import {
+  close,
+  type Down,
+  endAttempt,
+  entryOf,
+  type HostEntry,
+  lineOf,
+  markStale,
+  type Stale,
+} from './ledger.ts';
 import { entryIn, hostsRunning, isMoving, type Scene } from './scene.ts';
 import { handToKvm } from './toKvm.ts';
 
@@ -241,6 +250,11 @@ export class Work {
       return this.#later(vm, 30_000, {
         cause: `${target} calls it invalid. ${reason}`,
         remedy: 'Unless it still runs somewhere, repair that file: "vmcl vmware vmx" prints its last copy.',
+      });
+    if (result.kind === 'locked' && entryOf(ledger, vm.from)?.off !== undefined)
+      return this.#later(vm, 30_000, {
+        cause: `Its files are still locked, although ${vm.from} is off. Minime never breaks a lock.`,
+        remedy: 'Wait: on NFS, locks can take many minutes to lapse.',
       });
     if (result.kind === 'locked') {
       const cause = `Its files are locked, so it most likely still runs on ${vm.from}. Minime never breaks a lock.`;
