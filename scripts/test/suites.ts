@@ -104,7 +104,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       e2e('backup-screens', 'embedded-deployment', 'embedded-screens'),
       e2e('embedded-vmware', 'priorities', 'small-windows', 'vm-list'),
     ],
-    minutes: 6,
+    minutes: 7,
     guards: ['src/ui', 'test/e2e', 'test/ui'],
   },
   {

@@ -34,6 +34,14 @@ it('the card of a failed ESXi host offers only what works for it', async () => {
   expect(card.queryByText(/Start on…|home/)).toBeNull();
 });
 
+it('a VM that the keeper has given up is shown as down, without buttons that it would refuse', async () => {
+  const snapshot = esxiFailed();
+  snapshot.hosts[0]?.sections.vmware?.problems.pop();
+  await show(snapshot, { screen: 'cluster', key, tab: 'overview' });
+  screen.getByText('1 VM is down');
+  expect(screen.queryByText('Start now')).toBeNull();
+});
+
 it('the card goes away once the host is back, although its VMs stay where they are', async () => {
   await show(esxiFailed(true), { screen: 'cluster', key, tab: 'overview' });
   screen.getByText('Failover is on for 2 of 2 hosts');

@@ -108,13 +108,40 @@ export function leavingVmware(): void {
       await confirm('Test');
       await page.getByText('The board answers: the power is on.').waitFor();
       await confirm('Save');
-      await page.getByText('Board at esxi-2-board.invalid').waitFor();
+      await page.getByText('With a board').waitFor();
       await openTab(page, 'Fire drill');
       await page.getByRole('main').getByLabel('Host', { exact: true }).selectOption('esxi-2');
       await press('Real drill…');
       await page.getByRole('dialog').getByRole('textbox').fill('esxi-2');
       await confirm('Fence esxi-2');
-      await page.getByText('Every VM ended up as in the dry run.').waitFor();
+      await page.getByText('esxi-2 stays off until you switch it on').waitFor();
+      await press('Checks passed (3)');
+      await page.getByText('Every VM ended up as in the dry run').waitFor();
+    });
+
+    test("with no ESXi host left, a chosen VM starts on KVM at the admin's word", async () => {
+      const { page } = consoles;
+      await openTab(page, 'VMware');
+      await rowOf('VMs on ESXi', 'crm')
+        .filter({ hasText: /Running\s*esxi-1/ })
+        .getByRole('button', { name: 'Actions for crm', exact: true })
+        .click();
+      await page.getByRole('menuitem', { name: 'Failover to KVM…' }).click();
+      await page.getByText(/it would lose what it wrote in the last/).waitFor();
+      await confirm('Save');
+      await page.getByText('Restore point:').first().waitFor();
+      await openTab(page, 'Overview');
+      await breakIt(page, 'Kill esxi-1');
+      const card = page.getByRole('region', { name: /^esxi-1 failed/ });
+      await card.getByRole('button', { name: 'Confirm that esxi-1 is off…' }).click();
+      await page.getByText(/since their last restore point: crm/).waitFor();
+      await page.getByRole('dialog').getByRole('textbox').fill('esxi-1');
+      await confirm('esxi-1 is off: start its VMs elsewhere');
+      await card.getByText(/^Running on embedded-\d: crm\.$/).waitFor();
+      await card.getByRole('button', { name: 'Leave off…' }).click();
+      await page.getByRole('dialog').getByLabel('intranet').check();
+      await confirm('Leave off');
+      await card.getByText('1 VM is down', { exact: true }).waitFor();
     });
   });
 }

@@ -61,7 +61,7 @@ function LeftVms({ cluster, incident: { vms, stage, failover }, start }: LeftVms
         (state === 'waiting' && why !== undefined),
     );
   if (cluster.id === null) return null;
-  const missed = left.filter(({ state }) => state === 'down');
+  const missed = left.filter(({ state, isGivenUp }) => state === 'down' && !isGivenUp);
   const uuids = new Set(left.map(({ uuid }) => uuid));
   return (
     <>

@@ -83,10 +83,12 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
       </Td>
       {href !== undefined ? null : (
         <>
-          <Td dataLabel={ofHost.column} modifier="breakWord">
+          <Td dataLabel={ofHost.column}>
             <Status tone={failover.tone}>{failover.word}</Status>
             {known.board === undefined ? null : (
-              <div className="mm-because">{ofHost.board(known.board.address)}</div>
+              <div className="mm-because" title={known.board.address}>
+                {ofHost.board}
+              </div>
             )}
           </Td>
           <Td dataLabel={columns.copied}>

@@ -38,7 +38,7 @@ export const ofHost = {
   on: 'Protected',
   off: 'Off',
   stopped: 'Stop planned',
-  board: (address: string) => `Board at ${address}`,
+  board: 'With a board',
   confirmOff: 'Confirm that it is off…',
 };
 

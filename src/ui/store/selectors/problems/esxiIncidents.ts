@@ -1,7 +1,7 @@
 import type { FailedOverVm } from '../../../../contract/cluster/failover.ts';
 import { memoize } from '../../memoize.ts';
 import { type Failover, selectFailovers } from '../failovers.ts';
-import { type ClusterVmware, type EsxiHost, selectVmware } from '../vmware.ts';
+import { type ClusterVmware, type EsxiHost, runsNow, selectVmware } from '../vmware.ts';
 import type { Incident, IncidentVm } from './incidents.ts';
 import { selectVmwareProblems } from './vmwareProblems.ts';
 
@@ -43,7 +43,7 @@ function incidentsOf(
       seenHosts.add(host.name);
       for (const { uuid } of told) seenVms.add(uuid);
       if (kind !== 'failover' || details === undefined) return [];
-      const vms = told.map((vm) => vmNow(vm, down));
+      const vms = told.map((vm) => vmNow(vm, down, absent.length > 0 && !runsAnywhere(site, vm.uuid)));
       // A keeper is connected, and continues whatever has not ended.
       const stage = state === 'ended' ? 'over' : 'restarting';
       const isOver = stage === 'over' && absent.length === 0 && vms.every((vm) => vm.state !== 'down');
@@ -55,13 +55,20 @@ function incidentsOf(
 const isStillGone = ({ silent, state, known }: EsxiHost, { begun }: Failover): boolean =>
   silent !== undefined && (state?.bootedAt ?? 0) <= begun && (known.stopped?.at ?? 0) <= begun;
 
-/** `down`: the VMs that the keeper still wants to start. */
-function vmNow(told: FailedOverVm, down: ReadonlySet<string>): IncidentVm {
+const runsAnywhere = ({ vms, moves }: ClusterVmware, uuid: string): boolean =>
+  vms.some((vm) => vm.uuid === uuid && runsNow(vm)) ||
+  moves.some((move) => move.uuid === uuid && move.phase === 'moved' && move.error === undefined);
+
+/** `down`: the VMs that the keeper still wants to start. `isMissing`: neither its host is back, nor does it run. */
+function vmNow(told: FailedOverVm, down: ReadonlySet<string>, isMissing: boolean): IncidentVm {
   const { uuid, name, home, reasons, why, outcome, host, runningAt: since, startingOn, byRule } = told;
   const vm = { uuid, name, home, reasons, why, holder: null };
   if (outcome === 'running' || outcome === 'running-elsewhere')
     return { ...vm, state: (host ?? home) === home ? 'home' : 'away', on: host, since };
   if (startingOn !== undefined) return { ...vm, state: 'starting', on: startingOn };
   if (outcome === 'pending') return { ...vm, state: 'waiting' };
-  return { ...vm, state: byRule === true ? 'ruled' : down.has(uuid) ? 'down' : 'off' };
+  if (byRule === true) return { ...vm, state: 'ruled' };
+  if (down.has(uuid)) return { ...vm, state: 'down' };
+  // Its start on KVM has failed, for example.
+  return isMissing ? { ...vm, state: 'down', isGivenUp: true } : { ...vm, state: 'off' };
 }

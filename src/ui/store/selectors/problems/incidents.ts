@@ -39,6 +39,8 @@ export interface IncidentVm {
   nextTry?: number;
   /** Set if only a backup can bring it back. */
   isLost?: true;
+  /** Set for a VM of an ESXi host that is down, and that the keeper does not try to start any more. */
+  isGivenUp?: true;
   /** The host that can start it. Null if no such host is connected. */
   holder: string | null;
 }
