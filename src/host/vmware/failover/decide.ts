@@ -9,7 +9,7 @@ import { placesOf } from '../../../planner/vmware/places.ts';
 import { siteHosts, vmwarePlanInput } from '../../../planner/vmware/planInput.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { type Down, entryOf, type Ledger, lineOf } from './ledger.ts';
-import { entryIn, hasStorage, isMoving, runsWell, type Scene } from './scene.ts';
+import { asksIfMoved, entryIn, hasStorage, isMoving, runsWell, type Scene } from './scene.ts';
 
 /** `fence`: it can start once these hosts are off. */
 export type Verdict =
@@ -162,8 +162,18 @@ export function waitsForTier(ledger: Ledger, { policy, sights, now }: Scene, vm:
  * A board cuts the power only once no lock says that the host lives: every VM that a lock guards has started elsewhere,
  * or cannot be tried. And only for a reason: a VM waits for it, or a copy may run on without its storage. Pure.
  */
-export function isToBeFenced(ledger: Ledger, verdicts: ReadonlyMap<Down, Verdict>, name: string): boolean {
-  const own = [...verdicts].filter(([{ from }]) => from === name);
+export function isToBeFenced(
+  ledger: Ledger,
+  { sights }: Scene,
+  verdicts: ReadonlyMap<Down, Verdict>,
+  name: string,
+): boolean {
+  // A VM that waits for an admin's answer has taken over its locks. "Moved or copied?" may come before that.
+  const asks = ({ target = '', vmx, nextTry }: Down): boolean => {
+    const entry = entryIn(sights.get(target)?.live, vmx);
+    return nextTry !== undefined && entry?.question !== undefined && !asksIfMoved(entry);
+  };
+  const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm));
   if (own.some(([vm, { kind }]) => kind === 'start' || vm.locked === true)) return false;
   return (
     [...verdicts.values()].some((verdict) => verdict.kind === 'fence' && verdict.hosts.includes(name)) ||

@@ -111,7 +111,11 @@ export class EsxiFailover {
         isQuiet() &&
         sights.get(entry.name)?.known.board !== undefined
       )
-        work.fence(entry, entry.name !== runsOn && isToBeFenced(ledger, verdicts, entry.name), isQuiet);
+        work.fence(
+          entry,
+          entry.name !== runsOn && isToBeFenced(ledger, scene, verdicts, entry.name),
+          isQuiet,
+        );
     }
     if (hasHeard) work.cleanUp(scene, watchOf);
     for (const watch of watches) work.keepAutostart(scene, watch);
