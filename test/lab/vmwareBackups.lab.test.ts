@@ -188,7 +188,6 @@ describe('faults', () => {
   it.each([
     [{ ssh: false }, { ssh: true }, /SSH/],
     [{ garbage: 'api' }, { garbage: 'nothing' }, /e1/],
-    [{ garbage: 'commands' }, { garbage: 'nothing' }, /e1/],
   ] as const)('%o fails the backup with a reason, and the next one works', async (broken, mended, reason) => {
     await e1.set(broken);
     await e1.dropConnections();
@@ -196,6 +195,12 @@ describe('faults', () => {
     await e1.set(mended);
     await site.tidy(60);
     await exactBackup('web', uuid);
+  });
+
+  it('nonsense from vim-cmd does no harm, since the API tells what has happened', async () => {
+    await e1.set({ garbage: 'commands' });
+    expect((await exactBackup('web', uuid)).disks[0]?.read.what).toBe('changes');
+    await e1.set({ garbage: 'nothing' });
   });
 
   it('a new certificate or host key gets no password until the host is set up again', async () => {
