@@ -89,7 +89,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       },
     ],
     minutes: 3,
-    guards: ['src/host/vmware/failover', 'src/planner/vmware', 'src/embedded/esxi', 'test/scenarios/vmware'],
+    guards: ['src/host/vmware/failover', 'src/planner/vmware', 'src/embedded/esxi', 'test/esxi-disasters'],
   },
   {
     name: 'slow',

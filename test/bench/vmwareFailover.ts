@@ -5,7 +5,7 @@ import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
 import { RealClock } from '../../src/embedded/time/realClock.ts';
 import { sleepOn } from '../../src/embedded/time/worldClock.ts';
 import { Life } from '../../src/embedded/world/life.ts';
-import { Keepers } from '../scenarios/vmware/keepers.ts';
+import { Keepers } from '../esxi-disasters/keepers.ts';
 
 const [hosts, vms] = [72, 2000];
 /** One round of copying every `.vmx`. */

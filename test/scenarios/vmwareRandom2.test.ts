@@ -1,3 +1,3 @@
-import { surviveMany } from './vmware/many.ts';
+import { surviveMany } from '../esxi-disasters/many.ts';
 
 surviveMany(2);

@@ -1,9 +1,10 @@
 import { noBackups, type VmBackup } from '../../../../contract/backups/backup.ts';
 import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hostState.ts';
+import { noVmware } from '../../../../contract/vmware/vmwareSettings.ts';
 import { GiB, hourMs } from '../../../../util/units.ts';
 import { noEngine } from '../../../linux/pacemaker/compose.ts';
 
-export type Monitored = Omit<Sections, 'load' | 'history' | 'trials' | 'vmware'>;
+export type Monitored = Omit<Sections, 'load' | 'history' | 'trials'>;
 
 const now = 1_700_000_000_000;
 
@@ -44,6 +45,7 @@ export function statusWith(change: (sections: Monitored) => void = () => undefin
     quorumDisks: { disks: [] },
     policy: { policy: null, maintenance: {}, problems: [] },
     failover: { rejoined: true, problems: [] },
+    vmware: { settings: noVmware, moves: [], problems: [] },
     backups: {
       ...{ revision: 1, settings: noBackups, vms: [backupOf('web')], tasks: [], problems: [] },
       repositories: [

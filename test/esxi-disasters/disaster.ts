@@ -1,8 +1,8 @@
-import { initialPolicy, type Policy, type ReadinessCondition } from '../../../src/contract/cluster/policy.ts';
-import { uuidOf } from '../../../src/embedded/description.ts';
-import type { EsxiDescription } from '../../../src/embedded/esxi/description.ts';
-import { defaultSwitches, type EsxiSwitches } from '../../../src/embedded/esxi/switches.ts';
-import { drawsOf } from '../../../src/embedded/world/load.ts';
+import { initialPolicy, type Policy, type ReadinessCondition } from '../../src/contract/cluster/policy.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import type { EsxiDescription } from '../../src/embedded/esxi/description.ts';
+import { defaultSwitches, type EsxiSwitches } from '../../src/embedded/esxi/switches.ts';
+import { drawsOf } from '../../src/embedded/world/load.ts';
 
 const weights = {
   'power cut': 8,

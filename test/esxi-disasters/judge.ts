@@ -1,6 +1,6 @@
-import type { EsxiWorld } from '../../../src/embedded/esxi/esxiWorld.ts';
-import type { EsxiHost, Vm } from '../../../src/embedded/esxi/model.ts';
-import { GiB } from '../../../src/util/units.ts';
+import type { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
+import type { EsxiHost, Vm } from '../../src/embedded/esxi/model.ts';
+import { GiB } from '../../src/util/units.ts';
 import type { Disaster, DisasterVm, Fault } from './disaster.ts';
 import type { Keepers } from './keepers.ts';
 

@@ -1,10 +1,10 @@
-import { EsxiWorld } from '../../../src/embedded/esxi/esxiWorld.ts';
-import type { HostTraits } from '../../../src/embedded/esxi/model.ts';
-import { answer } from '../../../src/embedded/esxi/power.ts';
-import { reload } from '../../../src/embedded/esxi/registry.ts';
-import { VirtualClock } from '../../../src/embedded/testing/virtualClock.ts';
-import { confirmOff, planStop } from '../../../src/host/vmware/failover/admin.ts';
-import { minuteMs } from '../../../src/util/units.ts';
+import { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
+import type { HostTraits } from '../../src/embedded/esxi/model.ts';
+import { answer } from '../../src/embedded/esxi/power.ts';
+import { reload } from '../../src/embedded/esxi/registry.ts';
+import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
+import { confirmOff, planStop } from '../../src/host/vmware/failover/admin.ts';
+import { minuteMs } from '../../src/util/units.ts';
 import type { Disaster, Fault } from './disaster.ts';
 import { Judge } from './judge.ts';
 import { Keepers } from './keepers.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { numberIn } from '../run/many.ts';
+import { numberIn } from '../scenarios/run/many.ts';
 import { disasterOf } from './disaster.ts';
 import { survive } from './survive.ts';
 
