@@ -288,7 +288,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'vmware-demo',
     needs: ['system', 'lab'],
     runs: [{ argv: ['npm', 'run', 'demo:vmware'] }],
-    minutes: 8,
+    minutes: 5,
     guards: ['src/vmware', 'src/host/vmware/moves', 'test/demo'],
   },
   {
