@@ -275,7 +275,7 @@ export const longSuites = (seed: number): LongSuite[] => [
   {
     name: 'vmware-hosts',
     needs: ['system', 'lab'],
-    runs: [lab('vmwareBackups', 'vmwareFailover')],
+    runs: [lab('vmwareBackups', 'vmwareConsole', 'vmwareFailover')],
     minutes: 12,
     guards: [
       'src/host/vmware',

@@ -48,7 +48,7 @@ export class LabConsole {
   /** By ID. Successful operations whose result is shown elsewhere disappear from the snapshot at their end. */
   readonly #ended = new Map<string, Operation>();
 
-  private constructor(core: ConsoleCore, lab: Lab, folder: string) {
+  private constructor(core: ConsoleCore, lab: Lab, folder: string, otherKeys: readonly string[]) {
     this.core = core;
     this.lab = lab;
     this.#folder = folder;
@@ -57,14 +57,16 @@ export class LabConsole {
         this.#ended.set(event.data.id, event.data);
       if (event.name !== 'prompt.opened' || event.data.kind !== 'host-key') return;
       const { id, fingerprint, host } = event.data;
-      const accept = lab.hosts.some((known) => known.hostKeyFingerprint === fingerprint);
+      const accept = [...lab.hosts.map((known) => known.hostKeyFingerprint), ...otherKeys].includes(
+        fingerprint,
+      );
       if (!accept) process.stderr.write(`${host} shows a key that is not its own: ${fingerprint}\n`);
       void core.call('prompts.answer', { promptId: id, answer: { kind: 'host-key', accept } });
     });
   }
 
-  /** Changes HOME of this process to a new folder, so keys and known hosts are written there. */
-  static async open(lab: Lab, app = current): Promise<LabConsole> {
+  /** Changes HOME of this process to a new folder, so keys and known hosts are written there. `otherKeys`: further fingerprints to accept. */
+  static async open(lab: Lab, app = current, otherKeys: readonly string[] = []): Promise<LabConsole> {
     const folder = await mkdtemp(join(tmpdir(), 'minime-console-'));
     process.env.HOME = folder;
     const core = await createConsoleCore({
@@ -80,7 +82,7 @@ export class LabConsole {
       logger: pino({ level: process.env.MINIME_LOG_LEVEL ?? 'error' }, pino.destination(2)),
       checkOutputs: true,
     });
-    return new LabConsole(core, lab, folder);
+    return new LabConsole(core, lab, folder, otherKeys);
   }
 
   async call<K extends ConsoleCallName>(name: K, input: CallInput<K>): Promise<CallOutput<K>> {
