@@ -15,11 +15,12 @@ export type VmwareAction = (typeof vmwareActions)[number];
 
 /** Calls of the console about VMware hosts. It makes them on the keeper, or on any host while there is none. */
 export const vmwareCalls = {
-  /** The line that the console adds to `authorized_keys` of root on a new VMware host. */
+  /** The line that the console adds to `authorized_keys` on a new VMware host: of root, or on Workstation of its user. */
   'vmware.key': { params: empty, result: z.object({ line: z.string().regex(/^[\w-]+ [\w+/=]+ [\w-]+$/) }) },
   /**
    * Logs in with that key, creates the account for the API, pins the certificate, and has the host probed. For a known
-   * host, it accepts a new address, host key and certificate, and renews the password.
+   * host, it accepts a new address, host key and certificate, and renews the password. Workstation gets no account, and
+   * may get other folders.
    */
   'vmware.add': {
     params: z.object({ host: vmwareAddressSchema.omit({ certificate: true }), by }),

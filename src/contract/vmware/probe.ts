@@ -8,12 +8,19 @@ export const probeSteps = {
   snapshot: 'Take and remove snapshots while it runs',
   nfc: 'Read a frozen disk over NFC',
   clone: 'Read a frozen disk from a clone',
+  hashes: 'Hash a frozen disk on the host, and read it',
   tracking: 'Tell which blocks have changed',
   lock: 'Keep a second host from starting it',
   takeover: 'Start it on the second host once it is off',
   remove: 'Remove the VM and its files',
 } as const;
 export type ProbeStep = keyof typeof probeSteps;
+
+/** Workstation has neither NFC nor change tracking. */
+export const stepsOf = (isWorkstation: boolean): ProbeStep[] =>
+  (Object.keys(probeSteps) as ProbeStep[]).filter((step) =>
+    isWorkstation ? !['nfc', 'clone', 'tracking'].includes(step) : step !== 'hashes',
+  );
 
 /** Holds no secret and nothing about the admin's VMs, so it can be passed on. */
 export const probeReportSchema = z.object({
@@ -48,7 +55,7 @@ export const hasPassed = (report: ProbeReport | undefined, wanted: ProbeStep): b
 
 /** Each use needs one step out of each of these lists. */
 const needs = {
-  backup: [['snapshot'], ['nfc', 'clone']],
+  backup: [['snapshot'], ['nfc', 'clone', 'hashes']],
   restore: [['write'], ['start']],
   failover: [['lock'], ['takeover']],
 } as const satisfies Record<string, ProbeStep[][]>;

@@ -1,6 +1,16 @@
 import { z } from 'zod';
+import { folderSchema } from '../folder.ts';
 
 const port = z.number().int().min(1).max(65_535);
+
+/** What Minime must know of a Linux machine with VMware Workstation. */
+export const workstationSchema = z.object({
+  /** The account that runs the VMs. */
+  user: z.string().regex(/^\w[\w.@-]{0,63}$/, 'Enter the name of an account.'),
+  /** The folders with its VMs, which may lie up to four levels deep. They serve as its datastores. */
+  folders: z.array(folderSchema).min(1).max(20),
+});
+export type Workstation = z.infer<typeof workstationSchema>;
 
 /** How a Linux host reaches a VMware host, and recognises it. Holds no secret. */
 export const vmwareAddressSchema = z.object({
@@ -10,7 +20,7 @@ export const vmwareAddressSchema = z.object({
   address: z.string().regex(/^[A-Za-z0-9:][\w.:-]{0,252}$/),
   /** Of SSH. */
   sshPort: port,
-  /** Of the API. */
+  /** Of the API of ESXi. */
   apiPort: port,
   /** Its SSH host key, as `known_hosts` has it: the type, a space, and the key. */
   hostKey: z.string().regex(/^[\w@.-]{1,64} [A-Za-z0-9+/=]{1,4096}$/),
@@ -19,6 +29,8 @@ export const vmwareAddressSchema = z.object({
     .string()
     .regex(/^[0-9a-f]{64}$/)
     .optional(),
+  /** Set if it runs Workstation. Otherwise it is an ESXi host. */
+  workstation: workstationSchema.optional(),
 });
 
 export type VmwareAddress = z.infer<typeof vmwareAddressSchema>;
@@ -31,3 +43,5 @@ export const ownPrefix = (clusterId: string): string => `minime-${clusterId.repl
 
 /** The SSH keys that are root on an ESXi host. */
 export const esxiKeysFile = '/etc/ssh/keys-root/authorized_keys';
+/** Those of the account that runs the VMs of Workstation, within its home. */
+export const workstationKeysFile = '.ssh/authorized_keys';

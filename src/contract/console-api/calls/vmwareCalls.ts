@@ -24,7 +24,11 @@ export const foundEsxiSchema = z.object({
 export type FoundEsxi = z.infer<typeof foundEsxiSchema>;
 
 /** How the Linux hosts reach an ESXi host. */
-export const esxiPlaceSchema = vmwareAddressSchema.omit({ hostKey: true, certificate: true });
+export const esxiPlaceSchema = vmwareAddressSchema.omit({
+  hostKey: true,
+  certificate: true,
+  workstation: true,
+});
 export type EsxiPlace = z.infer<typeof esxiPlaceSchema>;
 
 const foundId = z.string();

@@ -1,5 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import { type ProbeReport, type ProbeStep, probeSteps } from '../../../contract/vmware/probe.ts';
+import { type ProbeReport, type ProbeStep, stepsOf } from '../../../contract/vmware/probe.ts';
 import type { Datastore, VmwareState } from '../../../contract/vmware/vmwareState.ts';
 import { MiB } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
@@ -60,7 +60,7 @@ class Probe {
       build: state.build,
       freeLicence: state.freeLicence,
       datastore: datastore?.type ?? 'none',
-      steps: (Object.keys(probeSteps) as ProbeStep[]).map(
+      steps: stepsOf(known.workstation !== undefined).map(
         (step) => this.#results.get(step) ?? { step, result: 'skipped', milliseconds: 0 },
       ),
     };
