@@ -8,7 +8,7 @@ const letters = (index: number): string =>
   (index < 26 ? '' : letters(Math.floor(index / 26) - 1)) + String.fromCharCode(97 + (index % 26));
 
 /** libvirt's name of each disk, by its slot. The same on every host, whichever controller the disk gets there. */
-export const targetsOf = ({ disks }: Pick<Machine, 'disks'>): Map<string, string> =>
+export const targetsOf = ({ disks }: { disks: readonly { slot: string }[] }): Map<string, string> =>
   new Map(disks.map(({ slot }, index) => [slot, `sd${letters(index)}`]));
 
 /** Such a guest may have no other driver, and only QEMU's older chipset has IDE. */

@@ -26,6 +26,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
   .extend({
     /** Bytes of all its disks. */
     size: z.number(),
+    /** The names of its disks in backups: sda, … */
+    disks: z.array(z.string()).optional(),
     /** Absent while it is not valid. */
     needs: vmwareNeedsSchema.optional(),
     /** What limits its backups or a move. With an `error`, it is not backed up whole. */

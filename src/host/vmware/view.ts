@@ -4,6 +4,7 @@ import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
+import { targetsOf } from '../../vmware/drives.ts';
 import { findingOf } from '../util/findingOf.ts';
 import { isProbeVm } from '../vmware-hosts/ownThings.ts';
 import { unproved } from '../vmware-hosts/reach.ts';
@@ -98,6 +99,7 @@ function viewOf(vm: VmwareVm, findings: Finding[]): VmwareVmView {
     tracksChanges,
     networks,
     size,
+    disks: [...targetsOf(vm).values()],
     findings,
   };
 }

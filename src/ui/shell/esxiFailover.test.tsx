@@ -8,20 +8,21 @@ import { CLUSTER_ID as key } from '../testing/fixtures/cluster.ts';
 import { policySection } from '../testing/fixtures/policy.ts';
 import { esxiFailed, esxiRecord, vmwareProtected } from '../testing/fixtures/vmware.ts';
 import { renderConsole } from '../testing/renderConsole.tsx';
+import type { Handlers } from '../testing/scriptedBridge.ts';
 import { ScreenSwitch } from './ScreenSwitch.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-async function show(snapshot: Snapshot, route: Route) {
+async function show(snapshot: Snapshot, route: Route, handlers: Handlers = {}) {
   window.location.hash = routeHref(route);
   const page = (
     <PrioritiesProvider>
       <ScreenSwitch />
     </PrioritiesProvider>
   );
-  await act(() => renderConsole(page, snapshot, { 'history.get': () => ({ record: esxiRecord }) }));
+  return await act(() => renderConsole(page, snapshot, { 'history.get': () => ({ record: esxiRecord }), ...handlers }));
 }
 
 it('the card of a failed ESXi host offers only what works for it', async () => {
@@ -73,4 +74,18 @@ it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs 
   expect(document.querySelector('[data-key="uuid-accounting"]')?.textContent).toContain(
     'accountingesxi-116 GiB',
   );
+});
+
+it('a job leaves out a disk of an ESXi VM, but none that it does not have', async () => {
+  const route = { screen: 'cluster', key, tab: 'backups' } as const;
+  const { bridge } = await show(vmwareProtected(), route, { 'backups.set': () => ({ revision: 0 }) });
+  fireEvent.click(screen.getByLabelText('Edit Databases'));
+  const save = async (value: string) => {
+    fireEvent.change(screen.getByLabelText('Leave out disks'), { target: { value } });
+    await act(async () => fireEvent.click(screen.getByText('Save')));
+    return JSON.stringify(bridge.calls.filter(({ name }) => name === 'backups.set'));
+  };
+  screen.getByText(/On ESXi they are sda, sdb/);
+  expect(await save('crm:sdc')).toBe('[]');
+  expect(await save('crm:sdb')).toContain('"exclude":[{"vm":"uuid-crm","disk":"sdb"}]');
 });

@@ -5,8 +5,8 @@ import { selectVmware } from './selectors/vmware.ts';
 import { type ClusterVms, type ListedVm, useClusterVms } from './useClusterVms.ts';
 
 export interface BackupVm extends ListedVm {
-  /** Empty on ESXi, whose hosts do not list them. */
   disks: readonly { target: string }[];
+  isEsxi?: true;
 }
 
 export type BackupVms = ClusterVms<BackupVm>;
@@ -19,9 +19,9 @@ export function useBackupVms(cluster: Pick<Cluster, 'key'>): BackupVms {
     const byUuid = new Map<string, BackupVm>(
       own.rows.map((row) => [row.uuid, { ...row, disks: row.shown.vm.disks }]),
     );
-    for (const { uuid, name, valid, host } of ofEsxi ?? [])
+    for (const { uuid, name, valid, host, disks = [] } of ofEsxi ?? [])
       if (valid && !byUuid.has(uuid))
-        byUuid.set(uuid, { uuid, name, home: host.name, runningOn: [], disks: [] });
+        byUuid.set(uuid, { uuid, name, home: host.name, runningOn: [], disks: disks.map((target) => ({ target })), isEsxi: true });
     return {
       rows: [...byUuid.values()],
       byUuid,
