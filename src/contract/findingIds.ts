@@ -91,7 +91,7 @@ export type FindingId =
   | 'vmware-move-failed' | 'vmware-probe-failed' | 'vmware-same-uuid' | 'vmware-version' | 'vmware-vm-asks'
   | 'vmware-vm-invalid' | 'vmware-vm-snapshots' | 'vmware-vm-twice' | 'vmware-vm-unconsolidated'
   | 'vmware-journal-not-saved' | 'vmware-keeper-alone' | 'vmware-keeper-inside' | 'vmware-no-point'
-  | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down'
+  | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down' | 'vmware-not-removed' | 'vmware-tool-missing'
   | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'wrong-cluster';
 

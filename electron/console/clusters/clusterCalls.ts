@@ -14,6 +14,7 @@ import {
   requireMember,
   withRemembered,
 } from './clusterRef.ts';
+import { esxiSiteOf, leaveEsxi } from './leaveEsxi.ts';
 import type { Members } from './members.ts';
 import { untilConnected } from './untilConnected.ts';
 import { createWizardCalls } from './wizardCalls.ts';
@@ -251,9 +252,10 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
           changes: changesOf(cluster),
         },
         async (context) => {
+          const first = () => leaveEsxi(esxiSiteOf(sessions, cluster, editor, context.signal), context);
           const { unreachable } = await refreshAfter(
             memberIds(cluster),
-            deployment.removeCluster(cluster.ref, context, {}),
+            deployment.removeCluster(cluster.ref, context, { first }),
           );
           // The next removal must still know which hosts are done: only then does it erase the disks.
           if (unreachable.length === 0) await members.forget(memberIds(cluster));

@@ -89,3 +89,12 @@ it('a job leaves out a disk of an ESXi VM, but none that it does not have', asyn
   expect(await save('crm:sdc')).toBe('[]');
   expect(await save('crm:sdb')).toContain('"exclude":[{"vm":"uuid-crm","disk":"sdb"}]');
 });
+
+it('the removal of the cluster says what becomes of its ESXi hosts', async () => {
+  await show(esxiFailed(), { screen: 'cluster', key, tab: 'overview' });
+  fireEvent.click(screen.getByRole('button', { name: 'Cluster' }));
+  await act(async () => fireEvent.click(await screen.findByText('Remove cluster')));
+  expect(screen.getByRole('dialog').textContent).toMatch(
+    /its account from esxi-1.+esxi-2\..+Switch off the failover.+Not answering: esxi-1\./,
+  );
+});

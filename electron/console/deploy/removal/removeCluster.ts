@@ -27,6 +27,8 @@ export interface RemoveOptions {
   keepPackages?: boolean;
   /** The node that only leaves the engine. It keeps the program, the key, the settings and the history. */
   continuesAlone?: string;
+  /** Runs once nothing speaks against the removal, while the cluster still works. */
+  first?: () => Promise<void>;
 }
 
 export interface RemoveResult {
@@ -79,6 +81,7 @@ export async function removeCluster(
     steps.push(...names.map((name) => wipeQuorumDisk(leader, record, name)));
     steps.push(...wipePoisonPills(leader, record.spec, Object.keys(record.nodeIds)));
   }
+  await options.first?.();
   await execute(steps, context);
   return { unreachable: missing };
 }

@@ -1,7 +1,8 @@
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { selectVmware } from '../../../store/selectors/vmware.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.removal;
@@ -16,6 +17,8 @@ export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveCluster
   const call = useCall();
   const isAlone = cluster.view.alone === true;
   const absent = cluster.hosts.filter(({ host }) => host?.freshness !== 'live').map(({ name }) => name);
+  const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts) ?? [];
+  const silent = esxi.filter(({ live }) => !live).map(({ name }) => name);
   const remove = async () => {
     const { operationId } = await call('deploy.removeCluster', { clusterId, confirm: cluster.name });
     navigate({ screen: 'activity', operationId });
@@ -36,6 +39,17 @@ export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveCluster
       {absent.length === 0 ? null : (
         <p>
           <strong>{words.absent(absent)}</strong> {words.absentHint}
+        </p>
+      )}
+      {esxi.length === 0 ? null : (
+        <p>
+          {words.esxi(esxi.map(({ name }) => name))}{' '}
+          {esxi.some(({ known }) => known.protected) ? <strong>{words.esxiProtected}</strong> : null}
+        </p>
+      )}
+      {silent.length === 0 ? null : (
+        <p>
+          <strong>{words.esxiSilent(silent)}</strong> {words.esxiSilentHint}
         </p>
       )}
     </ConfirmByTyping>

@@ -1,4 +1,4 @@
-import { count } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 export const actions = {
   notManaged: 'Not deployed by Minime, so it is read-only here.',
@@ -81,6 +81,11 @@ export const removal = {
   unprotected: 'They are no longer protected.',
   absent: (hosts: readonly string[]) => `Not connected: ${hosts.join(', ')}.`,
   absentHint: 'What is on them stays until they are connected and the removal is run again.',
+  esxi: (hosts: readonly string[]) =>
+    `First, Minime removes its key and its account from ${firstOf(hosts, 8)}. VMs on ESXi keep running.`,
+  esxiSilent: (hosts: readonly string[]) => `Not answering: ${firstOf(hosts, 8)}.`,
+  esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
+  esxiProtected: 'Switch off the failover of ESXi hosts first, under VMware.',
   hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
   hostName: 'the name of the host',
   hostAction: 'Remove host',
