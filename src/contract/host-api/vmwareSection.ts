@@ -79,7 +79,7 @@ export const vmwareSectionSchema = z.object({
   moves: z.array(kvmMoveSchema),
   /** Present only on the host that looks after the VMware hosts now. */
   keeper: keeperViewSchema.optional(),
-  /** Problems of the VMware hosts, their VMs and moves. Only the keeper has any. */
+  /** Problems of the VMware hosts, their VMs and moves. Other hosts than the keeper report only tools that they lack. */
   problems: z.array(findingSchema),
 });
 export type VmwareSection = z.infer<typeof vmwareSectionSchema>;

@@ -24,11 +24,12 @@ export const available: Record<
   xfsprogs: { version: '6.1.0-1', tools: ['mkfs.xfs'], units: [] },
   'qemu-utils': { version: '1:7.2+dfsg-7', tools: ['qemu-img', 'qemu-nbd'], units: [] },
   perl: { version: '5.36.0-7', tools: [], units: [] },
+  'iputils-ping': { version: '3:20221126-1', tools: [], units: [] },
   nodejs: { version: '18.19.0', tools: [], units: [] },
   'openssh-server': { version: '1:9.2p1-2', tools: ['ssh-keygen'], units: ['ssh.service'] },
 };
 
-export const installedFromTheStart = ['openssh-server', 'perl'];
+export const installedFromTheStart = ['openssh-server', 'perl', 'iputils-ping'];
 
 /** The package that contains this tool. Undefined if the tool needs no package, or does not exist. */
 export function packageOf(tool: string): string | undefined {

@@ -125,6 +125,10 @@ export class EmbeddedMachine implements Machine {
   }
 
   /** No other machines are in the hosts' network. */
+  async hasTool(): Promise<boolean> {
+    return true;
+  }
+
   async answersAt(): Promise<boolean> {
     return false;
   }

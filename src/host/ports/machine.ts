@@ -88,6 +88,8 @@ export interface Machine {
   addresses(): Promise<{ card: string; address: string; prefixLength: number }[]>;
   /** True if something answers at this address. False also if that cannot be tested. */
   answersAt(address: string): Promise<boolean>;
+  /** True if this program is installed. */
+  hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */
   clockSynchronised(): Promise<boolean | undefined>;
 }

@@ -20,7 +20,7 @@ import { commandStep, type PlannedFile, type Step } from '../plan/step.ts';
 import { installSteps, manifestSteps } from '../plan/steps.ts';
 import { withVmcl } from '../verify/vmclSession.ts';
 
-const needed = ['node', 'disk-images', 'xfs-tools', 'perl'] as const;
+const needed = ['node', 'disk-images', 'xfs-tools', 'perl', 'ping'] as const;
 const READY_MS = 30_000;
 
 /** The name of a host that is alone, for Minime and for a cluster that it may grow into. */

@@ -40,6 +40,7 @@ export const debian: Distribution = {
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
     'disk-images': ['qemu-utils'],
+    ping: ['iputils-ping'],
     'ssh-server': ['openssh-server'],
   },
   // Since Debian 13, `fence-agents` pulls in sixty packages but not fence_sbd.

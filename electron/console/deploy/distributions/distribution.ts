@@ -90,5 +90,7 @@ export const capabilities = [
   'perl',
   /** qemu-img and qemu-nbd, for backups, snapshots and trials. QEMU itself works without them. */
   'disk-images',
+  /** Tells a dead ESXi host from one whose services hang. */
+  'ping',
 ] as const;
 export type Capability = (typeof capabilities)[number];

@@ -17,6 +17,7 @@ export const rhel: Distribution = {
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
     'disk-images': ['qemu-img'],
+    ping: ['iputils'],
     'ssh-server': ['openssh-server'],
   },
   fencePackages: (agent) => [ownPackageOf(agent), 'fence-agents-all'],

@@ -17,6 +17,7 @@ export const suse: Distribution = {
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
     'disk-images': ['qemu-img', 'qemu-tools'],
+    ping: ['iputils'],
     'ssh-server': ['openssh-server', 'openssh'],
   },
   fencePackages: (agent) => [ownPackageOf(agent), 'fence-agents'],

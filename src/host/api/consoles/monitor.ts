@@ -135,6 +135,7 @@ export class HostMonitor {
       every(systemEveryMs, 'system'),
       every(slowEveryMs, 'vms'),
       every(slowEveryMs, 'policy'),
+      every(slowEveryMs, 'vmware'),
     ];
     const status = await readStatus(this.#host, this.#readers);
     this.#errors = status.errors;

@@ -2,8 +2,8 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
-import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
-import { configIfGood, type Host } from '../../host.ts';
+import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
+import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { kvmMoves, vmwareSettings } from '../../vmware-hosts/settings.ts';
 
@@ -20,13 +20,30 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
       settings,
       moves,
       keeper,
-      problems: [...problems, ...(keeper === undefined ? [] : moves.flatMap(problemOf))],
+      problems: [...problems, ...(await missingTools(host, settings)), ...(keeper === undefined ? [] : moves.flatMap(problemOf))],
     };
   } catch (error) {
     // The section `cluster` says that the engine is down. A cluster without VMware hosts must not get a second error.
     if (keeper === undefined && toErrorInfo(error).kind === 'unreachable') return none;
     throw error;
   }
+}
+
+/** Every host checks them, since any may become the keeper. */
+async function missingTools(host: Host, { hosts }: VmwareSettings): Promise<Finding[]> {
+  const tools = hosts.flatMap((known) => (known.protected ? ['ping', known.board?.agent ?? []].flat() : []));
+  const found: Finding[] = [];
+  for (const tool of new Set(tools)) {
+    if (await host.machine.hasTool(tool)) continue;
+    const self = await nodeNameOf(host);
+    const [loss, remedy] =
+      tool === 'ping'
+        ? ['fail over ESXi hosts', 'Install iputils-ping there; on RHEL and SUSE, iputils.']
+        : ['fence ESXi hosts', 'Install the package with that fence agent there.'];
+    const title = `${self} cannot ${loss}: ${tool} is not installed.`;
+    found.push({ id: 'vmware-tool-missing', severity: 'error', host: self, subject: tool, title, remedy });
+  }
+  return found;
 }
 
 function problemOf({ name, from, phase, stuck, error }: KvmMove): Finding[] {

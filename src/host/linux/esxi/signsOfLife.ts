@@ -1,10 +1,11 @@
 import { connect } from 'node:net';
 import { z } from 'zod';
+import { toErrorInfo } from '../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../contract/vmware/vmwareAddress.ts';
 import { timeLimit } from '../../../util/time.ts';
 import type { Runner } from '../../ports/runner.ts';
 
-/** `card`: the interface, which a link-local address needs. Never rejects. */
+/** `card`: the interface, which a link-local address needs. Rejects if `ping` cannot run: that says nothing about the address. */
 async function answersPing(runner: Runner, address: string, card?: string): Promise<boolean> {
   const argv = [
     'ping',
@@ -18,7 +19,10 @@ async function answersPing(runner: Runner, address: string, card?: string): Prom
     '1',
     ...(card === undefined ? [] : ['-I', card]),
   ];
-  const result = await runner.run([...argv, address], { timeoutMs: 5000 }).catch(() => undefined);
+  const result = await runner.run([...argv, address], { timeoutMs: 5000 }).catch((error: unknown) => {
+    if (toErrorInfo(error).kind !== 'timeout') throw error;
+    return undefined;
+  });
   return result?.code === 0;
 }
 
@@ -39,7 +43,12 @@ export async function signsOfLife(
   runner: Runner,
   { address, sshPort }: VmwareAddress,
 ): Promise<{ ssh: boolean; ping: boolean }> {
-  const [ssh, ping] = await Promise.all([greets(address, sshPort), answersPing(runner, address)]);
+  const greeting = greets(address, sshPort);
+  const pinging = answersPing(runner, address).catch(async (error: unknown) => {
+    if (await greeting) return false;
+    throw error;
+  });
+  const [ssh, ping] = await Promise.all([greeting, pinging]);
   return { ssh, ping };
 }
 

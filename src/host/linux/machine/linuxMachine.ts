@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { hostname, networkInterfaces, release } from 'node:os';
 import { z } from 'zod';
@@ -12,6 +12,7 @@ import type { Runner } from '../../ports/runner.ts';
 import { CachedValue } from '../../util/cachedValue.ts';
 import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
+import { toolEnvironment } from '../runner/startTool.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
 import { hasMark, withMark } from './marks.ts';
 import { lvsCommand, parseThinPools } from './thinPools.ts';
@@ -206,6 +207,11 @@ export class LinuxMachine implements Machine {
     const argv = ['ping', '-n', '-q', '-c', '2', '-i', '0.3', '-W', '1', address];
     const result = await this.#runner.run(argv, { timeoutMs: pingTimeoutMs }).catch(() => undefined);
     return result?.code === 0;
+  }
+
+  async hasTool(name: string): Promise<boolean> {
+    const { PATH = '' } = toolEnvironment();
+    return PATH.split(':').some((folder) => existsSync(`${folder}/${name}`));
   }
 
   networkCards(): Promise<{ bridges: string[]; cards: string[] }> {

@@ -9,7 +9,7 @@ function hostWith(...fencePackages: string[]): ScriptedHost {
   const host = new ScriptedHost('n1');
   host.files.set('/etc/os-release', { content: Buffer.from('ID=debian\nVERSION_ID="13"\n'), mode: '0644' });
   const engine = ['corosync', 'pacemaker', 'pacemaker-cli-utils', 'sbd', 'nodejs', 'openssh-server'];
-  const tools = ['resource-agents', 'psmisc', 'xfsprogs', 'qemu-utils', 'perl'];
+  const tools = ['resource-agents', 'psmisc', 'xfsprogs', 'qemu-utils', 'perl', 'iputils-ping'];
   const offered = new Map([
     ...[...engine, ...tools].map((name) => [name, false] as const),
     ...fencePackages.map((name) => [name.replace('+', ''), name.startsWith('+')] as const),

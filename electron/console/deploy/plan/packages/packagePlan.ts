@@ -33,7 +33,7 @@ export interface PackageNeed {
 export function needsOf(fencing: FencingChoice, family: Distribution): PackageNeed[] {
   const engine = [
     ...(['corosync', 'pacemaker', 'pacemaker-tools', 'node', 'ssh-server'] as const),
-    ...(['resource-agents', 'fuser', 'xfs-tools', 'disk-images', 'perl'] as const),
+    ...(['resource-agents', 'fuser', 'xfs-tools', 'disk-images', 'perl', 'ping'] as const),
     ...(fencing.method === 'agent' ? [] : (['sbd'] as const)),
   ].map((what) => ({ what, choices: family.packages[what], acceptsInstalled: true }));
   if (fencing.method === 'sbd-watchdog') return engine;

@@ -63,7 +63,7 @@ export const singleHost = {
   backUp: 'Back up this host',
   restore: 'Restore from an existing repository',
   installs: (host: string) =>
-    `${host} gets Minime's agent, and Node.js, Perl, qemu-utils and xfsprogs if it lacks them. Nothing listens on its network or can reset it, and its VMs start at boot as before.`,
+    `${host} gets Minime's agent, and Node.js, Perl, ping, qemu-utils and xfsprogs if it lacks them. Nothing listens on its network or can reset it, and its VMs start at boot as before.`,
   cancelled: 'The installation was cancelled.',
   silent: (host: string) => `Minime is installed on ${host}, but the host has not reported yet.`,
   silentRemedy: 'Try again. If it stays silent, see journalctl --unit minime-agent there.',
