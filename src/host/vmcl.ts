@@ -88,7 +88,7 @@ const log = pino(
  */
 function finish(exitCode: number): void {
   if (process.stdout.writableLength === 0) process.exit(exitCode);
-  process.stdout.once('drain', () => process.exit(exitCode));
+  for (const event of ['drain', 'error']) process.stdout.once(event, () => process.exit(exitCode));
 }
 
 /** For one access to a quorum disk. A shutdown has time, and a busy host may start the process of a disk late. */

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { PassThrough, Readable } from 'node:stream';
+import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
@@ -33,4 +33,20 @@ it('keeps the meaning of JSON, and the bytes of a file', async () => {
   expect(JSON.parse(json)).toEqual({ name });
   expect(json).not.toContain('\u009b');
   expect(await run((output) => output.write(Buffer.from(name)))).toEqual(Buffer.from(name));
+});
+
+it('finishes its work although the reader of its output has left', async () => {
+  const { host } = new FakeHost(tmpdir());
+  const write = (_chunk: unknown, _encoding: string, done: (error: Error) => void) =>
+    done(Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));
+  const terminal = { input: Readable.from([]), output: new Writable({ write }), error: new PassThrough() };
+  const program = emptyProgram(host, terminal);
+  const codes: number[] = [];
+  program.command('any').action(async () => {
+    terminal.output.write('first\n');
+    await new Promise((resolve) => terminal.output.once('close', resolve));
+    codes.push(0);
+  });
+  await runProgram(program, ['any'], { host, terminal, finish: (code) => codes.push(code) });
+  expect([codes, terminal.error.read()]).toEqual([[0], null]);
 });

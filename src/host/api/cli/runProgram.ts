@@ -37,6 +37,13 @@ function keepTextPrintable(stream: NodeJS.WritableStream): void {
     write(typeof chunk === 'string' ? printable(chunk) : chunk, ...rest);
 }
 
+/** A reader such as `head` may leave early. The command still does all its work, and its exit code says how that went. */
+function outliveReader(stream: NodeJS.WritableStream): void {
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE' && stream.listenerCount('error') === 1) throw error;
+  });
+}
+
 /** Runs one command. Writes errors to standard error and calls `finish` with the exit code. */
 export async function runProgram(
   program: Command,
@@ -45,6 +52,7 @@ export async function runProgram(
 ): Promise<void> {
   keepTextPrintable(terminal.output);
   keepTextPrintable(terminal.error);
+  for (const stream of new Set([terminal.output, terminal.error])) outliveReader(stream);
   for (const command of [program, ...program.commands, ...program.commands.flatMap((one) => one.commands)]) {
     command.exitOverride();
   }

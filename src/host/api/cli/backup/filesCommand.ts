@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { Command } from 'commander';
 import type { FileEntry, FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
@@ -75,7 +76,13 @@ async function write(
   const { data } = await files.read({ volume, folders: folders.slice(0, -1), names });
   for await (const chunk of data) {
     signal.throwIfAborted();
-    if (!output.write(chunk)) await new Promise((resolve) => output.once('drain', resolve));
+    try {
+      if (!output.write(chunk)) await once(output, 'drain');
+    } catch (error) {
+      // The reader has all that it wants.
+      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return;
+      throw error;
+    }
   }
 }
 
