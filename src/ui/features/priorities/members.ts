@@ -21,7 +21,7 @@ export function usePolicyVms(cluster: Cluster): PolicyVms {
   return useMemo(() => {
     if (ofEsxi === undefined || ofEsxi.length === 0) return own;
     const byUuid = new Map<string, PolicyVm>(own.byUuid);
-    // After a failover, the failed host still lists the VM.
+    // Of two VMs with one UUID, that which runs counts.
     for (const vm of [...ofEsxi.filter(runsNow), ...ofEsxi.filter(({ valid }) => valid)])
       if (!byUuid.has(vm.uuid)) byUuid.set(vm.uuid, rowOf(vm));
     const nameOf = (uuid: string): string => byUuid.get(uuid)?.name ?? own.nameOf(uuid);

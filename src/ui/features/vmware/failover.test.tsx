@@ -2,6 +2,8 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../store/selectors/clusters.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
@@ -113,4 +115,29 @@ it('takes the word that a silent host is off only with its name', async () => {
   type(/name of the host/, 'esxi-1');
   await confirm('esxi-1 is off: start its VMs elsewhere');
   expect(calls()).toMatchObject([{ name: 'vmware.confirmOff', input: { target: 'esxi-1' } }]);
+});
+
+const crmOf = ({ state }: VmwareHostView) => state?.vms.find(({ name }) => name === 'crm') ?? {};
+const silent = (host: VmwareHostView, after: VmwareHostView) =>
+  Object.assign(host, { silent: { ...after.silent, since: (after.silent?.since ?? 0) + 60_000 } });
+const onKvm = { uuid: 'uuid-crm', name: 'crm', from: 'esxi-2', vmx: '', to: 'kvm1', folder: '/srv', repository: 'Backups' };
+
+it.each<[string, boolean, (first: VmwareHostView, second: VmwareHostView, moves: KvmMove[]) => unknown, string[]]>([
+  ['runs on another host', false, () => undefined, ['esxi-2']],
+  ['was shut down there', false, (_, second) => Object.assign(crmOf(second), { power: 'off' }), ['esxi-2']],
+  ['is still locked by its old host', false, (_, second) => Object.assign(crmOf(second), { valid: false, uuid: '' }), ['esxi-1']],
+  ['has lost its second host too', false, (first, second) => silent(second, first), ['esxi-2']],
+  ['went on to KVM', false, (first, second, moves) => silent(second, first) && moves.push({ ...onKvm, phase: 'moved', since: 0 }), []],
+  ['is still registered on a host that is back', true, (first) => Object.assign(crmOf(first), { power: 'off' }), ['esxi-2']],
+  ['really runs twice', true, () => undefined, ['esxi-1', 'esxi-2']],
+])('lists a VM that %s under the right hosts', async (_case, isBack, change, hosts) => {
+  const snapshot = fixtures.esxiFailed(isBack);
+  const { keeper, moves = [] } = snapshot.hosts[0]?.sections.vmware ?? {};
+  const [first, second] = keeper?.hosts ?? [];
+  if (first === undefined || second === undefined) throw new Error('no ESXi hosts');
+  change(first, second, moves);
+  await show(snapshot);
+  const rows = [...document.querySelectorAll('[aria-label="VMs on ESXi"] tr')];
+  const ofCrm = rows.filter(({ textContent }) => textContent?.startsWith('crm'));
+  expect(ofCrm.map((row) => row.querySelector('[data-label="Host"]')?.textContent)).toEqual(hosts);
 });

@@ -1,4 +1,4 @@
-import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { isOnKvm, type KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type {
   KeeperView,
   VmwareHostView,
@@ -34,7 +34,7 @@ export interface ClusterVmware {
   /** The connected host that looks after the ESXi hosts now. */
   keeper: HostIdentity | null;
   hosts: EsxiHost[];
-  /** By name. */
+  /** By name. A VM that has failed over is listed only where it is now. */
   vms: EsxiVm[];
 }
 
@@ -79,7 +79,7 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
   const { settings, moves } = best.section;
   const last = told.find(({ section }) => section.keeper !== undefined);
   const keeper = last !== undefined && isLive(last.host) ? last.host : null;
-  const views = new Map(last?.section.keeper?.hosts.map((view) => [view.name, view]));
+  const views = new Map(withoutLeftVms(last?.section.keeper?.hosts ?? [], moves).map((view) => [view.name, view]));
   const hosts = settings.hosts.map((known): EsxiHost => {
     const view = views.get(known.name) ?? { name: known.name };
     const live = keeper !== null && view.state !== undefined && view.silent === undefined;
@@ -93,4 +93,29 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
       .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
       .sort((a, b) => byName.compare(a.name, b.name)),
   };
+}
+
+/** How far a host's entry is to be trusted. Those of silent hosts count by their age. */
+const weightOf = ({ silent }: VmwareHostView, { valid, power }: VmwareVmView): number =>
+  valid ? (silent?.since ?? Number.MAX_SAFE_INTEGER - Number(power !== 'on')) : -1;
+
+/** After a failover, the failed host still lists its VMs: in its last state, and once it is back until it is cleaned. */
+function withoutLeftVms(views: readonly VmwareHostView[], moves: readonly KvmMove[]): VmwareHostView[] {
+  const onKvm = new Set(moves.filter(isOnKvm).map(({ uuid }) => uuid));
+  const best = new Map<string, { uuid: string; weight: number }>();
+  for (const view of views)
+    for (const vm of view.state?.vms ?? []) {
+      const weight = weightOf(view, vm);
+      if (weight > (best.get(vm.vmx)?.weight ?? -1)) best.set(vm.vmx, { uuid: vm.uuid, weight });
+    }
+  return views.map((view) => {
+    const hasLeft = (vm: VmwareVmView): boolean => {
+      const now = best.get(vm.vmx);
+      if (view.silent !== undefined && onKvm.has(vm.uuid)) return true;
+      return now !== undefined && now.weight > weightOf(view, vm) && (!vm.valid || now.uuid === vm.uuid);
+    };
+    return view.state?.vms.some(hasLeft)
+      ? { ...view, state: { ...view.state, vms: view.state.vms.filter((vm) => !hasLeft(vm)) } }
+      : view;
+  });
 }
