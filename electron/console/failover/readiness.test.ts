@@ -83,6 +83,35 @@ describe('readiness', () => {
     expect(keeper.list()).toEqual(told);
   });
 
+  test('covers the protected ESXi hosts that answer, also beside a single Linux host', async () => {
+    const state = {
+      ...{ product: '', version: '8', build: '', freeLicence: true, bootedAt: 0, maintenance: false },
+      ...{ hardwareVersion: 21, datastores: [], networks: [], memory: { total: 64 * GB, used: 0 } },
+      cpu: { model: '', cores: 8, mhz: 8000, usedMhz: 0 },
+      vms: [],
+    };
+    const crm = {
+      ...{ uuid: 'u', name: 'crm', vmx: '/crm.vmx', power: 'on' as const, valid: true, memory: GB, vcpus: 1 },
+      ...{ cpuMhz: 0, hasTools: true, tracksChanges: true, networks: [], size: 0, findings: [] },
+    };
+    const silent = { since: 0, error: { kind: 'unreachable' as const, message: '' } };
+    const hosts = ['e1', 'silent', 'unprotected'].map((name) => ({
+      ...{ name, address: name, sshPort: 22, apiPort: 443, hostKey: '' },
+      protected: name !== 'unprotected' || undefined,
+    }));
+    const seen = [{ name: 'e1', state: { ...state, vms: [crm] } }, { name: 'silent', state, silent }, { name: 'unprotected', state }];
+    const vmware = {
+      ...{ settings: { home: 'n1', hosts, networks: {} }, moves: [], problems: [] },
+      keeper: { hosts: seen, progress: {}, points: { u: 1 } },
+    };
+    const { become, told } = setUp([]);
+    await become(three({ vmware }), 1500, 'vmware');
+    expect(down(told[0])).toEqual({ n1: ['b'], n2: [], n3: [], e1: ['crm'] });
+    expect(told[0]?.toKvm).toEqual(['u']);
+    await become([hostView('n1', [], { sections: { vmware, cluster: clusterSection({}, { alone: true }) } })]);
+    expect(down(told.at(-1))).toEqual({ e1: ['crm'] });
+  });
+
   test('does not fail for all clusters because of a host that names none', async () => {
     const { name: _, ...nameless } = clusterSection({}, { id: 'odd' });
     const { become, told } = setUp([]);

@@ -12,13 +12,16 @@ import type {
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import type { SectionName } from '../../../src/contract/host-api/hostState.ts';
+import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
 import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import type { ClusterInput } from '../../../src/planner/input.ts';
 import { eachReadiness } from '../../../src/planner/readiness.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
+import { siteHosts, vmwarePlanInput } from '../../../src/planner/vmware/planInput.ts';
 import type { Clock } from '../clock.ts';
 import { isOnline } from '../clusters/clusterRef.ts';
 import { type ClusterState, readClusterState } from '../clusters/clusterState.ts';
+import { vmwareOf } from '../clusters/keeper.ts';
 import { surveysOf } from '../clusters/surveys.ts';
 import type { EventHub } from '../events.ts';
 import { isSimilar } from './alike.ts';
@@ -43,6 +46,7 @@ const neededSections: ReadonlySet<SectionName> = new Set([
   'cluster',
   'quorumDisks',
   'policy',
+  'vmware',
 ]);
 
 export interface ReadinessOptions {
@@ -64,13 +68,17 @@ export interface ReadinessKeeper {
 }
 
 interface Question {
-  input: ClusterInput;
+  /** Linux hosts and ESXi hosts fail over apart from each other. */
+  inputs: ClusterInput[];
+  toKvm: string[];
   problems: Finding[];
   /** Hosts whose failure can be predicted. */
   of: ReadonlySet<string>;
   /** Hosts without load figures. Forecasts omit them. */
   silent: ReadonlySet<string>;
 }
+
+const noQuestion: Question = { inputs: [], toKvm: [], problems: [], of: new Set(), silent: new Set() };
 
 export function keepReadiness({ views, events, clock, logger, records }: ReadinessOptions): ReadinessKeeper {
   const known = new Map<string, { question: Question; answer: ClusterReadiness }>();
@@ -100,7 +108,7 @@ export function keepReadiness({ views, events, clock, logger, records }: Readine
       const { hosts, problems, milliseconds } = await answer(question, () => disposed, logger);
       worked += milliseconds;
       if (disposed) return;
-      const readiness = { clusterId: id, at, hosts, problems };
+      const readiness = { clusterId: id, at, hosts, problems, toKvm: question.toKvm };
       known.set(id, { question, answer: readiness });
       events.emit('cluster.readiness', readiness);
     }
@@ -139,8 +147,9 @@ const isNeeded = (event: ConsoleEvent): boolean =>
 function clusterIds(views: readonly HostView[]): Set<string> {
   return new Set(
     views.flatMap((view) => {
-      const { cluster } = view.sections;
-      return isOnline(view) && cluster?.engine === 'running' && !cluster.alone && cluster.id !== undefined
+      const { cluster, vmware } = view.sections;
+      const failsOver = !cluster?.alone || vmware?.settings.hosts.some((host) => host.protected);
+      return isOnline(view) && cluster?.engine === 'running' && failsOver && cluster.id !== undefined
         ? [cluster.id]
         : [];
     }),
@@ -154,12 +163,13 @@ function questionsOf(
 ): Map<string, Question> {
   const questionAbout = (id: string): Question => {
     try {
-      return questionOf(readClusterState(views, id), records(id));
+      const state = readClusterState(views, id);
+      const own = state.cluster?.alone ? noQuestion : questionOf(state, records(id));
+      return withEsxi(own, vmwareOf(views, id), state);
     } catch (thrown) {
       // One host with odd reports must not end the readiness of all clusters.
       logger.info({ clusterId: id, err: thrown }, 'the reports of a cluster make no sense');
-      const input = { hosts: [], vms: [], policy: initialPolicy };
-      return { input, problems: [failed(thrown)], of: new Set(), silent: new Set() };
+      return { ...noQuestion, problems: [failed(thrown)] };
     }
   };
   return new Map([...clusterIds(views)].map((id) => [id, questionAbout(id)]));
@@ -173,7 +183,8 @@ function questionOf(state: ClusterState, records: readonly FailoverRecord[]): Qu
   const unknown = new Set(silent.map(({ host }) => host));
   const members = state.hosts.filter(({ member, name }) => member !== false && !unknown.has(name));
   return {
-    input,
+    inputs: [input],
+    toKvm: [],
     problems: [
       ...(state.cluster?.quorate === false ? [noQuorum(state)] : []),
       ...(state.policy === null ? [policyUnknown(state)] : []),
@@ -186,15 +197,32 @@ function questionOf(state: ClusterState, records: readonly FailoverRecord[]): Qu
   };
 }
 
+function withEsxi(own: Question, site: VmwareSection | undefined, { policy }: ClusterState): Question {
+  if (site === undefined) return own;
+  const guarded = siteHosts(site).filter((host) => host.protected && host.state && !host.silent && !host.stopped);
+  if (guarded.length === 0) return own;
+  return {
+    ...own,
+    inputs: [...own.inputs, vmwarePlanInput(site, policy ?? initialPolicy)],
+    toKvm: Object.keys(site.keeper?.points ?? {}),
+    of: new Set([...own.of, ...guarded.map(({ name }) => name)]),
+  };
+}
+
 function isAnswered(
   question: Question,
   last: { question: Question; answer: ClusterReadiness },
   now: number,
 ): boolean {
-  const { input, ...rest } = question;
-  const { input: lastInput, ...lastRest } = last.question;
-  if (!isDeepStrictEqual(rest, lastRest) || !isSimilar(input, lastInput)) return false;
-  return now - last.answer.at < AGE_MS || isDeepStrictEqual(input, lastInput);
+  const { inputs, ...rest } = question;
+  const { inputs: lastInputs, ...lastRest } = last.question;
+  const isAlike = (input: ClusterInput, index: number) => lastInputs[index] !== undefined && isSimilar(input, lastInputs[index]);
+  if (!isDeepStrictEqual(rest, lastRest) || !inputs.every(isAlike)) return false;
+  return now - last.answer.at < AGE_MS || isDeepStrictEqual(inputs, lastInputs);
+}
+
+function* eachOf(inputs: readonly ClusterInput[]): Generator<Readiness, void> {
+  for (const input of inputs) yield* eachReadiness(input);
 }
 
 /** Calculates one host at a time and lets other work run in between. */
@@ -202,7 +230,7 @@ async function answer(question: Question, disposed: () => boolean, logger: Logge
   const hosts: Readiness[] = [];
   let milliseconds = 0;
   try {
-    const plans = eachReadiness(question.input);
+    const plans = eachOf(question.inputs);
     for (;;) {
       const began = performance.now();
       const next = plans.next();

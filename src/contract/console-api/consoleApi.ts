@@ -43,7 +43,10 @@ export const clusterReadinessSchema = z.object({
   clusterId: z.string(),
   /** When this was calculated, by the core's clock. */
   at: z.number(),
+  /** The Linux hosts, then the protected ESXi hosts that answer. */
   hosts: z.array(readinessSchema),
+  /** UUIDs of the VMs that start on KVM if no ESXi host takes them. */
+  toKvm: z.array(z.string()).optional(),
   /** Problems that affect the result: contradictions in the policy, hosts with missing or old figures … */
   problems: z.array(findingSchema),
 });

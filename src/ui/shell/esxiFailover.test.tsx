@@ -98,3 +98,10 @@ it('the removal of the cluster says what becomes of its ESXi hosts', async () =>
     /its account from esxi-1.+esxi-2\..+Switch off the failover.+Not answering: esxi-1\./,
   );
 });
+
+it('the Overview says what the failure of each ESXi host would mean', async () => {
+  await show(vmwareProtected(), { screen: 'cluster', key, tab: 'overview' });
+  const { textContent } = screen.getByRole('region', { name: 'If a host failed now' });
+  expect(textContent).toContain('esxi-1: 1 VM would restart; accounting would start on KVM');
+  expect(textContent).toContain('esxi-2: 2 VMs would restart');
+});

@@ -20,6 +20,7 @@ export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'vmware-protected', scenario: 'vmwareProtected', hash },
+  { name: 'vmware-readiness', scenario: 'vmwareProtected', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'vmware-protect',
     scenario: 'vmwareProtected',

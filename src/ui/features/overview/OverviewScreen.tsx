@@ -46,6 +46,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         <>
           <HostsPanel cluster={cluster} />
           <EsxiHostsPanel cluster={cluster} isBrief />
+          <ReadinessPanel cluster={cluster} />
         </>
       ) : (
         <div className="mm-halves">

@@ -10,6 +10,7 @@ import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
+import { selectVmware } from '../../store/selectors/vmware.ts';
 import { failureOutcome } from './failureOutcome.ts';
 import { texts } from './texts.ts';
 
@@ -19,7 +20,10 @@ const words = texts.readiness;
 export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const readiness = useConsole((state) => state.readiness[cluster.id ?? '']);
   const live = cluster.viewFrom.freshness === 'live';
-  if (cluster.id === null) return null;
+  const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts) ?? [];
+  const guarded = esxi.filter(({ known }) => known.protected);
+  const isAlone = cluster.view.alone === true;
+  if (cluster.id === null || (isAlone && guarded.length === 0)) return null;
   if (readiness === undefined || !live) {
     return (
       <Panel title={words.title} tour="readiness">
@@ -30,9 +34,10 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   // Hosts report contradictions in the policy themselves, and this screen shows them at the top.
   const problems = readiness.problems.filter(({ id }) => !isOfFamily(id, 'policy'));
   const reportedHosts = new Set(readiness.hosts.map(({ host }) => host));
-  const unreportedHosts = cluster.hosts.filter(
-    ({ name, member }) => !reportedHosts.has(name) && member?.online === true,
-  );
+  const unreportedHosts = [
+    ...cluster.hosts.filter(({ member }) => !isAlone && member?.online === true).map(({ name }) => ({ name, why: words.vmsUnknown })),
+    ...guarded.map(({ name, known, silent }) => ({ name, why: known.stopped ? words.stopPlanned : silent ? words.silent : words.vmsUnknown })),
+  ].filter(({ name }) => !reportedHosts.has(name));
   return (
     <Panel
       tour="readiness"
@@ -51,12 +56,12 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
       <Bounded rows={readiness.hosts.length} label={words.title}>
         <ul className="mm-readiness">
           {readiness.hosts.map(({ host, plan }) => (
-            <ReadinessRow key={host} host={host} plan={plan} />
+            <ReadinessRow key={host} host={host} plan={plan} toKvm={readiness.toKvm} />
           ))}
-          {unreportedHosts.map(({ name }) => (
+          {unreportedHosts.map(({ name, why }) => (
             <li key={name}>
               <Status tone="unknown">
-                <strong>{name}</strong>: {words.vmsUnknown}
+                <strong>{name}</strong>: {why}
               </Status>
             </li>
           ))}
@@ -67,10 +72,10 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
 }
 
 /** One host: a single line if all is well, else the VMs that would stay down, with the reasons to unfold. */
-function ReadinessRow({ host, plan }: { host: string; plan: Plan }) {
+function ReadinessRow({ host, plan, toKvm }: { host: string; plan: Plan; toKvm: string[] | undefined }) {
   const id = useId();
   const [open, setOpen] = useState(false);
-  const { tone, text, down } = failureOutcome(plan);
+  const { tone, text, down } = failureOutcome(plan, toKvm);
   return (
     <li>
       <div className="mm-readiness-line">

@@ -129,6 +129,10 @@ const readiness = {
   hideWhyOf: (host: string) => `Hide why VMs would stay down if ${host} failed`,
   noVms: 'no running VMs',
   nothing: 'nothing would be restarted',
+  nothingOnEsxi: 'nothing would restart on ESXi',
+  onKvm: (names: string) => `${names} would start on KVM, from a restore point`,
+  silent: 'it does not answer',
+  stopPlanned: 'a stop is planned, so nothing would be restarted',
   restarted: (vms: number) => `${count(vms, 'VM')} would restart`,
   down: (down: number, all: number, names: string) =>
     `${down} of ${count(all, 'VM')} would stay down: ${names}`,

@@ -38,6 +38,7 @@ export function isConsequence(
   if (failover?.ofVmware === true) {
     const isShown = ({ uuid }: { uuid: string }) => vms.some((vm) => vm.uuid === uuid && vm.state === 'down');
     if (id === 'vmware-vms-down') return finding.down?.every(isShown) === true;
+    if (id === 'readiness-no-room') return absent.length > 0;
     return id === 'vmware-host-silent' && absent.includes(host ?? '');
   }
   if (host !== undefined && hosts.includes(host) && ofTheHost.has(id)) return true;

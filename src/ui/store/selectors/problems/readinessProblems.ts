@@ -15,12 +15,13 @@ export function readinessProblems(cluster: Cluster, readiness: Record<string, Cl
 }
 
 /**
- * VMs that would stay down because no host has room. Leaves out VMs that rules keep down on purpose, and
- * unprotected VMs, which have their own finding.
+ * VMs that would stay down because no host has room. Leaves out VMs that rules keep down on purpose, those that
+ * start on KVM, and unprotected VMs, which have their own finding.
  */
-function outOfRoom({ hosts }: ClusterReadiness): Finding[] {
+function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
+  const isLost = (vm: Plan['vms'][number]) => isOutOfRoom(vm) && !toKvm.includes(vm.uuid);
   const short = hosts
-    .map(({ host, plan }) => ({ host, down: plan.vms.filter(isOutOfRoom).map(({ name }) => name) }))
+    .map(({ host, plan }) => ({ host, down: plan.vms.filter(isLost).map(({ name }) => name) }))
     .filter(({ down }) => down.length > 0);
   if (short.length === 0) return [];
   const names = [...new Set(short.flatMap(({ down }) => down))];
