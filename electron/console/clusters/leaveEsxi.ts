@@ -21,7 +21,8 @@ export function esxiSiteOf(sessions: Sessions, cluster: KnownCluster, by: string
     .filter((member) => member.cluster?.quorate === true && member.vmware !== undefined);
   const chosen = able.find(({ vmware }) => vmware?.keeper !== undefined) ?? able[0];
   if (chosen?.vmware !== undefined) {
-    const remove = (name: string) => ask(chosen.session, 'vmware.remove', { name, by }, { signal, timeoutMs: 15 * minuteMs });
+    const remove = (name: string) =>
+      ask(chosen.session, 'vmware.remove', { name, by }, { signal, timeoutMs: 15 * minuteMs });
     return { clusterId, hosts: chosen.vmware.settings.hosts, remove };
   }
   const lastKnown = sessions
@@ -65,9 +66,8 @@ export async function leaveEsxi(
       reporter.step(id, { state: 'done' });
     } catch (error) {
       const { kind, message } = toErrorInfo(error);
-      const mustStop = kind === 'conflict' || kind === 'busy' || signal.aborted;
-      reporter.step(id, { state: mustStop ? 'failed' : 'skipped', detail: message });
-      if (mustStop) throw error;
+      reporter.step(id, { state: 'failed', detail: message });
+      if (kind === 'conflict' || kind === 'busy' || signal.aborted) throw error;
       left(name, message);
     }
   }

@@ -99,7 +99,11 @@ describe('readiness', () => {
       ...{ name, address: name, sshPort: 22, apiPort: 443, hostKey: '' },
       protected: name !== 'unprotected' || undefined,
     }));
-    const seen = [{ name: 'e1', state: { ...state, vms: [crm] } }, { name: 'silent', state, silent }, { name: 'unprotected', state }];
+    const seen = [
+      { name: 'e1', state: { ...state, vms: [crm] } },
+      { name: 'silent', state, silent },
+      { name: 'unprotected', state },
+    ];
     const vmware = {
       ...{ settings: { home: 'n1', hosts, networks: {} }, moves: [], problems: [] },
       keeper: { hosts: seen, progress: {}, points: { u: 1 } },
@@ -108,7 +112,9 @@ describe('readiness', () => {
     await become(three({ vmware }), 1500, 'vmware');
     expect(down(told[0])).toEqual({ n1: ['b'], n2: [], n3: [], e1: ['crm'] });
     expect(told[0]?.toKvm).toEqual(['u']);
-    await become([hostView('n1', [], { sections: { vmware, cluster: clusterSection({}, { alone: true }) } })]);
+    await become([
+      hostView('n1', [], { sections: { vmware, cluster: clusterSection({}, { alone: true }) } }),
+    ]);
     expect(down(told.at(-1))).toEqual({ e1: ['crm'] });
   });
 

@@ -199,7 +199,9 @@ function questionOf(state: ClusterState, records: readonly FailoverRecord[]): Qu
 
 function withEsxi(own: Question, site: VmwareSection | undefined, { policy }: ClusterState): Question {
   if (site === undefined) return own;
-  const guarded = siteHosts(site).filter((host) => host.protected && host.state && !host.silent && !host.stopped);
+  const guarded = siteHosts(site).filter(
+    (host) => host.protected && host.state && !host.silent && !host.stopped,
+  );
   if (guarded.length === 0) return own;
   return {
     ...own,
@@ -216,7 +218,8 @@ function isAnswered(
 ): boolean {
   const { inputs, ...rest } = question;
   const { inputs: lastInputs, ...lastRest } = last.question;
-  const isAlike = (input: ClusterInput, index: number) => lastInputs[index] !== undefined && isSimilar(input, lastInputs[index]);
+  const isAlike = (input: ClusterInput, index: number) =>
+    lastInputs[index] !== undefined && isSimilar(input, lastInputs[index]);
   if (!isDeepStrictEqual(rest, lastRest) || !inputs.every(isAlike)) return false;
   return now - last.answer.at < AGE_MS || isDeepStrictEqual(inputs, lastInputs);
 }

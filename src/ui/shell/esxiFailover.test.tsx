@@ -22,7 +22,9 @@ async function show(snapshot: Snapshot, route: Route, handlers: Handlers = {}) {
       <ScreenSwitch />
     </PrioritiesProvider>
   );
-  return await act(() => renderConsole(page, snapshot, { 'history.get': () => ({ record: esxiRecord }), ...handlers }));
+  return await act(() =>
+    renderConsole(page, snapshot, { 'history.get': () => ({ record: esxiRecord }), ...handlers }),
+  );
 }
 
 it('the card of a failed ESXi host offers only what works for it', async () => {

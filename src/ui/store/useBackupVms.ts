@@ -21,7 +21,14 @@ export function useBackupVms(cluster: Pick<Cluster, 'key'>): BackupVms {
     );
     for (const { uuid, name, valid, host, disks = [] } of ofEsxi ?? [])
       if (valid && !byUuid.has(uuid))
-        byUuid.set(uuid, { uuid, name, home: host.name, runningOn: [], disks: disks.map((target) => ({ target })), isEsxi: true });
+        byUuid.set(uuid, {
+          uuid,
+          name,
+          home: host.name,
+          runningOn: [],
+          disks: disks.map((target) => ({ target })),
+          isEsxi: true,
+        });
     return {
       rows: [...byUuid.values()],
       byUuid,

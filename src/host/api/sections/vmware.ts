@@ -20,7 +20,11 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
       settings,
       moves,
       keeper,
-      problems: [...problems, ...(await missingTools(host, settings)), ...(keeper === undefined ? [] : moves.flatMap(problemOf))],
+      problems: [
+        ...problems,
+        ...(await missingTools(host, settings)),
+        ...(keeper === undefined ? [] : moves.flatMap(problemOf)),
+      ],
     };
   } catch (error) {
     // The section `cluster` says that the engine is down. A cluster without VMware hosts must not get a second error.

@@ -35,8 +35,13 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const problems = readiness.problems.filter(({ id }) => !isOfFamily(id, 'policy'));
   const reportedHosts = new Set(readiness.hosts.map(({ host }) => host));
   const unreportedHosts = [
-    ...cluster.hosts.filter(({ member }) => !isAlone && member?.online === true).map(({ name }) => ({ name, why: words.vmsUnknown })),
-    ...guarded.map(({ name, known, silent }) => ({ name, why: known.stopped ? words.stopPlanned : silent ? words.silent : words.vmsUnknown })),
+    ...cluster.hosts
+      .filter(({ member }) => !isAlone && member?.online === true)
+      .map(({ name }) => ({ name, why: words.vmsUnknown })),
+    ...guarded.map(({ name, known, silent }) => ({
+      name,
+      why: known.stopped ? words.stopPlanned : silent ? words.silent : words.vmsUnknown,
+    })),
   ].filter(({ name }) => !reportedHosts.has(name));
   return (
     <Panel

@@ -38,15 +38,23 @@ export function failureOutcome({ vms, search }: Plan, toKvm: readonly string[] =
     [byRule === 0 ? main : `${main} ${words.byRule(byRule)}`, ...more, ...over].join('; ');
   if (unwanted.length === 0) {
     const started = vms.length - down.length;
-    const main = started === 0 ? (onKvm.length === 0 ? words.nothing : words.nothingOnEsxi) : words.restarted(started);
+    const main =
+      started === 0 ? (onKvm.length === 0 ? words.nothing : words.nothingOnEsxi) : words.restarted(started);
     return { tone: over.length === 0 ? 'ok' : 'warning', text: text(main), down };
   }
   const unsure = undecided === 0 ? [] : [words.undecided(undecided, search.steps)];
-  return { tone: 'warning', text: text(words.down(unwanted.length, vms.length, namesOf(unwanted)), ...unsure), down };
+  return {
+    tone: 'warning',
+    text: text(words.down(unwanted.length, vms.length, namesOf(unwanted)), ...unsure),
+    down,
+  };
 }
 
 const namesOf = (vms: readonly PlannedStaysDown[]): string =>
-  words.names(vms.slice(0, NAMED).map(({ name }) => name), Math.max(0, vms.length - NAMED));
+  words.names(
+    vms.slice(0, NAMED).map(({ name }) => name),
+    Math.max(0, vms.length - NAMED),
+  );
 
 /**
  * "2 of them over the CPU threshold: n3 would use about 97 %, the threshold is 90 %". Names only one host as

@@ -120,15 +120,40 @@ it('takes the word that a silent host is off only with its name', async () => {
 const crmOf = ({ state }: VmwareHostView) => state?.vms.find(({ name }) => name === 'crm') ?? {};
 const silent = (host: VmwareHostView, after: VmwareHostView) =>
   Object.assign(host, { silent: { ...after.silent, since: (after.silent?.since ?? 0) + 60_000 } });
-const onKvm = { uuid: 'uuid-crm', name: 'crm', from: 'esxi-2', vmx: '', to: 'kvm1', folder: '/srv', repository: 'Backups' };
+const onKvm = {
+  uuid: 'uuid-crm',
+  name: 'crm',
+  from: 'esxi-2',
+  vmx: '',
+  to: 'kvm1',
+  folder: '/srv',
+  repository: 'Backups',
+};
 
-it.each<[string, boolean, (first: VmwareHostView, second: VmwareHostView, moves: KvmMove[]) => unknown, string[]]>([
+it.each<
+  [string, boolean, (first: VmwareHostView, second: VmwareHostView, moves: KvmMove[]) => unknown, string[]]
+>([
   ['runs on another host', false, () => undefined, ['esxi-2']],
   ['was shut down there', false, (_, second) => Object.assign(crmOf(second), { power: 'off' }), ['esxi-2']],
-  ['is still locked by its old host', false, (_, second) => Object.assign(crmOf(second), { valid: false, uuid: '' }), ['esxi-1']],
+  [
+    'is still locked by its old host',
+    false,
+    (_, second) => Object.assign(crmOf(second), { valid: false, uuid: '' }),
+    ['esxi-1'],
+  ],
   ['has lost its second host too', false, (first, second) => silent(second, first), ['esxi-2']],
-  ['went on to KVM', false, (first, second, moves) => silent(second, first) && moves.push({ ...onKvm, phase: 'moved', since: 0 }), []],
-  ['is still registered on a host that is back', true, (first) => Object.assign(crmOf(first), { power: 'off' }), ['esxi-2']],
+  [
+    'went on to KVM',
+    false,
+    (first, second, moves) => silent(second, first) && moves.push({ ...onKvm, phase: 'moved', since: 0 }),
+    [],
+  ],
+  [
+    'is still registered on a host that is back',
+    true,
+    (first) => Object.assign(crmOf(first), { power: 'off' }),
+    ['esxi-2'],
+  ],
   ['really runs twice', true, () => undefined, ['esxi-1', 'esxi-2']],
 ])('lists a VM that %s under the right hosts', async (_case, isBack, change, hosts) => {
   const snapshot = fixtures.esxiFailed(isBack);

@@ -79,7 +79,9 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
   const { settings, moves } = best.section;
   const last = told.find(({ section }) => section.keeper !== undefined);
   const keeper = last !== undefined && isLive(last.host) ? last.host : null;
-  const views = new Map(withoutLeftVms(last?.section.keeper?.hosts ?? [], moves).map((view) => [view.name, view]));
+  const views = new Map(
+    withoutLeftVms(last?.section.keeper?.hosts ?? [], moves).map((view) => [view.name, view]),
+  );
   const hosts = settings.hosts.map((known): EsxiHost => {
     const view = views.get(known.name) ?? { name: known.name };
     const live = keeper !== null && view.state !== undefined && view.silent === undefined;

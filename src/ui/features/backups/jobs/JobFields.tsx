@@ -33,7 +33,11 @@ export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
             label={words.disks}
             value={form.excludeText ?? exclusionsText(form.exclude, vms.nameOf)}
             problem={problems.exclude}
-            help={vms.rows.some(({ isEsxi }) => isEsxi) ? `${words.disksHelp} ${words.esxiDisksHelp}` : words.disksHelp}
+            help={
+              vms.rows.some(({ isEsxi }) => isEsxi)
+                ? `${words.disksHelp} ${words.esxiDisksHelp}`
+                : words.disksHelp
+            }
             onChange={(excludeText) => change({ excludeText })}
           />
           <Checkbox

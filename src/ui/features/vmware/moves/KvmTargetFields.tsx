@@ -67,9 +67,21 @@ export function KvmTargetFields({ form, words }: KvmTargetFieldsProps) {
     <>
       <div className="mm-esxi-fields">
         <HostSelect label={prepare.host} value={form.to} hosts={form.hosts} onChange={form.setTo} />
-        <HostSelect label={words.repository} value={form.repository ?? ''} hosts={form.repositories} onChange={form.setRepository} />
+        <HostSelect
+          label={words.repository}
+          value={form.repository ?? ''}
+          hosts={form.repositories}
+          onChange={form.setRepository}
+        />
       </div>
-      <TextField label={words.folder} isRequired value={form.folder} problem={form.problem} help={words.folderHelp} onChange={form.setFolder} />
+      <TextField
+        label={words.folder}
+        isRequired
+        value={form.folder}
+        problem={form.problem}
+        help={words.folderHelp}
+        onChange={form.setFolder}
+      />
       <NetworkFields form={form.networks} isShared />
     </>
   );
