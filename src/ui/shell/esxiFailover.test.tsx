@@ -80,7 +80,10 @@ it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs 
 
 it('a job leaves out a disk of an ESXi VM, but none that it does not have', async () => {
   const route = { screen: 'cluster', key, tab: 'backups' } as const;
-  const { bridge } = await show(vmwareProtected(), route, { 'backups.set': () => ({ revision: 0 }) });
+  const snapshot = vmwareProtected();
+  const uuid = '00000000-0000-4000-8000-0000000000c1';
+  Object.assign(snapshot.hosts[0]?.sections.vmware?.keeper?.hosts[0]?.state?.vms[1] ?? {}, { uuid });
+  const { bridge } = await show(snapshot, route, { 'backups.set': () => ({ revision: 0 }) });
   fireEvent.click(screen.getByLabelText('Edit Databases'));
   const save = async (value: string) => {
     fireEvent.change(screen.getByLabelText('Leave out disks'), { target: { value } });
@@ -89,13 +92,13 @@ it('a job leaves out a disk of an ESXi VM, but none that it does not have', asyn
   };
   screen.getByText(/On ESXi they are sda, sdb/);
   expect(await save('crm:sdc')).toBe('[]');
-  expect(await save('crm:sdb')).toContain('"exclude":[{"vm":"uuid-crm","disk":"sdb"}]');
+  expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb"}]`);
 });
 
 it('the removal of the cluster says what becomes of its ESXi hosts', async () => {
   await show(esxiFailed(), { screen: 'cluster', key, tab: 'overview' });
-  fireEvent.click(screen.getByRole('button', { name: 'Cluster' }));
-  await act(async () => fireEvent.click(await screen.findByText('Remove cluster')));
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
+  await act(async () => fireEvent.click(screen.getByText('Remove cluster')));
   expect(screen.getByRole('dialog').textContent).toMatch(
     /its account from esxi-1.+esxi-2\..+Switch off the failover.+Not answering: esxi-1\./,
   );
