@@ -16,7 +16,7 @@ export function leavingVmware(): void {
     test('their VMs are backed up by the job for all VMs', async () => {
       const { page } = consoles;
       await startEmbedded(page, { speed: 'Five times as fast' });
-      await rowOf('ESXi hosts', 'esxi-2').getByText('Online').waitFor();
+      await rowOf('VMware hosts', 'esxi-2').getByText('Online').waitFor();
       await openTab(page, 'Backups');
       await press('Set up backups');
       await confirm('Set up backups');
@@ -61,16 +61,16 @@ export function leavingVmware(): void {
     test('a host without power is shown as silent until it is back', async () => {
       const { page } = consoles;
       await breakIt(page, 'Kill esxi-2');
-      await rowOf('ESXi hosts', 'esxi-2').getByText('Not answering').waitFor();
+      await rowOf('VMware hosts', 'esxi-2').getByText('Not answering').waitFor();
       await breakIt(page, 'Boot esxi-2');
-      await rowOf('ESXi hosts', 'esxi-2').getByText('Online').waitFor();
+      await rowOf('VMware hosts', 'esxi-2').getByText('Online').waitFor();
     });
 
     test('one click protects both hosts, and the what-if and the dry run know them', async () => {
       const { page } = consoles;
       await openTab(page, 'VMware');
       await press('Protect…');
-      await page.getByText('6 of 6 VMs can start on another ESXi host').waitFor();
+      await page.getByText('6 of 6 VMs can start on another VMware host').waitFor();
       expect(await axeFindings(page)).toEqual([]);
       await confirm('Protect 2 hosts');
       await page.getByText('Failover is on for 2 of 2 hosts').waitFor();
@@ -101,7 +101,7 @@ export function leavingVmware(): void {
     test('a real drill cuts the power through the board', async () => {
       const { page } = consoles;
       await breakIt(page, 'Boot esxi-1');
-      await rowOf('ESXi hosts', 'esxi-1').getByText('Online').waitFor();
+      await rowOf('VMware hosts', 'esxi-1').getByText('Online').waitFor();
       await press('Actions for esxi-2');
       await page.getByRole('menuitem', { name: 'Management board…' }).click();
       await page.getByLabel('Address').fill('esxi-2-board.invalid');

@@ -46,7 +46,7 @@ it('protects all hosts at once, after saying why a VM cannot start elsewhere', a
   snapshot.hosts[0]?.sections.vmware?.keeper?.hosts[0]?.state?.networks.pop();
   const calls = await show(snapshot);
   await click(screen.getByText('Protect…'));
-  dialog().getByText('4 of 5 VMs can start on another ESXi host');
+  dialog().getByText('4 of 5 VMs can start on another VMware host');
   expect(dialog().getByText('phones').closest('tr')?.textContent).toContain(
     'Not on esxi-1: it has no port group "DMZ".',
   );

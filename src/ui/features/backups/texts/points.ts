@@ -37,7 +37,7 @@ export const point = {
   usedBy: (vms: readonly string[]) => `In use by ${vms.join(', ')}`,
   readInFull: (reason: string) => `Read in full: ${reason}`,
   readVia: (via: string) =>
-    `Read ${{ nfc: 'over NFC', clone: 'over SSH, from a clone on the datastore', ssh: 'over SSH' }[via] ?? `by ${via}`}`,
+    `Read ${{ nfc: 'over NFC', clone: 'over SSH, from a clone on the datastore', ssh: 'over SSH', hashes: 'over SSH, only the blocks whose hashes differ' }[via] ?? `by ${via}`}`,
   unusable: 'Cannot be used',
   restore: 'Restore…',
   restoreOf: (moment: string) => `Restore ${moment}`,

@@ -59,7 +59,7 @@ export function BoardDialog({ clusterId, host: { name, known }, all, close }: Bo
   return (
     <FormDialog
       title={words.title(name)}
-      description={words.intro}
+      description={known.workstation === undefined ? words.intro : words.workstation}
       action={words.save}
       size="medium"
       isDisabled={isStored}

@@ -60,6 +60,7 @@ export function ProtectDialog({ clusterId, vmware, close }: ProtectDialogProps) 
           </Button>
         )}
       </FormGroup>
+      {vmware.hosts.some(({ known }) => known.workstation) ? <p>{words.workstation}</p> : null}
       {hosts.length === 0 ? <p>{words.off}</p> : <Preview vmware={vmware} chosen={wanted} />}
     </FormDialog>
   );

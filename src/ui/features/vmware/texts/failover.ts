@@ -5,15 +5,17 @@ export const protect = {
   change: 'Change protection…',
   summary: (on: number, all: number) =>
     on === 0 ? 'Failover is off' : `Failover is on for ${on} of ${count(all, 'host')}`,
-  title: 'Protect ESXi hosts',
+  title: 'Protect VMware hosts',
   intro: 'If one of these hosts fails, its VMs restart on the others, in the order of Priorities.',
+  workstation:
+    'Workstation needs the same folder at the same path on both hosts, and a management board or your word that the failed host is off. Minime then removes that host’s locks, and sets uuid.action = "keep" in the .vmx file.',
   hosts: 'Protected hosts',
   action: (hosts: number) => (hosts === 0 ? 'Switch failover off' : `Protect ${count(hosts, 'host')}`),
   none: 'Select none',
-  off: 'No VM of an ESXi host restarts anywhere. VMs that run are not touched.',
+  off: 'No VM of a VMware host restarts anywhere. VMs that run are not touched.',
   preview: 'Where each VM can start',
   columns: { vm: 'VM', host: 'Host', places: 'Can start on' },
-  verdict: (can: number, all: number) => `${can} of ${count(all, 'VM')} can start on another ESXi host`,
+  verdict: (can: number, all: number) => `${can} of ${count(all, 'VM')} can start on another VMware host`,
   more: (vms: number) =>
     `${count(vms, 'more VM is', 'more VMs are')} not shown. Those that can start nowhere come first.`,
   room: 'This compares datastores, port groups and hardware versions. Priorities shows whether there is room.',
@@ -59,6 +61,8 @@ export const board = {
   title: (host: string) => `Management board of ${host}`,
   intro:
     'Through it, Minime cuts the power of a host that has failed. Without one, there is no real drill, and VMs without locks or for KVM wait for your word.',
+  workstation:
+    'Through it, Minime cuts the power of a host that has failed, before it removes that host’s locks. Without one, there is no real drill, and all its VMs wait for your word.',
   agent: 'Fence agent',
   agentHelp: 'Installed on the Linux hosts: fence_ipmilan, fence_redfish, …',
   address: 'Address',

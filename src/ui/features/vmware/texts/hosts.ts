@@ -3,13 +3,13 @@ import { count } from '../../../../util/words.ts';
 
 export const screen = {
   title: (cluster: string) => `VMware hosts of ${cluster}`,
-  context: 'ESXi hosts, backed up, failed over and moved to KVM from outside',
+  context: 'Hosts with ESXi or Workstation, backed up, failed over and moved to KVM from outside',
   keeper: (host: string) => `Looked after by ${host}`,
   noKeeper: 'No connected host looks after them now',
-  untried: 'VMware support has never run against a real ESXi.',
+  untried: 'VMware support has never run against a real ESXi or Workstation.',
   untriedAdvice:
     'Minime offers only what a host has passed in its probe. Restore a backup before you rely on it.',
-  none: 'No ESXi hosts',
+  none: 'No VMware hosts',
   noneHint: 'Add one like any host, as root. Minime sees what it is, and shows what it would change there.',
   add: 'Add ESXi host',
   move: 'Move to KVM…',
@@ -18,7 +18,7 @@ export const screen = {
 };
 
 export const hosts = {
-  title: 'ESXi hosts',
+  title: 'VMware hosts',
   columns: {
     host: 'Host',
     state: 'State',
