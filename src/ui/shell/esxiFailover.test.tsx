@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { detailsOf, summaryOf } from '../../contract/cluster/failover.ts';
 import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
 import { PrioritiesProvider } from '../features/priorities/PrioritiesContext.tsx';
 import { type Route, routeHref } from '../routes/routes.ts';
@@ -87,11 +88,12 @@ it('a job leaves out a disk of an ESXi VM, but none that it does not have', asyn
   fireEvent.click(screen.getByLabelText('Edit Databases'));
   const save = async (value: string) => {
     fireEvent.change(screen.getByLabelText('Leave out disks'), { target: { value } });
-    await act(async () => fireEvent.click(screen.getByText('Save')));
+    await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Save' })));
     return JSON.stringify(bridge.calls.filter(({ name }) => name === 'backups.set'));
   };
   screen.getByText(/On ESXi they are sda, sdb/);
   expect(await save('crm:sdc')).toBe('[]');
+  screen.getByText(/crm:sdc/);
   expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb"}]`);
 });
 
@@ -109,4 +111,17 @@ it('the Overview says what the failure of each ESXi host would mean', async () =
   const { textContent } = screen.getByRole('region', { name: 'If a host failed now' });
   expect(textContent).toContain('esxi-1: 1 VM would restart; accounting would start on KVM');
   expect(textContent).toContain('esxi-2: 2 VMs would restart');
+});
+
+it('an earlier card does not say that a VM runs on a host which has failed since', async () => {
+  const snapshot = esxiFailed();
+  const [first, second] = snapshot.hosts[0]?.sections.vmware?.keeper?.hosts ?? [];
+  Object.assign(second ?? {}, { silent: first?.silent });
+  // crm was left off, so the later record does not list it.
+  const times = { ...esxiRecord.times, begun: esxiRecord.times.begun + 50_000 };
+  const later = { ...esxiRecord, id: esxiRecord.id.replace(/e1$/, 'e2'), failed: ['esxi-2'], times, vms: [] };
+  snapshot.hosts[0]?.sections.history?.failovers.push({ ...summaryOf(later), details: detailsOf(later) });
+  await show(snapshot, { screen: 'cluster', key, tab: 'overview' });
+  screen.getByRole('region', { name: /^esxi-2 failed/ });
+  expect(screen.queryByText('Running on esxi-2: crm.')).toBeNull();
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { axeFindings } from '../../support/pageFindings.ts';
+import { carry, order, pointOf, vmRow } from '../priorities/drag.ts';
 import { freshConsoles } from './consoles.ts';
 import { breakIt, openTab, startEmbedded } from './steps.ts';
 
@@ -84,18 +85,44 @@ export function leavingVmware(): void {
       await page.getByText('3 VMs would restart').waitFor();
     });
 
+    test('one of their VMs is dragged into a tier, and the what-if follows', async () => {
+      const { page } = consoles;
+      await openTab(page, 'Priorities');
+      await page.getByRole('button', { name: /^esxi-1/, pressed: true }).waitFor();
+      await vmRow(page, 'intranet').scrollIntoViewIfNeeded();
+      await carry(page, vmRow(page, 'intranet'), await pointOf(vmRow(page, 'wiki'), 'top'));
+      await page.getByText('With intranet in tier Services, before wiki:').waitFor();
+      await page.mouse.up();
+      await page.getByText('With your draft:').waitFor();
+      expect((await order(page)).join()).toContain('intranet,wiki');
+      await press('Review and apply');
+      await page
+        .getByRole('dialog')
+        .getByText(/intranet/)
+        .first()
+        .waitFor();
+      await confirm('Apply');
+      await page.getByText(/Applied as revision 2/).waitFor();
+      await openTab(page, 'Overview');
+      await page
+        .getByRole('region', { name: 'If a host failed now' })
+        .getByText('esxi-1: 3 VMs would restart')
+        .waitFor();
+    });
+
     test('the VMs of a killed host run on the other one', async () => {
       const { page } = consoles;
       await openTab(page, 'Overview');
       await breakIt(page, 'Kill esxi-1');
       const card = page.getByRole('region', { name: /^esxi-1 failed/ });
       await card.getByText('3 of 3 VMs running again').waitFor();
-      await card.getByText('Running on esxi-2: accounting, crm and intranet.').waitFor();
+      await card.getByText('Running on esxi-2: intranet, accounting and crm.').waitFor();
       expect(await axeFindings(page)).toEqual([]);
       await openTab(page, 'VMware');
       await rowOf('VMs on ESXi', 'accounting')
         .filter({ hasText: /Running\s*esxi-2/ })
         .waitFor();
+      expect(await rowOf('VMs on ESXi', 'accounting').count()).toBe(1);
     });
 
     test('a real drill cuts the power through the board', async () => {
@@ -124,8 +151,8 @@ export function leavingVmware(): void {
       await openTab(page, 'VMware');
       await rowOf('VMs on ESXi', 'crm')
         .filter({ hasText: /Running\s*esxi-1/ })
-        .getByRole('button', { name: 'Actions for crm', exact: true })
-        .click();
+        .waitFor();
+      await press('Actions for crm');
       await page.getByRole('menuitem', { name: 'Failover to KVM…' }).click();
       await page.getByText(/it would lose what it wrote in the last/).waitFor();
       await confirm('Save');

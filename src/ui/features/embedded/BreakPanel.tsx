@@ -33,7 +33,11 @@ export function BreakPanel({ site, clusterId, isDeployed }: BreakPanelProps) {
   const breaking = useBreak();
   const hosts = useMemo(() => site.hosts.filter((host) => host.clusterId === clusterId), [site, clusterId]);
   const esxiHosts = (site.esxiHosts ?? []).filter((host) => host.clusterId === clusterId);
-  const vms = useMemo(() => site.vms.filter((vm) => vm.clusterId === clusterId), [site, clusterId]);
+  // No host knows the size of a VM that has gone back to ESXi.
+  const vms = useMemo(
+    () => site.vms.filter((vm) => vm.clusterId === clusterId && vm.memory > 0),
+    [site, clusterId],
+  );
   return (
     <section id="mm-break" className="mm-break" aria-label={words.label}>
       <div>

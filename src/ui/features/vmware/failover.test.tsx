@@ -166,3 +166,8 @@ it.each<
   const ofCrm = rows.filter(({ textContent }) => textContent?.startsWith('crm'));
   expect(ofCrm.map((row) => row.querySelector('[data-label="Host"]')?.textContent)).toEqual(hosts);
 });
+
+it('does not promise a failover to a host that is down', async () => {
+  await show(fixtures.esxiFailed());
+  expect(screen.getByText('phones').closest('tr')?.textContent).toContain('esxi-1, once back');
+});

@@ -15,10 +15,13 @@ export function FailoverCell({
   if (vm.host.known.protected !== true) return <Status tone="off">{words.off}</Status>;
   const { hosts, reasons } = vmPlaces(vm, all.map(siteHostOf));
   const [kvm, at] = [settings.toKvm?.[vm.uuid], points[vm.uuid]];
+  const isReady = all.some(
+    (host) => hosts.includes(host.name) && !host.silent && !host.known.stopped && !host.state?.maintenance,
+  );
   return (
     <>
       {hosts.length > 0 ? (
-        <Status tone="ok">{words.on(hosts)}</Status>
+        <Status tone={isReady ? 'ok' : 'warning'}>{(isReady ? words.on : words.onceBack)(hosts)}</Status>
       ) : kvm === undefined ? (
         <Status tone="warning">{words.unprotected}</Status>
       ) : (

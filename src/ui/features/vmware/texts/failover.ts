@@ -23,6 +23,7 @@ export const protect = {
 
 export const places = {
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
+  onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
   nowhere: 'Nowhere',
   unprotected: 'Unprotected',
   off: 'Off',

@@ -31,6 +31,9 @@ function incidentsOf(
   if (site.keeper === null) return [];
   // Hosts and VMs that failed again belong to the later incident.
   const [seenHosts, seenVms] = [new Set<string>(), new Set<string>()];
+  // A later record omits a VM that the admin has left off.
+  const hasFailedSince = ({ host, home }: FailedOverVm): boolean =>
+    host !== undefined && host !== home && seenHosts.has(host);
   return failovers
     .filter(({ ofVmware }) => ofVmware)
     .sort((a, b) => b.begun - a.begun)
@@ -39,7 +42,7 @@ function incidentsOf(
       const host = site.hosts.find(({ name }) => hosts.includes(name));
       if (host === undefined) return [];
       const absent = !seenHosts.has(host.name) && isStillGone(host, failover) ? hosts : [];
-      const told = details?.vms.filter(({ uuid }) => !seenVms.has(uuid)) ?? [];
+      const told = details?.vms.filter((vm) => !seenVms.has(vm.uuid) && !hasFailedSince(vm)) ?? [];
       seenHosts.add(host.name);
       for (const { uuid } of told) seenVms.add(uuid);
       if (kind !== 'failover' || details === undefined) return [];
