@@ -61,6 +61,10 @@ export const limits = {
     'VMs, datastores and networks that an ESXi host reports at once. More are an error.',
   ),
   vmwareOutput: bytes(8 * MiB, 'What one command prints on an ESXi host. More is an error.'),
+  workstationList: bytes(
+    1 * MiB,
+    'Each list of VMs from which the console proposes the folders of a Workstation host. The rest is not read.',
+  ),
   vmwareAreas: count(
     2_000_000,
     'Changed or allocated areas of a disk on an ESXi host. With more, all of it is read.',

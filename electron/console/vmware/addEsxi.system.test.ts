@@ -100,6 +100,7 @@ async function adder() {
   const found = {
     get: () => ({ view, session: { remote: () => remote } as unknown as HostSession }),
     dismiss() {},
+    findWorkstation: () => Promise.reject(new Error('not for ESXi')),
   };
   const add = async (setUp: (params: unknown) => void) => {
     const keeper = hostView('n1');

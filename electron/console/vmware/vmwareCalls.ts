@@ -4,31 +4,37 @@ import { requireConfirmation } from '../clusters/clusterRef.ts';
 import { keeperMember } from '../clusters/keeper.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
+import { esxiKeys, withClusterKey, workstationKeys } from './clusterKey.ts';
 import type { FoundHosts } from './foundHosts.ts';
-import { withRootKey } from './rootKey.ts';
 
 /** For calls that wait for an ESXi host. The keeper gives up first, and says why: a guest has five minutes to shut down. */
 const patient = { timeoutMs: 15 * minuteMs };
 
 interface VmwareCallsOptions {
   sessions: Sessions;
-  found: Pick<FoundHosts, 'get' | 'dismiss'>;
+  found: Pick<FoundHosts, 'findWorkstation' | 'get' | 'dismiss'>;
   editor: string;
 }
 
-/** The calls about ESXi hosts. The console itself talks to one only to authorise the key of its cluster. */
+/** The calls about VMware hosts. The console itself talks to one only to look at it, and to authorise the key of its cluster. */
 export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOptions): CallsOf<'vmware'> {
   const keeperOf = (clusterId: string) => keeperMember(sessions, clusterId).session;
   /** An attempt that fails still needs the login, to take the key out again. */
   let attempts: Promise<unknown> = Promise.resolve();
   return {
-    async 'vmware.add'({ clusterId, foundId, host }) {
+    async 'vmware.findWorkstation'(address) {
+      await found.findWorkstation(address);
+      return {};
+    },
+    async 'vmware.add'({ clusterId, foundId, host, folders }) {
       const { view, session } = found.get(foundId);
       const keeper = keeperOf(clusterId);
-      const setUp = () =>
-        ask(keeper, 'vmware.add', { host: { ...host, hostKey: view.hostKey }, by }, patient);
+      const { hostKey, workstation } = view;
+      const kind = workstation && { workstation: { ...workstation, ...(folders && { folders }) } };
+      const keys = workstation === undefined ? esxiKeys : workstationKeys;
+      const setUp = () => ask(keeper, 'vmware.add', { host: { ...host, hostKey, ...kind }, by }, patient);
       const attempt = ask(keeper, 'vmware.key', {}).then(({ line }) =>
-        withRootKey(session.remote(), line, setUp),
+        withClusterKey(session.remote(), keys, line, setUp),
       );
       attempts = Promise.allSettled([attempts, attempt]);
       await attempt;

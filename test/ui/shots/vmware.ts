@@ -42,6 +42,13 @@ export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-incident', scenario: 'esxiFailed', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'vmware-found', scenario: 'esxiFound', hash: '#/hosts' },
   {
+    name: 'vmware-workstation-login',
+    scenario: 'vmware',
+    hash,
+    act: (page) => press(page, 'Add Workstation host'),
+  },
+  { name: 'vmware-workstation-found', scenario: 'workstationFound', hash },
+  {
     name: 'vmware-probe',
     scenario: 'vmwareTroubled',
     hash,

@@ -2,12 +2,13 @@ import { z } from 'zod';
 import { backupWork } from '../../backups/backupWork.ts';
 import { vmwareCalls as ofHosts } from '../../host-api/vmwareCalls.ts';
 import { vmwareFailoverCalls as ofFailover } from '../../host-api/vmwareFailoverCalls.ts';
-import { vmwareAddressSchema } from '../../vmware/vmwareAddress.ts';
+import { vmwareAddressSchema, workstationSchema } from '../../vmware/vmwareAddress.ts';
+import { hostAddressSchema } from '../inventory.ts';
 import { clusterId, nothing, ofNode } from './shapes.ts';
 
 /**
- * A host that the admin has added, and that has turned out to be an ESXi host. It has left the inventory, and the core
- * stays logged in to it until `vmware.add` or `vmware.dismiss`.
+ * A host that the admin has added and that has turned out to be an ESXi host, or one of `vmware.findWorkstation`. It is
+ * not in the inventory, and the core stays logged in to it until `vmware.add` or `vmware.dismiss`.
  */
 export const foundEsxiSchema = z.object({
   id: z.string(),
@@ -20,6 +21,8 @@ export const foundEsxiSchema = z.object({
   hostKey: z.string(),
   /** The same as `TYPE SHA256:…`. */
   fingerprint: z.string(),
+  /** Set if it runs Workstation: the account of the login, and the folders that seem to hold its VMs, perhaps none. */
+  workstation: z.object({ user: z.string(), folders: z.array(z.string()) }).optional(),
 });
 export type FoundEsxi = z.infer<typeof foundEsxiSchema>;
 
@@ -33,13 +36,22 @@ export type EsxiPlace = z.infer<typeof esxiPlaceSchema>;
 
 const foundId = z.string();
 
-/** Calls about ESXi hosts. Those with the name of a call of the hosts are passed on to the keeper. */
+/** Calls about VMware hosts. Those with the name of a call of the hosts are passed on to the keeper. */
 export const vmwareCalls = {
+  /** Logs in to a machine with Workstation as the owner of its VMs, without root access. It is then a found host. */
+  'vmware.findWorkstation': { input: hostAddressSchema.omit({ readOnly: true }), output: nothing },
   /**
    * Authorises the cluster's key on a found host, and has the cluster set it up. If that fails, the key is removed again,
-   * unless it was there before.
+   * unless it was there before. `folders`: for Workstation, in place of those that were found.
    */
-  'vmware.add': { input: clusterId.extend({ foundId, host: esxiPlaceSchema }), output: nothing },
+  'vmware.add': {
+    input: clusterId.extend({
+      foundId,
+      host: esxiPlaceSchema,
+      folders: workstationSchema.shape.folders.optional(),
+    }),
+    output: nothing,
+  },
   /** Logs out of a found host, once attempts to add one have ended. */
   'vmware.dismiss': { input: z.object({ foundId }), output: nothing },
   'vmware.remove': {

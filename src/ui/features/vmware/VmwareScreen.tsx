@@ -10,6 +10,7 @@ import { selectVmware } from '../../store/selectors/vmware.ts';
 import { DatastoresPanel } from './hosts/DatastoresPanel.tsx';
 import { EsxiHostsPanel } from './hosts/EsxiHostsPanel.tsx';
 import { LogInDialog } from './hosts/LogInDialog.tsx';
+import { WorkstationLogInDialog } from './hosts/WorkstationLogInDialog.tsx';
 import { MoveDialog } from './moves/MoveDialog.tsx';
 import { MovesPanel } from './moves/MovesPanel.tsx';
 import { screen as words } from './texts/hosts.ts';
@@ -20,15 +21,20 @@ import { EsxiVmsPanel } from './vms/EsxiVmsPanel.tsx';
 export function VmwareScreen({ cluster }: { cluster: Cluster }) {
   const known = useConsole((state) => selectVmware(state)[cluster.key]);
   const vmware = known?.hosts.length === 0 ? undefined : known;
-  const [isAdding, setAdding] = useState(false);
+  const [adding, setAdding] = useState<'esxi' | 'workstation' | null>(null);
   /** UUIDs that are selected at first. Null while the dialog is closed. */
   const [moving, setMoving] = useState<string[] | null>(null);
   const clusterId = cluster.id ?? '';
   // Embedded hosts reach no real one.
   const add = cluster.viewFrom.embedded ? null : (
-    <Button variant="secondary" onClick={() => setAdding(true)}>
-      {words.add}
-    </Button>
+    <>
+      <Button variant="secondary" onClick={() => setAdding('esxi')}>
+        {words.add}
+      </Button>
+      <Button variant="secondary" onClick={() => setAdding('workstation')}>
+        {words.addWorkstation}
+      </Button>
+    </>
   );
   return (
     <Screen
@@ -82,7 +88,8 @@ export function VmwareScreen({ cluster }: { cluster: Cluster }) {
           close={() => setMoving(null)}
         />
       )}
-      {isAdding ? <LogInDialog close={() => setAdding(false)} /> : null}
+      {adding === 'esxi' ? <LogInDialog close={() => setAdding(null)} /> : null}
+      {adding === 'workstation' ? <WorkstationLogInDialog close={() => setAdding(null)} /> : null}
     </Screen>
   );
 }

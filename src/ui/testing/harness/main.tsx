@@ -58,6 +58,7 @@ const known: Record<string, () => Snapshot> = {
   vmwareTroubled: vmware.vmwareTroubled,
   vmwareThousands: vmware.vmwareThousands,
   esxiFound: vmware.esxiFound,
+  workstationFound: vmware.workstationFound,
 };
 
 const query = new URLSearchParams(window.location.search);

@@ -28,6 +28,7 @@ const percent = (part: number, whole: number): number => (whole === 0 ? 0 : (100
 
 export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) {
   const { name, known, state, live, staleSince, copiedAt } = host;
+  const isWorkstation = known.workstation !== undefined;
   const status = esxiStatus(host);
   const probe = probeStatus(host);
   const failover = failoverStatus(host);
@@ -48,7 +49,8 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
         )}
         {state === undefined || href !== undefined ? null : (
           <div className="mm-because" title={words.build(state.build, known.address)}>
-            {words.product(state.product, state.version, state.freeLicence)}
+            {words.product(state.product, state.version)}
+            {isWorkstation ? '' : words.licence(state.freeLicence)}
           </div>
         )}
       </Td>
@@ -112,7 +114,8 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
                 { label: words.showProbe, onClick: () => open('probe') },
                 ...ofFailover,
                 {
-                  ...{ label: words.setUpAgain, description: words.setUpAgainHint, isDisabled: isEmbedded },
+                  ...{ label: words.setUpAgain, isDisabled: isEmbedded },
+                  description: isWorkstation ? words.setUpWorkstationHint : words.setUpAgainHint,
                   onClick: () => open('set-up'),
                 },
                 { label: words.remove, isDanger: true, onClick: () => open('remove') },

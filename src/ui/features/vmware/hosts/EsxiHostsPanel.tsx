@@ -19,7 +19,7 @@ import { RemoveEsxiDialog } from './RemoveEsxiDialog.tsx';
 
 const { columns } = words;
 
-/** The ESXi hosts of a cluster, if it has any. `isBrief`: for other screens, from which it leads to their own. */
+/** The VMware hosts of a cluster, if it has any. `isBrief`: for other screens, from which it leads to their own. */
 export function EsxiHostsPanel({ cluster, isBrief = false }: { cluster: Cluster; isBrief?: boolean }) {
   const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
   const [isProtecting, setProtecting] = useState(false);

@@ -5,14 +5,18 @@ import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import { navigate } from '../../../routes/useRoute.ts';
+import { navigate, useRoute } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { type Cluster, selectClusters } from '../../../store/selectors/clusters.ts';
 import { selectVmware } from '../../../store/selectors/vmware.ts';
-import { screen, setUp as words } from '../texts/hosts.ts';
+import { keyStays, screen, setUp, setUpWorkstation } from '../texts/hosts.ts';
 import { type EsxiFields, isSameHost, proposeFields, readFields } from './esxiForm.ts';
+import { FoldersField } from './FoldersField.tsx';
 
-/** Opens on any screen when a host that the admin has added turns out to be an ESXi host. */
+const wordsFor = ({ workstation }: FoundEsxi): typeof setUp =>
+  workstation === undefined ? setUp : setUpWorkstation(workstation.user);
+
+/** Opens on any screen when a host that the admin has added turns out to be an ESXi host, or after a login to Workstation. */
 export function FoundEsxiDialog() {
   const found = useConsole((state) => state.foundEsxi[0]);
   return found === undefined ? null : <Found key={found.id} found={found} />;
@@ -21,6 +25,7 @@ export function FoundEsxiDialog() {
 function Found({ found }: { found: FoundEsxi }) {
   const call = useCall();
   const clusters = useConsole(selectClusters).filter(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
+  const words = wordsFor(found);
   // Without a link to the core, the dialog stays until there is one.
   const close = () => void call('vmware.dismiss', { foundId: found.id }).catch(() => undefined);
   if (clusters.length > 0) return <SetUp found={found} clusters={clusters} close={close} />;
@@ -48,6 +53,9 @@ function SetUp({
 }) {
   const call = useCall();
   const id = useId();
+  const route = useRoute();
+  const words = wordsFor(found);
+  const { workstation } = found;
   const vmware = useConsole(selectVmware);
   // As it was at first: the host becomes known while it is being added.
   const [knownIn] = useState(
@@ -59,8 +67,10 @@ function SetUp({
   const [key, setKey] = useState<string>();
   const cluster =
     clusters.find((each) => (key === undefined ? knownIn.get(each.key) !== undefined : each.key === key)) ??
+    clusters.find((each) => route.screen === 'cluster' && each.key === route.key) ??
     clusters[0];
   const known = knownIn.get(cluster?.key ?? '');
+  const userBefore = known?.workstation?.user;
   const [edits, setEdits] = useState<Partial<EsxiFields>>({});
   const [problems, setProblems] = useState<Partial<EsxiFields>>({});
   const fields = { ...proposeFields(found, known), ...edits, ...(known && { name: known.name }) };
@@ -72,10 +82,10 @@ function SetUp({
     },
   });
   const submit = async (): Promise<boolean> => {
-    const read = readFields(fields);
+    const read = readFields(fields, workstation !== undefined);
     if ('problems' in read) setProblems(read.problems);
     if ('problems' in read || cluster === undefined) return false;
-    await call('vmware.add', { clusterId: cluster.id ?? '', foundId: found.id, host: read.value });
+    await call('vmware.add', { clusterId: cluster.id ?? '', foundId: found.id, ...read.value });
     navigate({ screen: 'cluster', key: cluster.key, tab: 'vmware' });
     return true;
   };
@@ -100,9 +110,10 @@ function SetUp({
         <TextField {...field('address')} help={words.addressHelp} />
         <div className="mm-esxi-fields">
           <TextField {...field('sshPort')} />
-          <TextField {...field('apiPort')} />
+          {workstation === undefined ? <TextField {...field('apiPort')} /> : null}
         </div>
       </div>
+      {workstation === undefined ? null : <FoldersField {...field('folders')} />}
       <FormGroup role="group" label={words.plan} fieldId={`${id}-plan`}>
         <List className="mm-esxi-plan">
           {words.steps(found.fingerprint).map((step) => (
@@ -111,6 +122,9 @@ function SetUp({
         </List>
       </FormGroup>
       <p>{words.undo}</p>
+      {userBefore === undefined || userBefore === workstation?.user ? null : (
+        <Status tone="warning">{keyStays(userBefore)}</Status>
+      )}
       <Status tone="info">{screen.untried}</Status>
     </FormDialog>
   );

@@ -3,7 +3,7 @@ import { useId, useState } from 'react';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { EsxiHost } from '../../../store/selectors/vmware.ts';
-import { remove as words } from '../texts/hosts.ts';
+import { remove, removeWorkstation } from '../texts/hosts.ts';
 
 /** Undoes what adding the host has done. */
 export function RemoveEsxiDialog({
@@ -19,7 +19,8 @@ export function RemoveEsxiDialog({
   const id = useId();
   const [force, setForce] = useState(false);
   const [hasFailed, setFailed] = useState(false);
-  const { name, live, state } = host;
+  const { name, live, state, known } = host;
+  const words = known.workstation === undefined ? remove : removeWorkstation(known.workstation.user);
   const perform = () =>
     call('vmware.remove', { clusterId, name, force }).catch((error: unknown) => {
       setFailed(true);

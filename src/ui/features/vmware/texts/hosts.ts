@@ -1,5 +1,7 @@
-import { esxiKeysFile } from '../../../../contract/vmware/vmwareAddress.ts';
+import { esxiKeysFile, workstationKeysFile } from '../../../../contract/vmware/vmwareAddress.ts';
 import { count } from '../../../../util/words.ts';
+
+const keysOf = (user: string): string => `~/${workstationKeysFile} of ${user}`;
 
 export const screen = {
   title: (cluster: string) => `VMware hosts of ${cluster}`,
@@ -10,8 +12,10 @@ export const screen = {
   untriedAdvice:
     'Minime offers only what a host has passed in its probe. Restore a backup before you rely on it.',
   none: 'No VMware hosts',
-  noneHint: 'Add one like any host, as root. Minime sees what it is, and shows what it would change there.',
+  noneHint:
+    'Log in to ESXi as root, or to a Linux machine with Workstation as the owner of its VMs. Minime first shows what it would change there.',
   add: 'Add ESXi host',
+  addWorkstation: 'Add Workstation host',
   move: 'Move to KVM…',
   problems: 'Problems',
   decide: 'Start them or leave them off on the Overview',
@@ -30,8 +34,8 @@ export const hosts = {
     actions: 'Actions',
   },
   states: { online: 'Online', maintenance: 'Maintenance', silent: 'Not answering', unknown: 'Unknown' },
-  product: (product: string, version: string, isFree: boolean) =>
-    `${product} ${version}, ${isFree ? 'free' : 'full'} licence`,
+  product: (product: string, version: string) => `${product} ${version}`,
+  licence: (isFree: boolean) => `, ${isFree ? 'free' : 'full'} licence`,
   build: (build: string, address: string) => `Build ${build}, at ${address}`,
   cpuOf: (host: string) => `CPU use of ${host}`,
   memoryOf: (host: string) => `Memory use of ${host}`,
@@ -42,6 +46,7 @@ export const hosts = {
   showProbe: 'Show the probe',
   setUpAgain: 'Set up again…',
   setUpAgainHint: 'After a new host key or certificate, or a refused account',
+  setUpWorkstationHint: 'To change its folders, or after a new host key',
   remove: 'Remove…',
 };
 
@@ -80,6 +85,15 @@ export const probe = {
     hasReport ? `${host} has not passed its probe` : `The probe of ${host} has not ended yet`,
 };
 
+export const logIn = {
+  title: 'Log in to a Workstation host',
+  intro:
+    'Minime connects over SSH to a Linux machine with VMware Workstation and python3. It changes nothing there yet.',
+  userHelp:
+    'The account that owns the VMs. It needs no sudo. Leave empty to use ~/.ssh/config or your own user name.',
+  action: 'Log in',
+};
+
 export const setUp = {
   title: (host: string) => `${host} is an ESXi host`,
   intro: 'It gets no program of Minime. A Linux host looks after it from outside.',
@@ -97,6 +111,11 @@ export const setUp = {
   sshPort: 'Port of SSH',
   apiPort: 'Port of the API',
   portProblem: 'A port is a number from 1 to 65535.',
+  folders: 'Folders with VMs',
+  foldersHelp: 'One on each line. VMs may lie up to four levels deep. The folders appear as datastores.',
+  foldersCount: 'Enter from 1 to 20 folders, one on each line.',
+  folderProblem: (folder: string, problem: string) => `${folder}: ${problem}`,
+  folderWithin: (inner: string, outer: string) => `${inner} lies within ${outer}. Keep one of them.`,
   plan: 'What Minime does there',
   steps: (fingerprint: string) => [
     `Adds a key to ${esxiKeysFile}. Whoever has the cluster key is then root on this host.`,
@@ -112,6 +131,30 @@ export const setUp = {
   toHosts: 'Go to the hosts',
 };
 
+/** What differs from `setUp`. */
+export const setUpWorkstation = (user: string): typeof setUp => ({
+  ...setUp,
+  title: (host) => `${host} has VMware Workstation`,
+  action: screen.addWorkstation,
+  known: (host, cluster) =>
+    `${cluster} has it already, as ${host}. Its present host key is accepted, and its folders become those below.`,
+  addressHelp: 'As the Linux hosts reach it.',
+  steps: (fingerprint) => [
+    `Adds a key to ${keysOf(user)}, and closes ~/.ssh to other accounts. Whoever has the cluster key can then log in as ${user}.`,
+    `Pins its host key: ${fingerprint}.`,
+    'Creates a hidden folder .minime-… in each of these folders, which records which host has which VM.',
+    'Probes it with a VM of 32 MB, which is removed again.',
+  ],
+  undo: 'Nothing is installed, and the password is not kept. Removing the host takes the key and its entries in the hidden folders away again.',
+  unchanged: 'Nothing was changed on it, and the password is not kept.',
+});
+
+export const keyStays = (user: string) =>
+  `Until now, Minime logged in as ${user}. Delete its key from ${keysOf(user)} yourself.`;
+
+const untouched = (vms: number): string =>
+  `Its ${count(vms, 'VM')} ${vms === 1 ? 'is' : 'are'} not touched, and no longer backed up.`;
+
 export const remove = {
   title: (host: string) => `Remove ${host}?`,
   action: 'Remove',
@@ -121,8 +164,19 @@ export const remove = {
     `Removes the key of the cluster from ${esxiKeysFile}.`,
     'Forgets its host key, its certificate, the copies of its .vmx files, and the way back of VMs that were moved from it.',
   ],
-  stays: (vms: number) =>
-    `Its ${count(vms, 'VM')} ${vms === 1 ? 'is' : 'are'} not touched, and no longer backed up. Restore points stay, and so does changed block tracking.`,
+  stays: (vms: number) => `${untouched(vms)} Restore points stay, and so does changed block tracking.`,
   force: 'Forget it anyway, if it does not answer',
   forceMeaning: 'The key and the account then stay on it, until you remove them yourself.',
 };
+
+/** What differs from `remove`. */
+export const removeWorkstation = (user: string): typeof remove => ({
+  ...remove,
+  steps: [
+    'Removes its entries from the hidden folders .minime-… in its folders.',
+    `Removes the key of the cluster from ${keysOf(user)}.`,
+    'Forgets its host key, the copies of its .vmx files, and the way back of VMs that were moved from it.',
+  ],
+  stays: (vms) => `${untouched(vms)} Restore points stay.`,
+  forceMeaning: 'The key and its entries in the hidden folders then stay, until you remove them yourself.',
+});

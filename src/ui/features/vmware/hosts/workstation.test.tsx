@@ -1,0 +1,105 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { afterEach, expect, it } from 'vitest';
+import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectClusters } from '../../../store/selectors/clusters.ts';
+import { foundWorkstation, vmware } from '../../../testing/fixtures/vmware.ts';
+import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { VmwareScreen } from '../VmwareScreen.tsx';
+import { FoundEsxiDialog } from './FoundEsxiDialog.tsx';
+
+afterEach(cleanup);
+
+function OfCluster() {
+  const [cluster] = useConsole(selectClusters);
+  return (
+    <>
+      {cluster && <VmwareScreen cluster={cluster} />}
+      <FoundEsxiDialog />
+    </>
+  );
+}
+
+/** Only 192.0.2.99 lacks Workstation. Resolves with a function that returns the inputs of the calls so far. */
+async function show(snapshot: Snapshot) {
+  const { bridge } = await act(() =>
+    renderConsole(<OfCluster />, snapshot, {
+      ...{ 'vmware.add': () => ({}), 'vmware.dismiss': () => ({}) },
+      'vmware.findWorkstation': ({ address }) => {
+        if (address === '192.0.2.99') throw new MinimeError({ kind: 'unsupported', message: 'No vmrun.' });
+        bridge.emit('vmware.found', { hosts: [{ ...foundWorkstation, address }] });
+        return {};
+      },
+    }),
+  );
+  return () => bridge.calls.flatMap(({ name, input }) => (/^(vmware|hosts)\./.test(name) ? [input] : []));
+}
+
+/** esxi-2 runs Workstation. */
+function withWorkstation(user: string): Snapshot {
+  const snapshot = vmware();
+  for (const { sections } of snapshot.hosts)
+    for (const host of sections.vmware?.settings.hosts.slice(1) ?? [])
+      host.workstation = { user, folders: ['/srv/vms'] };
+  return snapshot;
+}
+
+const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
+const dialog = () => within(document.querySelector<HTMLElement>('[role=dialog]') ?? document.body);
+const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
+const field = (label: RegExp) => dialog().getByLabelText<HTMLInputElement>(label);
+const type = (label: RegExp, value: string) => fireEvent.change(field(label), { target: { value } });
+async function choose(name: string, item: string) {
+  await click(screen.getByLabelText(`Actions for ${name}`));
+  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
+}
+
+it('logs in, proposes the folders, and adds the host with those that the admin has entered', async () => {
+  const inputs = await show(vmware());
+  await click(screen.getByText('Add Workstation host'));
+  type(/^Address/, 'anna@192.0.2.99');
+  await confirm('Log in');
+  expect(dialog().getByText('No vmrun.')).toBeTruthy();
+  type(/^Address/, 'anna@192.0.2.31');
+  await confirm('Log in');
+  expect(field(/^Folders/).value).toBe('/home/anna/vmware\n/mnt/nas/vms');
+  expect(dialog().queryByText(/API|certificate|tracking/)).toBeNull();
+  for (const [folders, problem] of [
+    [' \n', /^Enter from 1 to 20 folders/],
+    ['/srv\n~/vmware', /^~\/vmware: Enter an absolute path/],
+    ['/srv/a/\n/srv', /^\/srv\/a lies within \/srv\./],
+  ] as const) {
+    type(/^Folders/, folders);
+    await confirm('Add Workstation host');
+    expect(dialog().getByText(problem)).toBeTruthy();
+  }
+  type(/^Folders/, ' /srv/my $(vms)/ \n\n/srv/b\n/srv/b/\n');
+  await confirm('Add Workstation host');
+  expect(inputs().slice(1, 3)).toMatchObject([
+    { address: '192.0.2.31', user: 'anna' },
+    { host: { name: 'desk-4', address: '192.0.2.31', apiPort: 443 }, folders: ['/srv/my $(vms)', '/srv/b'] },
+  ]);
+});
+
+it('sets a known one up again with its own folders, and says that another account keeps the key', async () => {
+  const inputs = await show(withWorkstation('ben'));
+  await choose('esxi-2', 'Set up again…');
+  expect(field(/^User/).value).toBe('ben');
+  type(/^User/, 'anna');
+  await confirm('Log in');
+  expect(dialog().getByText(/Until now, Minime logged in as ben/)).toBeTruthy();
+  await confirm('Set up again');
+  expect(inputs()[1]).toMatchObject({ host: { name: 'esxi-2' }, folders: ['/srv/vms'] });
+});
+
+it('shows no licence for it, and says what removing it takes away', async () => {
+  await show(withWorkstation('anna'));
+  const rowOf = (name: string) => screen.getByLabelText(`Actions for ${name}`).closest('tr')?.textContent;
+  expect(rowOf('esxi-1')).toContain('full licence');
+  expect(rowOf('esxi-2')).not.toContain('licence');
+  await choose('esxi-2', 'Remove…');
+  expect(dialog().getByText(/from ~\/.ssh\/authorized_keys of anna/)).toBeTruthy();
+  expect(dialog().queryByText(/account|certificate|tracking/)).toBeNull();
+});
