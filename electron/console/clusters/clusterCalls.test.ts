@@ -9,7 +9,7 @@ import { createClusterCalls } from './clusterCalls.ts';
 import type { Members } from './members.ts';
 
 /** Removes the cluster of n1, n2 and n3 from the hosts in the inventory. Returns those that are then forgotten. */
-async function removeFrom(inventory: readonly HostView[]): Promise<string[]> {
+async function removeFrom(inventory: readonly HostView[], asked: unknown[] = []): Promise<string[]> {
   const viewOf = (id: string) => inventory.find(({ entry }) => entry.id === id);
   const remotes = inventory.map(({ entry }) => {
     const host = new ScriptedHost(entry.address);
@@ -19,7 +19,10 @@ async function removeFrom(inventory: readonly HostView[]): Promise<string[]> {
   const sessions = {
     views: () => inventory,
     has: (id: string) => viewOf(id) !== undefined,
-    get: (id: string) => ({ view: () => viewOf(id) }),
+    get: (id: string) => ({
+      view: () => viewOf(id),
+      vmcl: () => ({ call: async (name: string, params: unknown) => asked.push([id, name, params]) }),
+    }),
     connected: () => new Map(remotes),
     refreshIfThere: () => undefined,
   };
@@ -56,4 +59,16 @@ it('a cluster can be removed although the console does not have all its hosts, w
 it('a cluster can be removed again once the last host is back', async () => {
   const clean = (name: string): HostView => ({ ...hostView(name, [], { state: 'bare' }), sections: {} });
   expect(await removeFrom([clean('n1'), hostView('n2'), clean('n3')])).toEqual(['h-n1', 'h-n2', 'h-n3']);
+});
+
+it('the keeper takes key and account from the ESXi hosts of a cluster that is removed', async () => {
+  const known = { name: 'e1', address: 'e1', sshPort: 22, apiPort: 443, hostKey: '' };
+  const vmware = { settings: { home: 'n2', hosts: [known], networks: {} }, moves: [], problems: [] };
+  const kept = { ...vmware, keeper: { hosts: [], progress: {} } };
+  const asked: unknown[] = [];
+  await removeFrom(
+    [hostView('n1', [], { sections: { vmware } }), hostView('n2', [], { sections: { vmware: kept } })],
+    asked,
+  );
+  expect(asked).toEqual([['h-n2', 'vmware.remove', { name: 'e1', by: 'anna@desk' }]]);
 });
