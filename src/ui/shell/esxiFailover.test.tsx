@@ -91,7 +91,7 @@ it('a job leaves out a disk of an ESXi VM, but none that it does not have', asyn
     await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Save' })));
     return JSON.stringify(bridge.calls.filter(({ name }) => name === 'backups.set'));
   };
-  screen.getByText(/On ESXi they are sda, sdb/);
+  screen.getByText(/On VMware they are sda, sdb/);
   expect(await save('crm:sdc')).toBe('[]');
   screen.getByText(/crm:sdc/);
   expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb"}]`);
@@ -102,7 +102,7 @@ it('the removal of the cluster says what becomes of its ESXi hosts', async () =>
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
   await act(async () => fireEvent.click(screen.getByText('Remove cluster')));
   expect(screen.getByRole('dialog').textContent).toMatch(
-    /its account from esxi-1.+esxi-2\..+Switch off the failover.+Not answering: esxi-1\./,
+    /any account of its own from esxi-1.+esxi-2\..+Switch off the failover.+Not answering: esxi-1\./,
   );
 });
 

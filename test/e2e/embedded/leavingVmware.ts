@@ -32,7 +32,7 @@ export function leavingVmware(): void {
       await page.getByText(/Its network cards are disconnected/).waitFor();
       await confirm('Create the VM');
       await openTab(page, 'VMware');
-      await rowOf('VMs on ESXi', 'crm-restored').getByText('Off', { exact: true }).waitFor();
+      await rowOf('VMs on VMware', 'crm-restored').getByText('Off', { exact: true }).waitFor();
     });
 
     test('one moves to KVM', async () => {
@@ -43,7 +43,7 @@ export function leavingVmware(): void {
       await press('Switch: intranet');
       await confirm('Switch');
       await rowOf('Moves to KVM', 'intranet').getByText('On KVM', { exact: true }).waitFor();
-      await rowOf('VMs on ESXi', 'intranet').waitFor({ state: 'detached' });
+      await rowOf('VMs on VMware', 'intranet').waitFor({ state: 'detached' });
       expect(await axeFindings(page)).toEqual([]);
       await openTab(page, 'Overview');
       await page.getByText('13 running', { exact: true }).waitFor();
@@ -54,7 +54,7 @@ export function leavingVmware(): void {
       await openTab(page, 'VMware');
       await press('Go back: intranet');
       await confirm('Go back');
-      await rowOf('VMs on ESXi', 'intranet').getByText('Running').waitFor();
+      await rowOf('VMs on VMware', 'intranet').getByText('Running').waitFor();
       await openTab(page, 'Overview');
       await page.getByText('12 running', { exact: true }).waitFor();
     });
@@ -119,10 +119,10 @@ export function leavingVmware(): void {
       await card.getByText('Running on esxi-2: intranet, accounting and crm.').waitFor();
       expect(await axeFindings(page)).toEqual([]);
       await openTab(page, 'VMware');
-      await rowOf('VMs on ESXi', 'accounting')
+      await rowOf('VMs on VMware', 'accounting')
         .filter({ hasText: /Running\s*esxi-2/ })
         .waitFor();
-      expect(await rowOf('VMs on ESXi', 'accounting').count()).toBe(1);
+      expect(await rowOf('VMs on VMware', 'accounting').count()).toBe(1);
     });
 
     test('a real drill cuts the power through the board', async () => {
@@ -149,7 +149,7 @@ export function leavingVmware(): void {
     test("with no ESXi host left, a chosen VM starts on KVM at the admin's word", async () => {
       const { page } = consoles;
       await openTab(page, 'VMware');
-      await rowOf('VMs on ESXi', 'crm')
+      await rowOf('VMs on VMware', 'crm')
         .filter({ hasText: /Running\s*esxi-1/ })
         .waitFor();
       await press('Actions for crm');

@@ -19,12 +19,12 @@ export const texts = {
     'Asking the hosts, reading the quorum disk, and checking each VM on the host that would start it…',
   /** What differs for an ESXi host. */
   esxi: {
-    none: 'A drill needs a protected ESXi host that answers. Protect them on the screen VMware.',
+    none: 'A drill needs a protected VMware host that answers. Protect them on the screen VMware.',
     difference: (hasBoard: boolean) =>
       `A dry run plans the failover and changes nothing. A real drill cuts the power of the host through its management board${hasBoard ? '' : ', which you have not entered yet'}.`,
     underWay: 'Planning the failover…',
     took: (host: string) =>
-      `${host} compared the ESXi hosts, and asked the management board if there is one.`,
+      `${host} compared the VMware hosts, and asked the management board if there is one.`,
     reset: (host: string) => `The power of ${host} is cut at once. It stays off until you switch it on.`,
     then: 'A dry run comes first. If it fails, the drill does not start. VMs stay where they were started. Those that fail over to KVM lose what they wrote after their last restore point.',
   },

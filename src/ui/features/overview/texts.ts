@@ -129,7 +129,7 @@ const readiness = {
   hideWhyOf: (host: string) => `Hide why VMs would stay down if ${host} failed`,
   noVms: 'no running VMs',
   nothing: 'nothing would be restarted',
-  nothingOnEsxi: 'nothing would restart on ESXi',
+  nothingOnEsxi: 'nothing would restart on VMware',
   onKvm: (names: string) => `${names} would start on KVM, from a restore point`,
   silent: 'it does not answer',
   stopPlanned: 'a stop is planned, so nothing would be restarted',

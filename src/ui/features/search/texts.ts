@@ -15,7 +15,7 @@ const found = {
   log: (host: string) => `Log of ${host}`,
   virtualIp: (name: string) => `Virtual IP ${name}`,
   off: (home: string) => `off, ${home}`,
-  esxi: (cluster: string) => `ESXi, ${cluster}`,
+  esxi: (cluster: string) => `VMware, ${cluster}`,
   noCluster: 'in no cluster',
 };
 

@@ -98,7 +98,7 @@ it('shows the loss before a VM may fail over to KVM, and withdraws that choice',
   type(/^Folder/, '/srv/vms');
   await confirm('Save');
   await choose('accounting', 'Failover to KVM…');
-  await click(dialog().getByLabelText('Start on KVM if no ESXi can take it'));
+  await click(dialog().getByLabelText('Start on KVM if no VMware host can take it'));
   await confirm('Save');
   expect(calls()).toMatchObject([
     { input: { uuids: ['uuid-crm'], target: { to: 'kvm1', folder: '/srv/vms', repository: 'Backups' } } },
@@ -162,7 +162,7 @@ it.each<
   if (first === undefined || second === undefined) throw new Error('no ESXi hosts');
   change(first, second, moves);
   await show(snapshot);
-  const rows = [...document.querySelectorAll('[aria-label="VMs on ESXi"] tr')];
+  const rows = [...document.querySelectorAll('[aria-label="VMs on VMware"] tr')];
   const ofCrm = rows.filter(({ textContent }) => textContent?.startsWith('crm'));
   expect(ofCrm.map((row) => row.querySelector('[data-label="Host"]')?.textContent)).toEqual(hosts);
 });

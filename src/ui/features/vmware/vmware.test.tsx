@@ -139,9 +139,9 @@ it('switches without force unless the admin allows it, and says what going back 
 it('shows a page of 2,000 VMs, and finds any of them', async () => {
   await show(fixtures.vmwareThousands());
   expect(
-    screen.getByLabelText('VMs on ESXi', { selector: 'table' }).querySelectorAll('tbody tr'),
+    screen.getByLabelText('VMs on VMware', { selector: 'table' }).querySelectorAll('tbody tr'),
   ).toHaveLength(25);
-  fireEvent.change(screen.getByLabelText('Find a VM on ESXi'), { target: { value: 'vm-1999' } });
+  fireEvent.change(screen.getByLabelText('Find a VM on VMware'), { target: { value: 'vm-1999' } });
   expect(rowOf('vm-1999')).toContain('Running');
 });
 
@@ -202,8 +202,8 @@ it('brings the VM of a silent host back, on KVM only with a folder', async () =>
   await click(dialog().getByLabelText('Bring phones back on KVM'));
   await confirm('Bring phones back on KVM');
   expect(dialog().getByText(/absolute path/)).toBeTruthy();
-  await click(dialog().getByLabelText('Bring phones back on ESXi'));
-  await confirm('Bring phones back on ESXi');
+  await click(dialog().getByLabelText('Bring phones back on VMware'));
+  await confirm('Bring phones back on VMware');
   expect(orders()).toMatchObject([
     { input: { request: { to: { kind: 'vmware', host: 'esxi-1', name: undefined } } } },
   ]);

@@ -53,7 +53,7 @@ export const job = {
     names.length === 0 ? 'No VM has such a name now.' : `Now: ${firstOf(names, 5)}.`,
   disks: 'Leave out disks',
   disksHelp: 'VM and disk, e.g. db:vdb, web:vdc. Every restore point names what it lacks.',
-  esxiDisksHelp: 'On ESXi they are sda, sdb … in the order of their slots: SCSI, SATA, NVMe, IDE.',
+  esxiDisksHelp: 'On VMware they are sda, sdb … in the order of their slots: SCSI, SATA, NVMe, IDE.',
   freeze: 'Freeze the file systems for the moment of the restore point',
   freezeHelp: 'Needs the guest agent. Without it, a restore point is like a disk after a power cut.',
   howOften: 'How often',

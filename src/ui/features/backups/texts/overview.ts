@@ -77,7 +77,7 @@ export const recovery = {
     `They come back on ${host} from their latest restore points, in their order of priority.`,
   action: (vms: number) => `Restore ${count(vms, 'VM')}`,
   vm: (name: string, moment: string) => `${name}, as of ${moment}`,
-  ofVmware: 'It was on ESXi, and may still run there. Add that host first; this would restore it on KVM.',
+  ofVmware: 'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
   startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',

@@ -51,5 +51,5 @@ it('does not restore the VMs of ESXi with all others, unless they are chosen', a
   await act(() => renderConsole(<Shown />, backedUp(), { 'backups.stored': ({ folder }) => stored(folder) }));
   fireEvent.click(await screen.findByRole('button', { name: 'Restore all…' }));
   expect(screen.getByRole<HTMLInputElement>('checkbox', { name: /^crm/ }).checked).toBe(false);
-  expect(screen.getByText(/It was on ESXi/)).toBeTruthy();
+  expect(screen.getByText(/It was on VMware/)).toBeTruthy();
 });

@@ -82,10 +82,10 @@ export const removal = {
   absent: (hosts: readonly string[]) => `Not connected: ${hosts.join(', ')}.`,
   absentHint: 'What is on them stays until they are connected and the removal is run again.',
   esxi: (hosts: readonly string[]) =>
-    `First, Minime removes its key and its account from ${firstOf(hosts, 8)}. VMs on ESXi keep running.`,
+    `First, Minime removes its key and any account of its own from ${firstOf(hosts, 8)}. VMs on VMware keep running.`,
   esxiSilent: (hosts: readonly string[]) => `Not answering: ${firstOf(hosts, 8)}.`,
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
-  esxiProtected: 'Switch off the failover of ESXi hosts first, under VMware.',
+  esxiProtected: 'Switch off the failover of VMware hosts first, under VMware.',
   hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
   hostName: 'the name of the host',
   hostAction: 'Remove host',

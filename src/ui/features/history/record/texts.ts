@@ -152,7 +152,7 @@ export const texts = {
   fetching: 'Fetching the record',
   notFinished: 'This failover has not finished',
   notFinishedEsxi:
-    'No connected host is working on it. The next host that looks after the ESXi hosts finishes it.',
+    'No connected host is working on it. The next host that looks after the VMware hosts finishes it.',
   notFinishedWhy: 'No connected host is working on it. The next host that gets the quorum disk finishes it.',
   findings: 'Problems during the failover',
   outcomes,

@@ -103,3 +103,13 @@ it('shows no licence for it, and says what removing it takes away', async () => 
   expect(dialog().getByText(/from ~\/.ssh\/authorized_keys of anna/)).toBeTruthy();
   expect(dialog().queryByText(/account|certificate|tracking/)).toBeNull();
 });
+
+it('does not offer to track the changes of its VMs', async () => {
+  await show(withWorkstation('anna'));
+  await click(screen.getByLabelText('Actions for print'));
+  const items = [...document.querySelectorAll('[role=menuitem]')]
+    .map(({ textContent }) => textContent)
+    .join();
+  expect(items).toContain('Move to KVM');
+  expect(items).not.toContain('Track changes');
+});

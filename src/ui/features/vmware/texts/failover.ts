@@ -86,7 +86,7 @@ export const board = {
 export const toKvm = {
   open: 'Failover to KVM…',
   title: (vm: string) => `Failover of ${vm} to KVM`,
-  choice: 'Start on KVM if no ESXi can take it',
+  choice: 'Start on KVM if no VMware host can take it',
   meaning: (host: string, hasBoard: boolean) =>
     `It starts from its last restore point, only once ${hasBoard ? `${host} is fenced, or ` : ''}you confirm that ${hasBoard ? 'it' : host} is off. ESXi’s autostart is switched off for it: Minime starts it after a boot.`,
   loss: (age: string) => `If that happened now, it would lose what it wrote in the last ${age}.`,

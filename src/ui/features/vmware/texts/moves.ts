@@ -4,7 +4,7 @@ import { count } from '../../../../util/words.ts';
 export const prepare = {
   title: 'Move to KVM',
   intro:
-    'The VMs are copied while they run, and test-booted on KVM. Nothing is shut down until you choose Switch. Their files on ESXi stay, as the way back.',
+    'The VMs are copied while they run, and test-booted on KVM. Nothing is shut down until you choose Switch. Their files on VMware stay, as the way back.',
   action: 'Start copying',
   vms: 'VMs',
   leftOut: (number: number) => `${count(number, 'VM')} cannot be moved now. The list of VMs says why.`,
@@ -30,7 +30,7 @@ export const moves = {
     starting: 'Starting on KVM',
     moved: 'On KVM',
     stopping: 'Stopping on KVM',
-    returning: 'Returning to ESXi',
+    returning: 'Returning to VMware',
     failed: 'Failed',
   } satisfies Record<MovePhase, string>,
   stuck: (phase: string) => `${phase}, stuck`,
@@ -50,7 +50,7 @@ export const decide = {
     title: (what: string) => `Switch ${what} to KVM?`,
     action: 'Switch',
     meaning: (several: boolean) =>
-      `${several ? 'One after the other, each' : 'It'} is shut down, its last changes are copied, and it starts on KVM with its UUID and MAC addresses. On ESXi it is unregistered, and its files stay.`,
+      `${several ? 'One after the other, each' : 'It'} is shut down, its last changes are copied, and it starts on KVM with its UUID and MAC addresses. On VMware it is unregistered, and its files stay.`,
     downtime: (span: string) => `Expect a downtime of about ${span}, plus the guest's own shutdown and boot.`,
     unproved: (names: readonly string[]) =>
       `No test boot has shown that ${names.join(', ')} will boot on KVM.`,
@@ -61,20 +61,20 @@ export const decide = {
     title: (vm: string) => `Cancel the move of ${vm}?`,
     action: 'Cancel the move',
     meaning:
-      'It stays on ESXi, and is started again if it was shut down for the switch. Its restore points stay.',
+      'It stays on VMware, and is started again if it was shut down for the switch. Its restore points stay.',
   },
   goBack: {
     title: (vm: string, host: string) => `Take ${vm} back to ${host}?`,
     action: 'Go back',
     meaning: (vm: string) =>
-      `${vm} is shut down and removed from KVM, and starts from its old files on ESXi.`,
+      `${vm} is shut down and removed from KVM, and starts from its old files on VMware.`,
     loss: (moment: string, span: string) => `It loses all that it has written since ${moment} (${span}).`,
   },
   forget: {
     title: (vm: string) => `Remove ${vm} from the list?`,
     action: 'Remove from the list',
     meaning: (vmx: string) =>
-      `It stays on KVM, and Minime no longer offers the way back. Its old files stay on ESXi until you delete them: ${vmx}`,
+      `It stays on KVM, and Minime no longer offers the way back. Its old files stay on VMware until you delete them: ${vmx}`,
   },
   several: (number: number) => count(number, 'VM'),
 };

@@ -2,10 +2,10 @@ import type { VmwareAction } from '../../../../contract/host-api/vmwareCalls.ts'
 import { count } from '../../../../util/words.ts';
 
 export const vms = {
-  title: 'VMs on ESXi',
+  title: 'VMs on VMware',
   none: 'These hosts have no VMs.',
   noMatch: 'No VM matches.',
-  filter: 'Find a VM on ESXi',
+  filter: 'Find a VM on VMware',
   placeholder: 'Name or host',
   page: (page: number, pages: number) => `Page ${page} of ${pages}`,
   pages: 'Pages of VMs',

@@ -91,13 +91,15 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
   );
 }
 
-function actionsOf({ power, tracksChanges }: EsxiVm): VmwareAction[] {
+function actionsOf({ host, power, tracksChanges }: EsxiVm): VmwareAction[] {
   const ofPower: Record<EsxiVm['power'], VmwareAction[]> = {
     on: ['shut-down', 'force-off'],
     off: ['start'],
     suspended: ['start'],
   };
-  return tracksChanges || power === 'suspended' ? ofPower[power] : [...ofPower[power], 'track-changes'];
+  return tracksChanges || power === 'suspended' || host.known.workstation !== undefined
+    ? ofPower[power]
+    : [...ofPower[power], 'track-changes'];
 }
 
 function powerOf(
