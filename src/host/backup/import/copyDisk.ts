@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import { MiB } from '../../../util/units.ts';
+import type { SourceDisk } from '../../util/vmdk/openVmdk.ts';
 import { blockBytes, isZero } from '../images/blocks.ts';
 import type { DiskImage, Image } from '../images/image.ts';
 import type { Images } from '../images/images.ts';
 import type { Reading } from './foreignVm.ts';
 import { mustHaveRoom } from './room.ts';
-import type { SourceDisk } from './vmdk/openVmdk.ts';
 
 const windowBytes = 2 * MiB;
 const parallel = 4;

@@ -9,11 +9,11 @@ import { GiB } from '../../../util/units.ts';
 import { firstOf } from '../../../util/words.ts';
 import { type OvfDisk, parseManifest, parseOvf } from '../../../vmware/ovf.ts';
 import { temporaryFor } from '../../util/atomicFile.ts';
+import { type OpenNamed, openVmdk, type SourceDisk } from '../../util/vmdk/openVmdk.ts';
+import { damagedFile, lastPart, SourceFile, type SourceFiles } from '../../util/vmdk/sourceFile.ts';
 import { writeAll } from '../images/rawImage.ts';
 import { eachOnce, type ForeignDisk, type ForeignVm, type Reading } from './foreignVm.ts';
 import { mustHaveRoom } from './room.ts';
-import { damagedFile, lastPart, SourceFile, type SourceFiles } from './sourceFile.ts';
-import { type OpenNamed, openVmdk, type SourceDisk } from './vmdk/openVmdk.ts';
 
 type Checksums = ReadonlyMap<string, { algorithm: string; digest: string }>;
 

@@ -4,9 +4,9 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { machineOf } from '../../../vmware/machine.ts';
 import { parseVmx } from '../../../vmware/vmx.ts';
+import { openVmdk } from '../../util/vmdk/openVmdk.ts';
+import type { SourceFiles } from '../../util/vmdk/sourceFile.ts';
 import { eachOnce, type ForeignDisk, type ForeignVm } from './foreignVm.ts';
-import type { SourceFiles } from './sourceFile.ts';
-import { openVmdk } from './vmdk/openVmdk.ts';
 
 /**
  * Workstation fills a folder `X.vmdk.lck` while the VM runs; `X.vmx.lck` may only mean that its window shows it. ESXi has a

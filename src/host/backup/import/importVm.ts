@@ -7,6 +7,7 @@ import { domainName, domainOf, targetsOf } from '../../../vmware/domain.ts';
 import type { Machine } from '../../../vmware/machine.ts';
 import type { Host } from '../../host.ts';
 import { readdir } from '../../util/files.ts';
+import type { SourceDisk } from '../../util/vmdk/openVmdk.ts';
 import { networksOf } from '../../vmware-hosts/settings.ts';
 import type { Images } from '../images/images.ts';
 import type { Progress } from '../progress.ts';
@@ -19,7 +20,6 @@ import { copyDisk } from './copyDisk.ts';
 import type { ForeignVm } from './foreignVm.ts';
 import { mustBeNew } from './mustBeNew.ts';
 import { withSource } from './openSource.ts';
-import type { SourceDisk } from './vmdk/openVmdk.ts';
 
 interface Place {
   host: Host;

@@ -1,4 +1,3 @@
-import type { FileHandle } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type Limit, shownLimit } from '../../../contract/limits.ts';
 
@@ -10,14 +9,19 @@ export const damagedFile = (name: string, cause: string): MinimeError =>
     remedy: 'Copy or export the VM again, while it is off.',
   });
 
-/** A file that is imported, or a member of an archive. */
+/** A `FileHandle`, or a file on another machine. */
+interface OpenFile {
+  read(into: Buffer, at: number, length: number, position: number): Promise<{ bytesRead: number }>;
+}
+
+/** A file of a VMware VM, or a member of an archive. */
 export class SourceFile {
   readonly name: string;
   readonly size: number;
-  readonly #file: FileHandle;
+  readonly #file: OpenFile;
   readonly #start: number;
 
-  constructor(file: FileHandle, name: string, size: number, start = 0) {
+  constructor(file: OpenFile, name: string, size: number, start = 0) {
     this.#file = file;
     this.name = name;
     this.size = size;

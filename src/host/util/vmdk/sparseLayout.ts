@@ -1,6 +1,6 @@
-import { MinimeError } from '../../../../contract/errors.ts';
-import { limits } from '../../../../contract/limits.ts';
-import { damagedFile, type SourceFile } from '../sourceFile.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
+import { damagedFile, type SourceFile } from './sourceFile.ts';
 
 export const sector = 512;
 

@@ -1,16 +1,20 @@
 import { promisify } from 'node:util';
 import { inflate } from 'node:zlib';
-import { damagedFile, type SourceFile } from '../sourceFile.ts';
+import { damagedFile, type SourceFile } from './sourceFile.ts';
 import { type GrainPlace, layoutOf, type SparseLayout, sector } from './sparseLayout.ts';
 
-/**
- * Puts the bytes from `offset` on into `into`, and leaves alone those that it does not have. False if it has touched
- * none.
- */
-export type Overlay = (into: Buffer, offset: number) => Promise<boolean>;
+/** Where bytes of a disk are. `packed`: in a compressed grain, which `unpack` returns from the start of the run on. */
+export type Run = { start: number; end: number } & (
+  | { kind: 'zeros' }
+  | { kind: 'plain'; file: SourceFile; offset: number }
+  | { kind: 'packed'; unpack(): Promise<Buffer> }
+);
 
-/** Consecutive bytes of a disk that are also consecutive in the file. */
-interface Run {
+/** The runs between two bytes, cut to them. What lies in none was never written. */
+export type RunsIn = (from: number, to: number) => Promise<Run[]>;
+
+/** Consecutive grains that are also consecutive in the file. */
+interface Grains {
   start: number;
   end: number;
   place: number | 'zeros';
@@ -36,7 +40,7 @@ async function inflated(
 }
 
 /** `size`: bytes, as the descriptor says. */
-export async function sparseExtent(file: SourceFile, size: number): Promise<Overlay> {
+export async function sparseExtent(file: SourceFile, size: number): Promise<RunsIn> {
   const layout = await layoutOf(file);
   const { grainBytes, grainsPerTable, entryBytes } = layout;
   if (layout.capacity < size) throw damagedFile(file.name, 'It holds less than its descriptor says.');
@@ -52,8 +56,8 @@ export async function sparseExtent(file: SourceFile, size: number): Promise<Over
     return layout.tableAt((await page.bytes).subarray(at - start));
   }
 
-  async function runsIn(from: number, to: number): Promise<Run[]> {
-    const runs: Run[] = [];
+  async function grainsIn(from: number, to: number): Promise<Grains[]> {
+    const runs: Grains[] = [];
     const add = (start: number, place: GrainPlace): void => {
       const last = runs.at(-1);
       if (place === undefined) return;
@@ -76,16 +80,16 @@ export async function sparseExtent(file: SourceFile, size: number): Promise<Over
     return runs;
   }
 
-  return async (into, offset) => {
-    const runs = await runsIn(offset, offset + into.length);
-    for (const { start, end, place } of runs) {
-      const skipped = Math.max(0, offset - start);
-      const part = into.subarray(start + skipped - offset, end - offset);
-      if (place === 'zeros') part.fill(0);
-      else if (!layout.isCompressed) await file.readInto(part, place + skipped);
-      else if ((await inflated(file, layout, place, start)).subarray(skipped).copy(part) < part.length)
-        throw damagedFile(file.name, `Its data for byte ${start} is too short.`);
-    }
-    return runs.length > 0;
-  };
+  return async (from, to) =>
+    (await grainsIn(from, to)).map(({ start: first, end: last, place }): Run => {
+      const [start, end] = [Math.max(first, from), Math.min(last, to)];
+      if (place === 'zeros') return { start, end, kind: 'zeros' };
+      if (!layout.isCompressed) return { start, end, kind: 'plain', file, offset: place + start - first };
+      const unpack = async (): Promise<Buffer> => {
+        const grain = await inflated(file, layout, place, first);
+        if (grain.length >= end - first) return grain.subarray(start - first);
+        throw damagedFile(file.name, `Its data for byte ${first} is too short.`);
+      };
+      return { start, end, kind: 'packed', unpack };
+    });
 }
