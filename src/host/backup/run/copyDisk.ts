@@ -87,14 +87,23 @@ async function copyPiece(
         Buffer.alloc((range.end - range.start) * hashBytes),
         Buffer.alloc(lengthOf(range)),
       );
-  } else {
-    await limiter.take(length, signal);
-    const data = await from.read(offset, length, buffer.for(length));
-    const hashes = hashesOf(data);
-    for (const { start, end } of differentBlocks(before, hashes)) {
-      const bytes = data.subarray(start * blockBytes, end * blockBytes);
-      await to.write(first + start, hashes.subarray(start * hashBytes, end * hashBytes), bytes);
-    }
+    return onRead(0, offset + length);
   }
-  onRead(zeros ? 0 : length, offset + length);
+  await limiter.take(length, signal);
+  const there = await from.hashes?.(offset, length);
+  let read = 0;
+  for (const wanted of there === undefined ? [{ start: 0, end: count }] : differentBlocks(before, there)) {
+    const data = await from.read(offset + wanted.start * blockBytes, lengthOf(wanted), buffer.for(length));
+    const [had, hashes] = [before.subarray(wanted.start * hashBytes, wanted.end * hashBytes), hashesOf(data)];
+    for (const { start, end } of differentBlocks(had, hashes)) {
+      const bytes = data.subarray(start * blockBytes, end * blockBytes);
+      await to.write(
+        first + wanted.start + start,
+        hashes.subarray(start * hashBytes, end * hashBytes),
+        bytes,
+      );
+    }
+    read += lengthOf(wanted);
+  }
+  onRead(read, offset + length);
 }

@@ -117,12 +117,14 @@ export class DiskReading {
 
   async #open(target: string, what: 'changes' | 'all'): Promise<DiskView> {
     const view = await this.#snapshot.open(target, what).catch(ofOneDisk);
+    const { hashes } = view;
     this.#views.push(view);
     this.#options.signal.throwIfAborted();
     return {
       ...view,
       read: (offset, length, into) => view.read(offset, length, into).catch(ofOneDisk),
       extents: (offset, length) => view.extents(offset, length).catch(ofOneDisk),
+      hashes: hashes && ((offset, length) => hashes(offset, length).catch(ofOneDisk)),
     };
   }
 

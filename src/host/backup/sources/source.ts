@@ -102,6 +102,8 @@ export interface BlockSource {
   readonly size: number;
   /** See `Image`. */
   read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
+  /** Only if the other machine can tell: what `hashesOf` would make of these bytes. */
+  hashes?: ((offset: number, length: number) => Promise<Buffer>) | undefined;
   /** At least one, beginning at `offset`. They may cover less or more than `length`. */
   extents(offset: number, length: number): Promise<Extent[]>;
 }
