@@ -285,6 +285,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
+    name: 'workstation',
+    needs: ['system', 'lab'],
+    runs: [lab('workstation')],
+    minutes: 6,
+    guards: ['src/host/linux/workstation', 'test/lab/workstation'],
+  },
+  {
     name: 'vmware-demo',
     needs: ['system', 'lab'],
     runs: [{ argv: ['npm', 'run', 'demo:vmware'] }],

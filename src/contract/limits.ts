@@ -33,7 +33,10 @@ export const limits = {
   ovfFile: bytes(4 * MiB, 'An `.ovf`, or its manifest. A larger one is refused.'),
   diskDescriptor: bytes(1 * MiB, 'The descriptor of a VMDK disk. A larger one is refused.'),
   diskExtents: count(4096, 'Extents in the descriptor of a VMDK disk. More are refused.'),
-  diskLinks: count(255, 'Snapshots below a VMDK disk that is imported. More are refused.'),
+  diskLinks: count(
+    255,
+    'Snapshots below a VMDK disk that is imported, or read from Workstation. More are refused.',
+  ),
   bootLoader: bytes(16 * MiB, 'A file of the UEFI boot loader of a VMware VM. A larger one is not copied.'),
   archiveFiles: count(1000, 'Files in an OVA. More are refused.'),
   xmlDepth: count(300, 'Levels of elements in an XML document. libvirt itself accepts fewer.'),
@@ -60,11 +63,12 @@ export const limits = {
     20_000,
     'VMs, datastores and networks that an ESXi host reports at once. More are an error.',
   ),
-  vmwareOutput: bytes(8 * MiB, 'What one command prints on an ESXi host. More is an error.'),
   workstationList: bytes(
     1 * MiB,
     'Each list of VMs from which the console proposes the folders of a Workstation host. The rest is not read.',
   ),
+  vmwareOutput: bytes(8 * MiB, 'What one command prints on a VMware host. More is an error.'),
+  workstationFolders: count(20_000, 'Folders that are searched for VMs of Workstation. More are an error.'),
   vmwareAreas: count(
     2_000_000,
     'Changed or allocated areas of a disk on an ESXi host. With more, all of it is read.',

@@ -16,6 +16,7 @@ import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
 import { SshPeers } from './linux/ssh/peers.ts';
 import { openProcess } from './linux/ssh/ssh.ts';
+import { withWorkstation } from './linux/workstation/withWorkstation.ts';
 import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Peers } from './ports/peers.ts';
@@ -32,9 +33,11 @@ export interface LinuxHostOptions extends LibvirtOptions {
   vmware?: VmwareHosts | undefined;
 }
 
-/** `isApart`: a process of its own talks to the hosts. */
-export const linuxVmware = (runner: Runner, isApart = false): VmwareHosts =>
-  esxiHosts({ runner, folder: join(runFolder, 'esxi') }, isApart ? startHostsProcess : undefined);
+/** `isApart`: a process of its own talks to the ESXi hosts. */
+export function linuxVmware(runner: Runner, isApart = false): VmwareHosts {
+  const folder = join(runFolder, 'esxi');
+  return withWorkstation(esxiHosts({ runner, folder }, isApart ? startHostsProcess : undefined), folder);
+}
 
 /** This machine: libvirt, and unless it is alone Corosync, Pacemaker and ext4 quorum disks. */
 export function linuxHost(

@@ -6,6 +6,7 @@ import { parseDescriptor } from './descriptor.ts';
 import { domainOf } from './domain.ts';
 import { type Machine, machineOf } from './machine.ts';
 import { parseManifest, parseOvf } from './ovf.ts';
+import { parseSnapshotList } from './snapshotList.ts';
 import { sampleOvf, sampleVmx } from './testing/sampleVmx.ts';
 import { parseVmx } from './vmx.ts';
 
@@ -75,6 +76,25 @@ it.each([
   );
 });
 
+const snapshotList = `snapshot.numSnapshots = "2"
+snapshot0.uid = "10"
+snapshot0.displayName = "second |22one|22"
+snapshot1.uid = "9"
+snapshot1.displayName = "first"
+snapshot1.numDisks = "1"
+snapshot1.disk0.fileName = "web.vmdk"
+snapshot1.disk0.node = "SCSI0:0"
+snapshot2.uid = "3"
+`;
+
+it('lists the snapshots that a .vmsd counts, the oldest first', () => {
+  expect(parseSnapshotList(Buffer.from(snapshotList))).toEqual([
+    { id: '9', name: 'first', files: new Map([['scsi0:0', 'web.vmdk']]) },
+    { id: '10', name: 'second "one"', files: new Map() },
+  ]);
+  expect(parseSnapshotList(Buffer.alloc(0))).toEqual([]);
+});
+
 const translate = (machine: Machine): unknown =>
   parseXml(domainOf(machine, { networks: {}, pathOf: () => '/a', format: 'raw' }).xml, 'domain');
 const noise = fc.oneof(
@@ -87,6 +107,7 @@ it.each([
   ['.ovf', sampleOvf(), (bytes: Buffer) => translate(parseOvf(bytes).machine)],
   ['descriptor', descriptor, parseDescriptor],
   ['manifest', manifest, parseManifest],
+  ['.vmsd', snapshotList, parseSnapshotList],
 ])('gives a result or a clear error for any damaged %s', (_name, text, parse) => {
   const words = text.split(/\b/);
   const edits = fc

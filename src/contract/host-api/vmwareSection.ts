@@ -11,7 +11,7 @@ export const vmwareNeedsSchema = z.object({
   datastores: z.array(z.string()),
   /** 19 for `vmx-19`. */
   hardwareVersion: z.number(),
-  /** Set if no lock keeps a second copy off one of its disks. */
+  /** Set if its host must be fenced first: one of its disks has no lock, or it is a VM of Workstation. */
   unlocked: z.literal(true).optional(),
   /** What ties it to its host, such as a passed device. */
   tie: z.string().optional(),

@@ -6,7 +6,7 @@ const path = z.string().max(4096);
 const amount = z.number().nonnegative();
 
 export const datastoreSchema = z.object({
-  /** The name of its folder in `/vmfs/volumes`. Hosts that share a datastore have the same. */
+  /** On ESXi, the name of its folder in `/vmfs/volumes`. Hosts that share a datastore have the same. */
   id: name,
   /** As the admin has named it on this host. */
   name,
@@ -39,12 +39,12 @@ export const vmwareDiskSchema = z.object({
   independent: z.boolean(),
   /** Multi-writer, or on a shared bus: no lock keeps a second VM off it. */
   shared: z.boolean(),
-  /** Where changed block tracking stands. Only a snapshot's disks and those of a VM that is off have one. */
+  /** Where changed block tracking stands. Only a snapshot's disks and those of a VM that is off have one. On Workstation it changes with each start. */
   changeId: name.optional(),
 });
 
 export const vmwareVmSchema = z.object({
-  /** The host's number for this registration. It changes with each. */
+  /** ESXi's number for this registration, which changes with each. On Workstation, its `.vmx`. */
   id: name,
   /** As the admin has named it. */
   name,

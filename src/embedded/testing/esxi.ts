@@ -1,4 +1,4 @@
-import { probeSteps } from '../../contract/vmware/probe.ts';
+import { stepsOf } from '../../contract/vmware/probe.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import { enrolEsxi } from '../enrolEsxi.ts';
@@ -23,6 +23,6 @@ export function passedProbe(esxi: EsxiWorld, name: string): KnownVmwareHost['pro
     build,
     freeLicence,
     datastore: datastores[0]?.type ?? 'vmfs',
-    steps: Object.keys(probeSteps).map((step) => ({ step, result: 'passed', milliseconds: 0 })),
+    steps: stepsOf(false).map((step) => ({ step, result: 'passed', milliseconds: 0 })),
   };
 }

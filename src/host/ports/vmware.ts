@@ -15,6 +15,8 @@ export interface DiskReader {
   read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
   /** Ascending. All else reads as zeros. The whole disk if the host does not know. */
   allocated(): Promise<Area[]>;
+  /** Only if the host can hash: SHA-256 of each block, one after the other, and 32 zero bytes for a block of zeros. */
+  hashes?(offset: number, length: number, blockBytes: number): Promise<Buffer>;
   /** Pending reads reject. Never rejects. */
   close(): Promise<void>;
 }
@@ -32,7 +34,7 @@ export interface VmwareLogin {
 }
 
 /**
- * A VMware host, seen from outside. `vm` is the `id` of a `VmwareVm`, and paths are absolute. Every call has a time
+ * An ESXi host or a machine with Workstation, seen from outside. `vm` is the `id` of a `VmwareVm`, and paths are absolute. Every call has a time
  * limit. A change that rejects with `timeout` or `unreachable` may still take place: only `state` tells.
  *
  * Any call may reject with `unreachable`, `timeout`, `auth-failed` (a refused password is never tried again by this
@@ -41,9 +43,9 @@ export interface VmwareLogin {
 export interface VmwareHost {
   /**
    * Over SSH, with the key in place: creates the account for the API or renews its password, and returns the
-   * fingerprint of the certificate. May be repeated.
+   * fingerprint of the certificate. Workstation has neither. May be repeated.
    */
-  setUp(): Promise<{ certificate: string }>;
+  setUp(): Promise<{ certificate?: string }>;
   /** Removes the account, its role, and last the key. */
   tearDown(): Promise<void>;
   /** As of now. The very same object while nothing has changed. Never lists fewer VMs than there are. */
@@ -78,6 +80,11 @@ export interface VmwareHost {
    * Rejects with `busy` if another host holds one, and with `conflict` if it is halted by another question.
    */
   start(vm: string): Promise<void>;
+  /**
+   * Only for Workstation, whose locks never lapse: removes those that these hosts hold on a VM, and no others. They must
+   * be off. True if the VM is free then, and will not ask whether it was moved.
+   */
+  takeOver?(vmx: string, fenced: readonly string[]): Promise<boolean>;
   /** Asks the guest, and does not wait. Rejects with `unsupported` without VMware Tools. */
   shutdown(vm: string): Promise<void>;
   /** Resolves once it is off. */
@@ -87,7 +94,7 @@ export interface VmwareHost {
   /** Through the API; in effect from the next snapshot or start. Rejects with `not-permitted` under the free licence. */
   enableTracking(vm: string): Promise<void>;
 
-  /** Without memory. Resolves once it exists, with its frozen disks. */
+  /** On ESXi without memory, on Workstation never quiesced. Resolves once it exists, with its frozen disks. */
   snapshot(vm: string, name: string, quiesce: boolean): Promise<{ id: string; disks: VmwareDisk[] }>;
   /** Starts the removal, which goes on without the caller and may take hours. `state` tells when it has ended. */
   removeSnapshot(vm: string, snapshot: string): Promise<void>;
@@ -96,7 +103,7 @@ export interface VmwareHost {
    * that is off. Rejects with `unsupported` if the host cannot tell.
    */
   changedAreas(vm: string, snapshot: string | undefined, disk: VmwareDisk, changeId: string): Promise<Area[]>;
-  /** Over NFC: a frozen disk of that VM, or any of its disks while it is off. */
+  /** Over NFC, or on Workstation over SSH: a frozen disk of that VM, or any of its disks while it is off. */
   openDisk(vm: string, file: string): Promise<DiskReader>;
   /** Copies a frozen disk, with its chain, into one thin disk. `onShare`: 0 to 1. */
   cloneDisk(

@@ -78,7 +78,7 @@ async function shutDown(reached: Reached, vm: VmwareVm): Promise<void> {
   throw new MinimeError({
     kind: 'timeout',
     message: `${vm.name} has not shut down within five minutes. It may still do so, and stays off then.`,
-    remedy: 'Look at its screen in the Host Client, or force it off.',
+    remedy: 'Look at its screen in VMware, or force it off.',
   });
 }
 

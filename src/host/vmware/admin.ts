@@ -2,6 +2,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import type { VmwareHost } from '../ports/vmware.ts';
 import { ownFolder, ownSnapshots, usableDatastores } from '../vmware-hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from '../vmware-hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
@@ -29,7 +30,7 @@ export async function addVmwareHost(
       `The VMware host at ${other.address} is called ${name}.`,
       'Choose another name, or remove that one first.',
     );
-  const setUp = ({ vmware }: Reached): Promise<{ certificate: string }> =>
+  const setUp = ({ vmware }: Reached): ReturnType<VmwareHost['setUp']> =>
     vmware.setUp().catch(async (error: unknown) => {
       // The account may exist already, and nobody would know of it.
       if (!hosts.some((each) => each.name === name)) await vmware.tearDown().catch(() => undefined);
@@ -38,7 +39,7 @@ export async function addVmwareHost(
   const pinned = { ...address, ...(await withHost(host, address, setUp)) };
   const { product, version } = await withHost(host, pinned, ({ vmware }) => vmware.state());
   const self = await nodeNameOf(host);
-  const added = { ...pinned, setUpAt: host.clock.now() };
+  const added = { ...pinned, workstation: address.workstation, setUpAt: host.clock.now() };
   await vmwareSettings.change(host.engine, (settings) => ({
     ...settings,
     home: settings.hosts.length === 0 ? self : settings.home,

@@ -56,7 +56,12 @@ export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now 
       .map((vm) => {
         const move = moveOf.get(vm.uuid);
         const findings = vmFindings(vm, {
-          ...{ host: name, prefix: reached.prefix, state },
+          ...{
+            host: name,
+            prefix: reached.prefix,
+            state,
+            isWorkstation: reached.known.workstation !== undefined,
+          },
           twin: live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.name,
           onKvm:
             live &&
@@ -129,7 +134,7 @@ function hostProblems(
       subject: what,
       title: `Minime has not been able to remove ${what} on ${known.name}. It takes room.`,
       cause: error?.message,
-      remedy: 'Minime keeps trying. Look at the tasks in the Host Client, or remove it there.',
+      remedy: 'Minime keeps trying. Look at it in VMware, or remove it there.',
     }),
   );
   if (choreError !== undefined) {
@@ -147,8 +152,9 @@ function hostProblems(
   const refusal = known.probe && (unproved(known, 'backup') ?? unproved(known, 'restore'));
   if (refusal !== undefined)
     found.push(findingOf(refusal, { ...of, id: 'vmware-probe-failed', severity: 'error' }));
-  if (state !== undefined && !/^[78]\./.test(state.version)) {
-    const title = `${known.name} runs ${state.product} ${state.version}. Minime is made for 7 and 8.`;
+  const [versions, inWords] = known.workstation ? [/^(1[67]|25)/, '16 to 25'] : [/^[78]\./, '7 and 8'];
+  if (state !== undefined && !versions.test(state.version)) {
+    const title = `${known.name} runs ${state.product} ${state.version}. Minime is made for ${inWords}.`;
     found.push({
       ...of,
       id: 'vmware-version',

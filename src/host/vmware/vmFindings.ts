@@ -1,5 +1,5 @@
 import type { Finding } from '../../contract/finding.ts';
-import type { VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { findingOf } from '../util/findingOf.ts';
 import { obstacleOf, whyLeftOut } from '../vmware-hosts/obstacles.ts';
 import { ownSnapshots } from '../vmware-hosts/ownThings.ts';
@@ -9,6 +9,7 @@ export interface Surroundings {
   host: string;
   prefix: string;
   state: VmwareState;
+  isWorkstation: boolean;
   /** The name of another VM of VMware with its UUID. */
   twin: string | undefined;
   /** The Linux host that has a VM with its UUID, although none is being moved there. */
@@ -16,7 +17,10 @@ export interface Surroundings {
 }
 
 /** What an admin must know about a VM of VMware. Pure. */
-export function vmFindings(vm: VmwareVm, { host, prefix, state, twin, onKvm }: Surroundings): Finding[] {
+export function vmFindings(
+  vm: VmwareVm,
+  { host, prefix, state, isWorkstation, twin, onKvm }: Surroundings,
+): Finding[] {
   const of = { host, subject: vm.name };
   if (!vm.valid) {
     return [
@@ -67,7 +71,16 @@ export function vmFindings(vm: VmwareVm, { host, prefix, state, twin, onKvm }: S
     if (why !== undefined) found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });
   }
   const hasSnapshots = vm.snapshots.length > ownSnapshots(prefix, vm).length;
-  if (!vm.tracksChanges && (state.freeLicence || hasSnapshots)) {
+  if (isWorkstation && datastoreOf(state, vm.vmx) === undefined) {
+    found.push({
+      ...of,
+      id: 'vmware-vm-outside',
+      severity: 'warning',
+      title: `${vm.name} is in none of the folders of ${host}. It does not fail over, and is backed up only while it runs.`,
+      remedy: `Set ${host} up again, with a folder that holds ${vm.vmx}.`,
+    });
+  }
+  if (!isWorkstation && !vm.tracksChanges && (state.freeLicence || hasSnapshots)) {
     found.push({
       ...of,
       id: 'vmware-vm-untracked',

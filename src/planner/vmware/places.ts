@@ -21,14 +21,15 @@ export function needsOf(state: VmwareState, vm: VmwareVm): VmwareNeeds {
   const ties = [
     ...vm.passedDevices.map((device) => `it uses a device of its host, ${device}`),
     ...(vm.encrypted ? ['it is encrypted'] : []),
-    ...(stores.every((store) => ['vmfs', 'nfs', 'nfs41'].includes(store?.type ?? ''))
+    ...(stores.every((store) => ['vmfs', 'nfs', 'nfs41', 'folder'].includes(store?.type ?? ''))
       ? []
-      : ['not all its files are on VMFS or NFS']),
+      : ['not all its files are on VMFS, on NFS, or in the folders of Workstation']),
   ];
   return {
     datastores: [...new Set(stores.flatMap((store) => store?.id ?? []))],
     hardwareVersion: vm.hardwareVersion,
-    ...(vm.disks.some(({ shared }) => shared) ? { unlocked: true } : {}),
+    // The locks of Workstation never lapse, so they cannot tell a dead host from one that lives.
+    ...(vm.disks.some(({ shared }) => shared) || stores[0]?.type === 'folder' ? { unlocked: true } : {}),
     ...(ties[0] === undefined ? {} : { tie: ties[0] }),
   };
 }
@@ -61,7 +62,7 @@ function tieOf(
   if (!offers(home.probe, 'failover'))
     return `${home.name} has not proved that its locks keep a second host away`;
   if (needs.unlocked === true && home.board === undefined && !isOff)
-    return `its disks have no lock, and ${home.name} has no management board to fence it`;
+    return `${home.workstation === undefined ? 'its disks have no lock' : 'the locks of Workstation never lapse'}, and ${home.name} has no management board to fence it`;
   return undefined;
 }
 

@@ -28,12 +28,16 @@ export class VmwareLab {
     this.site = site;
   }
 
-  /** The Linux host is set up as a single host, with the repository Backups. No ESXi host is added yet. */
-  static async start(name: string, options: SiteOptions, app?: MinimeVersion): Promise<VmwareLab> {
-    const lab = await Lab.fresh({ name, hosts: 1 });
+  /** The Linux host is set up as a single host, with the repository Backups. No ESXi host is added yet. `machines`: further Linux hosts, which stay bare. */
+  static async start(
+    name: string,
+    { machines = 0, ...options }: SiteOptions & { machines?: number },
+    app?: MinimeVersion,
+  ): Promise<VmwareLab> {
+    const lab = await Lab.fresh({ name, hosts: 1 + machines });
     const console_ = await LabConsole.open(lab, app);
     try {
-      await console_.addHosts();
+      await console_.addHosts([linux]);
       const { operationId } = await console_.call('deploy.alone', {
         hostId: console_.hostIds.get(linux) ?? '',
       });
@@ -79,7 +83,8 @@ export class VmwareLab {
 
   /** Protects all hosts, and waits until the keeper has seen this VM run. */
   async protect(vm: string): Promise<void> {
-    await this.vmcl('vmware', 'protect', ...this.site.hosts.map(({ name }) => name));
+    const { hosts } = (await this.status()).settings;
+    await this.vmcl('vmware', 'protect', ...hosts.map(({ name }) => name));
     const uuid = await this.sees(vm);
     const isNoted = async (): Promise<boolean> =>
       (await this.lab.run(linux, ['grep', '-q', uuid, '/var/lib/minime/vmware/_failover.json'])).exitCode ===

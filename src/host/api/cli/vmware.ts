@@ -41,7 +41,9 @@ const actionTexts: Record<VmwareAction, string> = {
 };
 
 export function addVmwareCommands(program: Command, context: HostContext): void {
-  const vmware = program.command('vmware').description('ESXi hosts, and moves of their VMs to KVM');
+  const vmware = program
+    .command('vmware')
+    .description('hosts with ESXi or Workstation, and moves of their VMs to KVM');
   vmware
     .command('status')
     .description('the hosts, their VMs and the moves; complete on the host that looks after them')
@@ -65,24 +67,30 @@ function addHostCommands(vmware: Command, context: HostContext): void {
   const done = (line: string): void => answer(context, {}, undefined, line);
   vmware
     .command('key')
-    .description('print the line that /etc/ssh/keys-root/authorized_keys of an ESXi host needs before `add`')
+    .description(
+      'print the line that authorized_keys needs before `add`: in /etc/ssh/keys-root on ESXi, in ~/.ssh for Workstation',
+    )
     .action(async () => done(await vmwareKey(host)));
   vmware
     .command('add <name> <address>')
-    .description(
-      'create an account on an ESXi host, and probe it with a tiny VM; again to accept a new key or certificate',
-    )
+    .description('set a host up, and probe it with a tiny VM; again to accept a new key or certificate')
     .requiredOption('--host-key <key>', 'its SSH host key: the type, a space, and the key')
     .option('--ssh-port <port>', 'of SSH', toNumber, 22)
     .option('--api-port <port>', 'of the API', toNumber, 443)
-    .action(async (name: string, address: string, flags: object) => {
-      const params = checked(vmwareCalls['vmware.add'].params, { host: { name, address, ...flags } });
+    .option('--workstation <user>', 'it is a Linux machine on which this account runs VMs of Workstation')
+    .option('--folder <folders...>', 'with --workstation: the folders with its VMs')
+    .action(async (name: string, address: string, flags: { workstation?: string; folder?: string[] }) => {
+      const { workstation: user, folder: folders } = flags;
+      const workstation = (user ?? folders) === undefined ? undefined : { user, folders };
+      const params = checked(vmwareCalls['vmware.add'].params, {
+        host: { name, address, ...flags, workstation },
+      });
       await addVmwareHost(host, { ...params, by: await adminHere(host) });
       done(`${name} is added. Its probe takes a minute or two: vmcl vmware probe ${name}`);
     });
   vmware
     .command('remove <name>')
-    .description("remove Minime's account and key from an ESXi host, and forget it")
+    .description("remove Minime's account and key from a host, and forget it")
     .option('--force', 'forget it also if that fails')
     .action(async (name: string, { force }: { force?: boolean }) => {
       await removeVmwareHost(host, { name, force, by: await adminHere(host) });

@@ -47,7 +47,7 @@ export interface EsxiOptions {
 }
 
 /** All of the port that talks to the host's SSH, API and NFC. */
-export type Esxi = Omit<VmwareHost, 'signsOfLife'>;
+export type Esxi = Omit<VmwareHost, 'signsOfLife' | 'takeOver'>;
 
 /** The ways into one host, and what is open on it. */
 class Connections implements Context {

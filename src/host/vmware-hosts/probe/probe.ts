@@ -28,12 +28,14 @@ class Probe {
   readonly #reached: Reached;
   readonly #options: ProbeOptions;
   readonly #results = new Map<ProbeStep, ProbeReport['steps'][number]>();
+  readonly #steps: readonly ProbeStep[];
   #folder = '';
   #vm = '';
 
   constructor(reached: Reached, options: ProbeOptions) {
     this.#reached = reached;
     this.#options = options;
+    this.#steps = stepsOf(reached.known.workstation !== undefined);
   }
 
   async run(): Promise<ProbeReport> {
@@ -60,7 +62,7 @@ class Probe {
       build: state.build,
       freeLicence: state.freeLicence,
       datastore: datastore?.type ?? 'none',
-      steps: stepsOf(known.workstation !== undefined).map(
+      steps: this.#steps.map(
         (step) => this.#results.get(step) ?? { step, result: 'skipped', milliseconds: 0 },
       ),
     };
@@ -70,6 +72,7 @@ class Probe {
   async #step(step: ProbeStep, work: () => Promise<unknown>): Promise<boolean> {
     const { clock } = this.#reached.host;
     const before = this.#results.get(step);
+    if (!this.#steps.includes(step)) return false;
     if (before?.result === 'failed' || (this.#options.signal.aborted && step !== 'remove')) return false;
     const start = clock.elapsed() - (before?.milliseconds ?? 0);
     const error = await work().then(
@@ -133,7 +136,7 @@ class Probe {
     }
   }
 
-  /** Takes a snapshot, reads it in both ways, and removes it. Undefined if it cannot be read. */
+  /** Takes a snapshot, reads it in each way, and removes it. Undefined if it cannot be read. */
   async #look(
     beforeRemoval?: (shot: Shot, disk: Buffer) => Promise<void>,
   ): Promise<{ shot: Shot; disk: Buffer } | undefined> {
@@ -151,6 +154,9 @@ class Probe {
     const taken = shot;
     if (taken === undefined) return undefined;
     let disk: Buffer | undefined;
+    await this.#step('hashes', async () => {
+      disk = await readWhole(vmware.openDisk(this.#vm, taken.disk.file));
+    });
     await this.#step('clone', async () => {
       disk = await readClone(this.#reached, this.#folder, taken, signal);
     });
@@ -174,7 +180,7 @@ class Probe {
   }
 
   async #failover(): Promise<void> {
-    const { host, vmware } = this.#reached;
+    const { host, vmware, known } = this.#reached;
     const { second } = this.#options;
     if (second === undefined) return;
     const vmx = `${this.#folder}/probe.vmx`;
@@ -184,6 +190,7 @@ class Probe {
         const id = await other.register(vmx);
         const now = async () => (await other.state()).vms.find((vm) => vm.id === id);
         try {
+          await other.takeOver?.(vmx, []);
           // A host may call a VM invalid whose .vmx is locked.
           if ((await now())?.valid !== true) return false;
           await other.start(id);
@@ -201,6 +208,11 @@ class Probe {
         throw wrong(`${second.host} has started the VM while it ran here: the datastore does not lock.`);
     });
     await this.#step('takeover', async () => {
+      // As after a fencing, which leaves the locks behind.
+      const isFree = await withHost(host, second.host, async ({ vmware: other }) =>
+        other.takeOver?.(vmx, [known.name]),
+      );
+      if (isFree === false) throw wrong(`${second.host} cannot tell which locks are those of ${known.name}.`);
       await vmware.powerOff(this.#vm);
       await vmware.unregister(this.#vm);
       if (!(await tryThere())) throw wrong(`${second.host} could not start the VM.`);

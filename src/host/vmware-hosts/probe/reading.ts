@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { VmwareDisk } from '../../../contract/vmware/vmwareState.ts';
 import { MiB } from '../../../util/units.ts';
@@ -30,6 +31,14 @@ export async function readWhole(opening: Promise<DiskReader>): Promise<Buffer> {
     if (lastRecordIn(disk) === undefined) throw wrong('The disk does not hold what was written to it.');
     if (!covers(allocated, Buffer.alloc(probeDiskBytes), disk))
       throw wrong('The host calls blocks with data empty.');
+    // The guest writes to neither the first MiB nor the last, which is zeros.
+    const hashes = await reader.hashes?.(0, disk.length, MiB);
+    const first = createHash('sha256').update(disk.subarray(0, MiB)).digest();
+    if (
+      hashes !== undefined &&
+      !(hashes.subarray(0, 32).equals(first) && hashes.subarray(-32).equals(Buffer.alloc(32)))
+    )
+      throw wrong('The hashes of the host are not those of the disk.');
     return disk;
   } finally {
     await reader.close();

@@ -20,6 +20,8 @@ export interface Gate {
   isFirst: boolean;
   /** Rejects unless this keeper may still start this VM there. */
   check(): Promise<void>;
+  /** The hosts that are proved to be off. */
+  fenced(): string[];
   /** Resolves when it is the turn of this VM. */
   turn(): Promise<void>;
   /** The Linux host that runs a VM with its UUID, which an admin may have restored. */
@@ -43,6 +45,7 @@ export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<R
     if (bytes !== undefined && vm.ignoresMark !== true && wasShutDown(bytes)) return { kind: 'shut-down' };
     if (bytes !== undefined && vm.needs?.unlocked !== true && hasNoLocks(bytes)) return { kind: 'unlocked' };
     await gate.check();
+    await vmware.takeOver?.(vm.vmx, gate.fenced());
     wasAsked = true;
     await vmware.start(entry.id);
     await watch.refresh();

@@ -207,6 +207,7 @@ export class Work {
       this.#check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true));
     const result = await attempt(watch, vm, {
       isFirst,
+      fenced: () => this.#journal.ledger.hosts.flatMap(({ name, off }) => (off === undefined ? [] : name)),
       check,
       turn: () =>
         new Promise<void>((go) => {
@@ -222,10 +223,11 @@ export class Work {
       },
     });
     this.#turns.delete(vm);
-    if (target !== undefined && vm.target === target) this.#note(vm, target, result);
+    if (target !== undefined && vm.target === target) this.#note(vm, watch, result);
   }
 
-  #note(vm: Down, target: string, result: Result): void {
+  #note(vm: Down, watch: HostWatch, result: Result): void {
+    const target = watch.reached.known.name;
     const { ledger } = this.#journal;
     const now = Math.floor(this.#host.clock.now());
     if (result.kind === 'shut-down')
@@ -239,7 +241,7 @@ export class Work {
     if (result.kind === 'unlocked') vm.needs &&= { ...vm.needs, unlocked: true };
     const reason = 'reason' in result ? result.reason : 'Its disks have no lock.';
     if (result.kind === 'open') {
-      const remedy = `Look at it in the Host Client of ${target}. If that host hangs, cut its power.`;
+      const remedy = `Look at it in VMware on ${target}. If that host hangs, cut its power.`;
       return this.#later(vm, 15_000, { cause: `Its start on ${target} has not ended. ${reason}`, remedy });
     }
     endAttempt(lineOf(ledger, vm), 'failed', now, reason);
@@ -250,6 +252,11 @@ export class Work {
       return this.#later(vm, 30_000, {
         cause: `${target} calls it invalid. ${reason}`,
         remedy: 'Unless it still runs somewhere, repair that file: "vmcl vmware vmx" prints its last copy.',
+      });
+    if (result.kind === 'locked' && watch.reached.known.workstation !== undefined)
+      return this.#later(vm, 30_000, {
+        cause: `${reason} Minime removes only the locks of hosts that are proved to be off.`,
+        remedy: 'Find out where it runs or is open. If nowhere, remove the folders *.lck beside it.',
       });
     if (result.kind === 'locked' && entryOf(ledger, vm.from)?.off !== undefined)
       return this.#later(vm, 30_000, {

@@ -58,6 +58,8 @@ export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean
     return { vm, snapshot: id, disks, consistent: quiesce };
   };
   if (!mayQuiesce || !vm.hasTools || vm.power !== 'on') return await take(false);
+  if (reached.known.workstation !== undefined)
+    return { ...(await take(false)), whyCrash: 'Workstation cannot quiesce a guest.' };
   try {
     return await take(true);
   } catch (error) {

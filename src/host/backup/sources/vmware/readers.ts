@@ -14,7 +14,7 @@ import { mustHaveRoom, reserveOf } from '../../../vmware-hosts/room.ts';
 
 export interface OpenDisk {
   reader: DiskReader;
-  via: 'nfc' | 'clone' | 'ssh';
+  via: 'nfc' | 'clone' | 'ssh' | 'hashes';
 }
 
 /** Opens the disks of one backup, each once, in the best way that works. */
@@ -57,6 +57,8 @@ export class Readers {
   async #best(disk: VmwareDisk): Promise<OpenDisk> {
     const { vmware, known } = this.#reached;
     this.#ended.signal.throwIfAborted();
+    if (known.workstation !== undefined)
+      return { reader: await vmware.openDisk(this.#vm.id, disk.file), via: 'hashes' };
     if (hasPassed(known.probe, 'nfc')) {
       try {
         return { reader: await vmware.openDisk(this.#vm.id, disk.file), via: 'nfc' };

@@ -4,6 +4,8 @@ import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmware
 import type { Area } from '../../../ports/vmware.ts';
 import { obstacleOf, whyLeftOut } from '../../../vmware-hosts/obstacles.ts';
 import { mustHaveProved, type Reached, vmIn } from '../../../vmware-hosts/reach.ts';
+import { mustHaveRoom } from '../../../vmware-hosts/room.ts';
+import { blockBytes } from '../../images/blocks.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import { excludedDisk, noDisks } from '../leftOut.ts';
 import type { Definition, DiskSnapshot, DiskView, SnapshotOptions } from '../source.ts';
@@ -34,6 +36,12 @@ export async function snapshotOf(
   );
   if (vm.power !== 'off') {
     room.begin(datastores, host.clock.elapsed());
+    if (known.workstation !== undefined && datastores[0] !== undefined)
+      mustHaveRoom(
+        datastores[0],
+        vm.memory,
+        `${vm.name} is not backed up, since its snapshot holds its memory`,
+      );
     await trackIfPossible(reached, vm, state.freeLicence);
   }
   const { definition, targets, warnings } = await readVmFiles(reached, vm);
@@ -127,10 +135,12 @@ function reading(
       const { reader, via } = await readers.of(disk);
       const areas =
         (what === 'changes' ? changes.get(target) : undefined) ?? joined(await reader.allocated());
+      const hashes = reader.hashes?.bind(reader);
       return {
         size: reader.size,
         via,
         read: (offset, length, into) => reader.read(offset, length, into),
+        hashes: hashes && ((offset, length) => hashes(offset, length, blockBytes)),
         extents: async (offset, length) => extentsOf(areas, offset, length),
         close: async () => undefined,
         destroy: () => void reader.close(),

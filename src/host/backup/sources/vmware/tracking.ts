@@ -20,6 +20,8 @@ export async function changesOf(
   before: string | undefined,
 ): Promise<Area[] | string> {
   const now = trackedOf(disk);
+  if (known.workstation !== undefined)
+    return `Workstation tracks no changes; ${known.name} compares the blocks, and sends only those that differ`;
   if (!hasPassed(known.probe, 'tracking'))
     return `changed block tracking has failed the probe of ${known.name}`;
   if (now === undefined) return 'changed block tracking is off';

@@ -51,7 +51,7 @@ export function sshFailure({ name }: Pick<VmwareAddress, 'name'>, said: string):
   return failure(
     'unreachable',
     `${sshOf({ name })} cannot be reached.`,
-    'Check that the host is on, and that its service TSM-SSH runs and starts with the host.',
+    'Check that the host is on, and that its SSH server (on ESXi: TSM-SSH) runs and starts with the host.',
     last,
   );
 }
@@ -93,7 +93,7 @@ export async function logIn({ address, privateKey, folder: all }: MasterOptions)
   // Paths are relative, since that of a socket must be short.
   const ssh = (options: Record<string, string>): string[] =>
     sshCommand(
-      { login: `root@${address.address}`, port: address.sshPort },
+      { login: `${address.workstation?.user ?? 'root'}@${address.address}`, port: address.sshPort },
       { ControlPath: 'socket', ...options },
     );
   const argv = ssh({
@@ -101,8 +101,8 @@ export async function logIn({ address, privateKey, folder: all }: MasterOptions)
     ...{ UserKnownHostsFile: 'known_hosts', HostKeyAlias: 'esxi', UpdateHostKeys: 'no' },
     ...{ ConnectTimeout: '10', ServerAliveInterval: '5', ServerAliveCountMax: '4' },
   });
-  // It reads from this process, and so ends with it.
-  const master = start([...argv, `echo ${greeting}; read -r line`], folder);
+  // It reads from this process, and so ends with it. Any shell understands it.
+  const master = start([...argv, `echo ${greeting}; exec cat`], folder);
   const { stop } = master;
   void master.ended.then(() => rm(folder, { recursive: true, force: true })).catch(() => undefined);
   const refusal = await new Promise<MinimeError | undefined>((resolve) => {

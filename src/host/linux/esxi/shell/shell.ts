@@ -31,7 +31,7 @@ export interface Ran {
   stderr: string;
 }
 
-/** The shell of root on one host: BusyBox, over one connection that is made when it is needed. */
+/** The shell of one host, on ESXi BusyBox, over one connection that is made when it is needed. */
 export class Shell {
   /** Of the host. */
   readonly name: string;

@@ -36,7 +36,7 @@ export const garbled = (service: string, what: string): MinimeError =>
   failure(
     'tool-failed',
     `${service} gave an answer that Minime cannot understand.`,
-    'Check that this is the address of an ESXi host. If it is, restart its management agents.',
+    'Check that this is the address of a VMware host. On ESXi, restart its management agents.',
     what,
   );
 

@@ -59,7 +59,7 @@ export const diskSchema = z.object({
    * reason in `why`.
    */
   read: z.object({ what: z.enum(['changes', 'all']), why: z.string().optional() }),
-  /** How a disk of VMware was read: `nfc`, from a `clone`, or over `ssh` while its VM was off. */
+  /** How a disk of VMware was read: `nfc`, from a `clone`, over `ssh` while its VM was off, or by the `hashes` of Workstation's machine. */
   via: z.string().max(20).optional(),
   /** Bytes written to the image because they differ from the last point. */
   stored: z.number().int().nonnegative(),
