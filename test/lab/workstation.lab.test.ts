@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { VmwareSection } from '../../src/contract/host-api/vmwareSection.ts';
 import { MiB } from '../../src/util/units.ts';
+import { LabConsole } from '../support/labConsole.ts';
 import { waitUntil } from '../support/progress.ts';
 import { must } from './command.ts';
 import { compiledParts } from './esxi/system/parts.ts';
@@ -68,28 +69,35 @@ beforeAll(async () => {
   outside = `${site.lab.sharedDirectory}/my VMs`;
   await site.lab.exec(a, ['install', '-d', '-o', user, folder]);
   await site.vmcl('vmware', 'network', 'bridged', 'vmbr0');
-  const key = await site.vmcl('vmware', 'key');
   for (const host of [a, b]) {
     const install = 'cd /usr/local/bin; cat >vmrun; chmod 755 vmrun; ln -s vmrun vmware';
     await site.lab.exec(host, ['sh', '-ec', install], { stdin: readFileSync(vmrunSource, 'utf8') });
-    await asUser(host, 'echo "$1" >>~/.ssh/authorized_keys', key.trim());
-    const hostKey = (await asUser(host, 'cut -d" " -f1,2 /etc/ssh/ssh_host_ed25519_key.pub')).trim();
-    const { address } = site.lab.host(host);
-    await site.vmcl(
-      'vmware',
-      'add',
-      host,
-      address,
-      '--host-key',
-      hostKey,
-      '--workstation',
-      user,
-      '--folder',
-      folder,
-    );
   }
 });
 afterAll(() => site?.lab.down());
+
+it('one machine is added by commands', async () => {
+  await asUser(a, 'echo "$1" >>~/.ssh/authorized_keys', (await site.vmcl('vmware', 'key')).trim());
+  const hostKey = (await asUser(a, 'cut -d" " -f1,2 /etc/ssh/ssh_host_ed25519_key.pub')).trim();
+  const add = ['vmware', 'add', a, site.lab.host(a).address, '--host-key', hostKey, '--workstation', user];
+  expect((await site.attempt(...add)).stderr).toContain('workstation.folders');
+  expect(await site.vmcl(...add, '--folder', folder)).toContain('is added');
+});
+
+it('the console adds the other, and asks for no sudo', async () => {
+  const console_ = await LabConsole.open(site.lab);
+  onTestFinished(() => console_.close());
+  await console_.addHosts([linux]);
+  await console_.until('the host reports', ({ hosts }) => hosts[0]?.sections.cluster?.id !== undefined);
+  await console_.confirmMembers();
+  const clusterId = (await console_.view(linux)).sections.cluster?.id ?? '';
+  const { address } = site.lab.host(b);
+  await console_.call('vmware.findWorkstation', { address, user, identityFile: site.lab.sshKeyPath });
+  const [{ id: foundId = '' } = {}] = (await console_.snapshot()).foundEsxi ?? [];
+  const host = { name: b, address, sshPort: 22, apiPort: 443 };
+  await console_.call('vmware.add', { clusterId, foundId, host, folders: [folder] });
+  expect((await site.status()).settings.hosts[1]?.workstation).toEqual({ user, folders: [folder] });
+});
 
 it('both machines pass their probe', async () => {
   for (const { product, steps } of await site.probes()) {

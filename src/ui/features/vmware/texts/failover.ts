@@ -88,7 +88,7 @@ export const toKvm = {
   title: (vm: string) => `Failover of ${vm} to KVM`,
   choice: 'Start on KVM if no VMware host can take it',
   meaning: (host: string, hasBoard: boolean) =>
-    `It starts from its last restore point, only once ${hasBoard ? `${host} is fenced, or ` : ''}you confirm that ${hasBoard ? 'it' : host} is off. ESXi’s autostart is switched off for it: Minime starts it after a boot.`,
+    `It starts from its last restore point, only once ${hasBoard ? `${host} is fenced, or ` : ''}you confirm that ${hasBoard ? 'it' : host} is off. On ESXi, its autostart is switched off: Minime starts it after a boot.`,
   loss: (age: string) => `If that happened now, it would lose what it wrote in the last ${age}.`,
   noPoint: (repository: string) =>
     `It has no whole restore point in ${repository}, so it could not start yet.`,
