@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { numberIn } from '../scenarios/run/many.ts';
+import { numberIn, rangesOf } from '../scenarios/run/many.ts';
 import { disasterOf } from './disaster.ts';
 import { survive } from './survive.ts';
 
@@ -11,20 +11,10 @@ const perTest = 50;
 
 const count = numberIn('MINIME_DISASTERS', parts) ?? 24;
 const seed = numberIn('MINIME_SEED', 0) ?? fc.readConfigureGlobal().seed ?? 0;
-const only = numberIn('MINIME_CASE', 0);
-
-function rangesOf(part: number): [number, number][] {
-  if (only !== undefined) return [[only, only + 1]];
-  const end = Math.floor((part * count) / parts);
-  const ranges: [number, number][] = [];
-  for (let from = Math.floor(((part - 1) * count) / parts); from < end; from += perTest)
-    ranges.push([from, Math.min(from + perTest, end)]);
-  return ranges;
-}
 
 /** Tries one part of the random disasters of ESXi hosts. */
 export function surviveMany(part: number): void {
-  it.each(rangesOf(part))(
+  it.each(rangesOf(part, { parts, count, perTest }))(
     `the VMs of ESXi hosts survive: seed ${seed}, from %i until %i`,
     { timeout: 180_000 },
     async (from, to) => {

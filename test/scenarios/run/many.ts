@@ -59,7 +59,10 @@ async function firstFailure(from: number, to: number): Promise<string | undefine
 }
 
 /** The first number of each test of this part, and the one after its last. */
-function rangesOf(part: number): [number, number][] {
+export function rangesOf(
+  part: number,
+  { parts, count, perTest }: { parts: number; count: number; perTest: number },
+): [number, number][] {
   if (only !== undefined) return [[only, only + 1]];
   const end = Math.floor((part * count) / parts);
   const ranges: [number, number][] = [];
@@ -70,7 +73,7 @@ function rangesOf(part: number): [number, number][] {
 
 /** Tries one part of the random disasters. */
 export function surviveMany(part: number): void {
-  it.each(rangesOf(part))(
+  it.each(rangesOf(part, { parts, count, perTest }))(
     `every VM that should run does so exactly once in the end: seed ${seed}, from %i until %i`,
     { timeout: 90_000 + shrinkMs },
     async (from, to) => {
