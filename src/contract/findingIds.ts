@@ -92,7 +92,7 @@ export type FindingId =
   | 'vmware-vm-invalid' | 'vmware-vm-snapshots' | 'vmware-vm-twice' | 'vmware-vm-unconsolidated'
   | 'vmware-journal-not-saved' | 'vmware-keeper-alone' | 'vmware-keeper-inside' | 'vmware-no-point'
   | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down' | 'vmware-not-removed' | 'vmware-tool-missing'
-  | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
+  | 'vmware-no-room' | 'vmware-rule-outdated' | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */

@@ -20,6 +20,8 @@ const weights = {
   'start fails': 1,
   'vmx damaged': 1,
   'VM shut down': 3,
+  'VM powered off': 1,
+  'VM crashes': 2,
   'confirmed off': 1,
   'keeper dies': 5,
   'keeper cut off': 1,

@@ -5,8 +5,11 @@ import type { Disaster, DisasterVm, Fault } from './disaster.ts';
 import type { Keepers } from './keepers.ts';
 
 interface Wish {
-  /** `either`: its autostart is on, or nobody can know that it was shut down. */
-  to: 'run' | 'stay off' | 'either';
+  /**
+   * `either`: its autostart is on, or nobody can know that it was shut down. `be reported`: it has crashed, and the keeper
+   * cannot be sure of that, or it has too often.
+   */
+  to: 'run' | 'stay off' | 'either' | 'be reported';
   since: number;
   /** Set until the keeper has had the time to see what was done on this host. */
   unseenOn?: EsxiHost | undefined;
@@ -14,6 +17,10 @@ interface Wish {
 
 /** One call to the host and one look, with time to spare. */
 const noticeMs = 8000;
+
+/** What the keeper makes of a wish that it had no time to see. */
+const unseen = ({ to }: Wish): Wish['to'] =>
+  to === 'run' || to === 'be reported' ? 'be reported' : 'either';
 
 const hasLocks = ({ settings }: DisasterVm): boolean => Object.keys(settings).length === 0;
 const writes = ({ run }: Vm): boolean => (run?.writers.length ?? 0) > 0;
@@ -30,6 +37,9 @@ export class Judge {
   readonly #inSightSince = new Map<EsxiHost, number>();
   /** Power cuts of a site that was whole, until something else happens. */
   readonly #cuts: { vms: DisasterVm[]; from: number; until?: number }[] = [];
+  /** When the keeper could last see each VM run, with time to spare. */
+  readonly #seenAt = new Map<string, number>();
+  readonly #crashes: string[] = [];
   #isWhole = true;
 
   constructor(disaster: Disaster, esxi: EsxiWorld, keepers: Keepers) {
@@ -47,10 +57,17 @@ export class Judge {
       else if (!this.#inSightSince.has(host)) this.#inSightSince.set(host, now);
     for (const [vm, wish] of this.#wishes) {
       if (wish.unseenOn !== undefined && !(this.#isInSight(wish.unseenOn) && hasStorage(wish.unseenOn)))
-        wish.to = 'either';
+        wish.to = unseen(wish);
       if (now - wish.since > noticeMs) wish.unseenOn = undefined;
-      if (wish.to === 'stay off' && this.#esxi.registrations(vm.name).some(writes))
-        this.#wrong.add(`${vm.name} was shut down, and runs again`);
+      const entry = this.#esxi.registrations(vm.name).find(writes);
+      if (entry === undefined) continue;
+      if (this.#isKnown(entry)) this.#seenAt.set(vm.name, now - noticeMs);
+      if (wish.to !== 'stay off') continue;
+      // Only a power-on tests a lock. If the VM is shut down between the look at its mark and the end of that, it starts.
+      const { by, askedAt = now } = entry.run?.start ?? {};
+      const { sshMs, vimCmdMs } = this.#esxi.timing;
+      if (by === 'port' && askedAt <= wish.since + sshMs + vimCmdMs) wish.to = 'either';
+      else this.#wrong.add(`${vm.name} was shut down, and runs again`);
     }
   }
 
@@ -59,7 +76,8 @@ export class Judge {
     this.look();
     if (kind === 'keeper dies' || kind === 'keeper cut off') this.#inSightSince.clear();
     if (kind === 'keeper dies' || kind === 'confirmed off') {
-      for (const wish of this.#wishes.values()) if (wish.unseenOn !== undefined && !ends) wish.to = 'either';
+      for (const wish of this.#wishes.values())
+        if (wish.unseenOn !== undefined && !ends) wish.to = unseen(wish);
       return;
     }
     this.repaired();
@@ -69,28 +87,48 @@ export class Judge {
     }
     this.#isWhole = false;
     if (ends) return;
-    for (const wish of this.#wishes.values()) if (wish.unseenOn?.name === host) wish.to = 'either';
+    for (const wish of this.#wishes.values()) if (wish.unseenOn?.name === host) wish.to = unseen(wish);
   }
 
   repaired(): void {
     for (const cut of this.#cuts) cut.until ??= this.#esxi.clock.elapsed();
   }
 
-  /** From inside the guest, if that runs. */
-  shutDown(name: string): void {
+  /** If its guest runs: from inside, or `hard` in the Host Client. */
+  shutDown(name: string, hard = false): void {
     const entry = this.#esxi.registrations(name).find(writes);
     const vm = this.#disaster.site.vms.find((each) => each.name === name);
     if (entry === undefined || vm === undefined) return;
     const now = this.#esxi.clock.elapsed();
     const runsSince = Math.max(0, ...(entry.run?.writers.map(({ from }) => from) ?? []));
-    const isKnown = now - Math.max(runsSince, this.#inSightSince.get(entry.host) ?? now) > noticeMs;
-    const isMarked = this.#esxi.switches.marksCleanShutdown;
-    this.#esxi.shutDownVm(name, entry.host.name);
+    const isKnown = this.#isKnown(entry);
+    const isMarked = this.#esxi.switches.marksCleanShutdown && (!hard || this.#esxi.switches.marksPowerOff);
+    if (hard) this.#esxi.powerOffVm(name, entry.host.name);
+    else this.#esxi.shutDownVm(name, entry.host.name);
     this.#wishes.set(vm, {
       to: vm.autostart || !(isKnown || (isMarked && runsSince === 0)) ? 'either' : 'stay off',
       since: now,
       unseenOn: isMarked ? undefined : entry.host,
     });
+  }
+
+  /** If its guest runs. */
+  crash(name: string): void {
+    const entry = this.#esxi.registrations(name).find(writes);
+    const [vm, wish] = [...this.#wishes].find(([each]) => each.name === name) ?? [];
+    if (entry === undefined || vm === undefined || wish === undefined) return;
+    const { marksCleanShutdown, marksPowerOff } = this.#esxi.switches;
+    const isKnown = this.#isKnown(entry);
+    this.#esxi.crashVm(name, entry.host.name);
+    this.#crashes.push(name);
+    if (wish.to === 'either' && !isKnown) return;
+    const restarts =
+      marksCleanShutdown &&
+      marksPowerOff &&
+      entry.host.sshOn &&
+      this.#crashes.filter((each) => each === name).length <= this.#disaster.policy.failover.restartsPerHour;
+    const since = this.#esxi.clock.elapsed();
+    this.#wishes.set(vm, { to: restarts ? 'run' : 'be reported', since, unseenOn: entry.host });
   }
 
   /** False if the admin cannot: the host, or a VM on it, is not well. */
@@ -99,6 +137,7 @@ export class Judge {
     const running = [...host.vms.values()].filter(({ run }) => run !== undefined);
     if (host.power !== 'on' || host.hostdHangs || !running.every(writes)) return false;
     for (const vm of running) this.shutDown(vm.name);
+    // The admin wants nothing to run there, so a VM that has just crashed is not missed either.
     for (const wish of this.#wishes.values()) if (wish.unseenOn === host) wish.to = 'either';
     return true;
   }
@@ -109,13 +148,13 @@ export class Judge {
       if (this.#esxi.registrations(vm.name).some(writes)) return [];
       const last = this.#esxi.record.writers.findLast((writer) => writer.vm === vm.name);
       const ranOn = this.#esxi.host(last?.host ?? vm.host);
-      if (this.#couldRun(vm, ranOn)) return `${vm.name} is down, although it could run`;
-      const { mails } = this.#keepers;
-      // After a run too short to be seen, what the admin was told before still holds.
-      const seen = this.#esxi.record.writers.findLast(
-        ({ vm: name, from, until = from }) => name === vm.name && until - from > 2 * noticeMs,
-      );
-      if (mails.some(({ at, text }) => at >= (seen?.from ?? 0) && text.includes(vm.name))) return [];
+      if (this.#wishes.get(vm)?.to === 'run' && this.#couldRun(vm, ranOn))
+        return `${vm.name} is down, although it could run`;
+      const { mails, problems } = this.#keepers;
+      // After a run that the keeper could not see, its last mail still holds, if the console still says the same.
+      const seenAt = this.#seenAt.get(vm.name) ?? 0;
+      const isMailed = mails.some(({ at, text }) => at >= seenAt && text.includes(vm.name));
+      if (isMailed && problems.some(({ title }) => title.includes(vm.name))) return [];
       // Of a host that lives, or may, nothing more can be known.
       const isHidden = (host: EsxiHost): boolean =>
         !this.#isInSight(host) &&
@@ -149,7 +188,13 @@ export class Judge {
   }
 
   #wanted(): DisasterVm[] {
-    return [...this.#wishes].flatMap(([vm, { to }]) => (to === 'run' ? vm : []));
+    return [...this.#wishes].flatMap(([vm, { to }]) => (to === 'run' || to === 'be reported' ? vm : []));
+  }
+
+  /** True if the keeper has had the time to see this run. */
+  #isKnown({ run, host }: Vm): boolean {
+    const now = this.#esxi.clock.elapsed();
+    return now - Math.max(run?.writers[0]?.from ?? 0, this.#inSightSince.get(host) ?? now) > noticeMs;
   }
 
   #isInSight({ power, connected, hostdHangs, hiddenFrom }: EsxiHost): boolean {
@@ -183,8 +228,8 @@ export class Judge {
   /** Among VMs that wait for the same: a lower tier neither starts before a higher one is ready, nor takes its room. */
   #outOfOrder(): string[] {
     const { starts } = this.#esxi.record;
-    // A tier waits only for the first try of those above it, and these locks outlast that.
-    if (this.#esxi.switches.slowNfsLocks && this.#esxi.datastore('shared').type === 'nfs') return [];
+    // These locks outlast the limit of a start. So the next tier is asked for meanwhile, and what counts is when it runs.
+    const isSlow = this.#esxi.switches.slowNfsLocks && this.#esxi.datastore('shared').type === 'nfs';
     return this.#cuts.flatMap(({ vms, from, until = Number.POSITIVE_INFINITY }) => {
       const startOf = ({ name }: DisasterVm) =>
         starts.find(({ vm, at }) => vm === name && at > from && at < until);
@@ -202,7 +247,7 @@ export class Judge {
               : ready?.kind === 'guest-agent' && high.tools
                 ? this.#esxi.timing.toolsMs
                 : 0;
-          return second.askedAt < first.at + waitMs
+          return (isSlow ? second.at : second.askedAt) < first.at + waitMs
             ? `${low.name} started before ${high.name} was ready`
             : [];
         }),

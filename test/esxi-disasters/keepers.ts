@@ -1,4 +1,6 @@
 import type { Policy } from '../../src/contract/cluster/policy.ts';
+import type { Finding } from '../../src/contract/finding.ts';
+import type { ProbeReport } from '../../src/contract/vmware/probe.ts';
 import type { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
 import { hostConfig } from '../../src/embedded/hostConfig.ts';
 import { passedProbe } from '../../src/embedded/testing/esxi.ts';
@@ -8,7 +10,8 @@ import { Life, never } from '../../src/embedded/world/life.ts';
 import type { Host } from '../../src/host/host.ts';
 import { setNotifications } from '../../src/host/notify/settings.ts';
 import { setPolicy } from '../../src/host/policy/policy.ts';
-import { vmwareStatusFile } from '../../src/host/run-files/vmwareStatus.ts';
+import type { StatusFile } from '../../src/host/run-files/statusFile.ts';
+import type { VmwareStatus } from '../../src/host/run-files/vmwareStatus.ts';
 import { routeFiles } from '../../src/host/util/files.ts';
 import { protect } from '../../src/host/vmware/failover/admin.ts';
 import { keepVmware } from '../../src/host/vmware/keepVmware.ts';
@@ -17,8 +20,15 @@ import { vmwareSettings } from '../../src/host/vmware-hosts/settings.ts';
 import { oneAtATime } from '../../src/util/queue.ts';
 
 const root = '/keepers';
-const names = ['n1', 'n2'];
 const key = Buffer.alloc(32, 7);
+
+/** What the probe of that host would find. */
+function probeOf(esxi: EsxiWorld, name: string): ProbeReport | undefined {
+  const report = passedProbe(esxi, name);
+  const result = esxi.switches.marksCleanShutdown && esxi.switches.marksPowerOff ? 'passed' : 'failed';
+  const others = report?.steps.filter(({ step }) => step !== 'mark') ?? [];
+  return report && { ...report, steps: [...others, { step: 'mark', result, milliseconds: 0 }] };
+}
 
 /**
  * Two Linux hosts with only what the real keeper needs: documents, files, mail and calls to each other. A whole embedded
@@ -26,14 +36,19 @@ const key = Buffer.alloc(32, 7);
  */
 export class Keepers {
   readonly mails: { at: number; text: string }[] = [];
+  /** What consoles show. */
+  problems: readonly Finding[] = [];
   /** What the keeper has thrown. */
   readonly crashes: string[] = [];
   /** Where the keeper runs, or last ran. */
   name = 'n1';
   isConnected = true;
+  /** What a keeper reads as the UUID of its machine when it starts. */
+  dmiUuid: string | undefined;
   /** For the commands of an admin. */
   readonly admin: Host;
   readonly #esxi: EsxiWorld;
+  readonly #names: string[];
   readonly #files: MemoryFiles;
   readonly #log: (text: string) => void;
   readonly #route: { stop(): void };
@@ -42,8 +57,9 @@ export class Keepers {
   readonly #site = new Life();
   #life: Life | undefined;
 
-  constructor(esxi: EsxiWorld, log: (text: string) => void) {
+  constructor(esxi: EsxiWorld, log: (text: string) => void, names = ['n1', 'n2']) {
     this.#esxi = esxi;
+    this.#names = names;
     this.#log = log;
     this.#files = new MemoryFiles(() => esxi.clock.now());
     const watchFolder = () => ({ stop: () => undefined });
@@ -59,11 +75,11 @@ export class Keepers {
   async setUp(policy: Policy, withBoards: readonly string[]): Promise<void> {
     const [esxi, { admin }] = [this.#esxi, this];
     const hosts = [...esxi.hosts.keys()];
-    for (const folder of ['disk', ...names.flatMap((name) => [`${name}/run`, `${name}/state`])])
+    for (const folder of ['disk', ...this.#names.flatMap((name) => [`${name}/run`, `${name}/state`])])
       await this.#files.mkdir(`${root}/${folder}`, { recursive: true });
     await vmwareSettings.change(admin.engine, () => ({
       home: 'n1',
-      hosts: hosts.map((name) => ({ ...esxi.addressOf(name), probe: passedProbe(esxi, name) })),
+      hosts: hosts.map((name) => ({ ...esxi.addressOf(name), probe: probeOf(esxi, name) })),
       networks: {},
     }));
     await setPolicy(admin, policy, 'admin');
@@ -78,9 +94,11 @@ export class Keepers {
     if (this.isAlive) return;
     [this.name, this.#life] = [name, new Life(this.#site)];
     const host = this.#host(name, this.#life);
-    keepVmware(host, 'n1', { status: vmwareStatusFile(host), signal: new AbortController().signal }).catch(
-      (error: unknown) => this.crashes.push((error as Error).stack ?? ''),
-    );
+    const show = async ({ problems }: VmwareStatus): Promise<void> => void (this.problems = problems);
+    keepVmware(host, 'n1', {
+      status: { show } as StatusFile<VmwareStatus>,
+      signal: new AbortController().signal,
+    }).catch((error: unknown) => this.crashes.push((error as Error).stack ?? ''));
   }
 
   kill(): void {
@@ -94,7 +112,7 @@ export class Keepers {
 
   #host(name: string, life: Life): Host {
     const { clock } = this.#esxi;
-    const config = hostConfig('light', names, name);
+    const config = hostConfig('light', this.#names, name);
     const isConnected = (): boolean => this.isConnected || name !== this.name;
     const now = <T>(work: () => T): Promise<T> => (life.over ? never() : Promise.resolve(work()));
     const log = ({ error }: { error?: Error }, text: string): void =>
@@ -106,7 +124,7 @@ export class Keepers {
         elapsed: () => clock.elapsed(),
         sleep: (ms: number, signal?: AbortSignal) => life.receive(sleepOn(clock, ms, signal)),
       },
-      machine: { identity: async () => ({ hostname: name }) },
+      machine: { identity: async () => ({ hostname: name, dmiUuid: this.dmiUuid }) },
       engine: this.#engine(life, now),
       quorumDisks: { mounted: async () => [{ home: 'n1', folder: `${root}/disk` }] },
       peers: {
@@ -141,7 +159,7 @@ export class Keepers {
 
   #engine(life: Life, now: <T>(work: () => T) => Promise<T>): object {
     const documents = this.#documents;
-    const state = { quorate: true, members: names.map((name) => ({ name, online: true })) };
+    const state = { quorate: true, members: this.#names.map((name) => ({ name, online: true })) };
     return {
       state: () => now(() => state),
       documents: (prefix: string) =>

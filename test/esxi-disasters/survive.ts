@@ -123,7 +123,11 @@ function cause({ kind, host, vm }: Fault, esxi: EsxiWorld, keepers: Keepers, jud
     case 'vmx damaged':
       return damage(esxi, vm);
     case 'VM shut down':
-      judge.shutDown(vm);
+    case 'VM powered off':
+      judge.shutDown(vm, kind === 'VM powered off');
+      return nothing;
+    case 'VM crashes':
+      judge.crash(vm);
       return nothing;
     case 'maintenance':
       if (!judge.shutDownAllOn(host)) return nothing;

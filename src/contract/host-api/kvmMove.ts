@@ -68,6 +68,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   offAt: z.number().optional(),
   /** The restore point that it starts from. */
   point: z.string().optional(),
+  /** Set if its host has failed. If it does not start on KVM, the failover decides where it goes. */
+  failover: z.literal(true).optional(),
   /** Set by `to` before it creates the VM. From then on the VM may have run there. */
   claimed: z.literal(true).optional(),
   /** Seconds from `offAt` to its start on KVM. */

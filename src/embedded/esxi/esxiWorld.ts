@@ -182,6 +182,16 @@ export class EsxiWorld implements Esxi {
     stop(this, this.#vm(vm, host), 'has shut down');
   }
 
+  /** As in the Host Client. */
+  powerOffVm(vm: string, host?: string): void {
+    stop(this, this.#vm(vm, host), 'is powered off');
+  }
+
+  /** Its process ends, on a host that stays well. */
+  crashVm(vm: string, host?: string): void {
+    stop(this, this.#vm(vm, host), 'crashes');
+  }
+
   /** An admin's own snapshot. */
   snapshot(vm: string, name: string): void {
     takeSnapshot(this, this.#vm(vm), name, { quiesce: false, admins: true });

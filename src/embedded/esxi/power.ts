@@ -178,7 +178,7 @@ export function shutDownGuest(esxi: Esxi, vm: Vm): void {
   });
 }
 
-export function stop(esxi: Esxi, vm: Vm, how: 'has shut down' | 'is powered off' | 'dies'): void {
+export function stop(esxi: Esxi, vm: Vm, how: 'has shut down' | 'is powered off' | 'crashes' | 'dies'): void {
   const { run, host } = vm;
   if (run === undefined) return;
   const ownsFiles = run.phase === 'running' && hasItsLocks(run);
@@ -187,8 +187,10 @@ export function stop(esxi: Esxi, vm: Vm, how: 'has shut down' | 'is powered off'
   noteWriting(esxi, run);
   if (ownsFiles && how !== 'has shut down' && esxi.switches.hardStopResetsTracking)
     for (const { disk } of run.links) disk.epoch = undefined;
-  if (ownsFiles && how !== 'dies' && findMount(host, vm.vmx)?.accessible === true)
-    saveConfig(esxi, vm, esxi.switches.marksCleanShutdown ? { cleanShutdown: 'TRUE' } : {});
+  const isMarked =
+    esxi.switches.marksCleanShutdown && (how === 'has shut down' || esxi.switches.marksPowerOff);
+  if (ownsFiles && how !== 'dies' && how !== 'crashes' && findMount(host, vm.vmx)?.accessible === true)
+    saveConfig(esxi, vm, isMarked ? { cleanShutdown: 'TRUE' } : {});
   if (how !== 'dies') {
     esxi.tell(host, `${vm.name} ${how}`);
     if (!hasItsLocks(run)) reload(esxi, vm);

@@ -12,6 +12,8 @@ export const defaultSwitches = {
   answersLostLock: false,
   /** `cleanShutdown` in the `.vmx` tells how the VM ended. */
   marksCleanShutdown: true,
+  /** A hard power-off counts as a clean shutdown there. */
+  marksPowerOff: true,
   /** NFS 3 breaks the locks of a VM so slowly that a start outlasts its time limit. */
   slowNfsLocks: false,
   /** A change that was given to a hung hostd takes place when it recovers. */

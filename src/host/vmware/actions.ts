@@ -33,7 +33,8 @@ export async function actOnVmware(
   const stops = action === 'shut-down' || action === 'force-off';
   const { protected: isProtected } = knownHost(await vmwareSettings.read(host.engine), name);
   // First, so that no other host starts them if this one dies a second later.
-  if (isProtected) await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids });
+  if (isProtected && action !== 'track-changes')
+    await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     const act = async (uuid: string): Promise<VmResult> => {

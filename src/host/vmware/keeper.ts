@@ -79,7 +79,7 @@ export class VmwareKeeper {
     const { hosts, problems } = view();
     problems.push(...found);
     await this.#status.show({
-      keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.points },
+      keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.kvm.points },
       problems,
     });
     this.#tell(problems);

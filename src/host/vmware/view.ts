@@ -1,4 +1,3 @@
-import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
@@ -56,12 +55,10 @@ export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now 
       .map((vm) => {
         const move = moveOf.get(vm.uuid);
         const findings = vmFindings(vm, {
-          ...{
-            host: name,
-            prefix: reached.prefix,
-            state,
-            isWorkstation: reached.known.workstation !== undefined,
-          },
+          host: name,
+          prefix: reached.prefix,
+          state,
+          isWorkstation: reached.known.workstation !== undefined,
           twin: live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.name,
           onKvm:
             live &&
@@ -76,19 +73,16 @@ export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now 
           if (severity !== 'info' && !quiet.has(id) && !(passing.has(id) && isFailingOver(name, vm.vmx)))
             problems.push(finding);
         }
-        return {
-          ...viewOf(vm, findings),
-          needs: vm.valid
-            ? { ...needsOf(state, vm), ...(watch.unlocked.get(vm.vmx) ? { unlocked: true as const } : {}) }
-            : undefined,
-        };
+        const needs = vm.valid ? needsOf(state, vm) : undefined;
+        if (needs !== undefined && watch.unlocked.get(vm.vmx) === true) needs.unlocked = true;
+        return viewOf(vm, findings, needs);
       });
     return { ...view, state: { ...state, vms } };
   });
   return { hosts, problems };
 }
 
-function viewOf(vm: VmwareVm, findings: Finding[]): VmwareVmView {
+function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs']): VmwareVmView {
   const { uuid, name, vmx, power, valid, memory, vcpus, cpuMhz, hasTools, tracksChanges, networks } = vm;
   const size = vm.disks.reduce((sum, disk) => sum + disk.size, 0);
   return {
@@ -106,6 +100,7 @@ function viewOf(vm: VmwareVm, findings: Finding[]): VmwareVmView {
     size,
     disks: [...targetsOf(vm).values()],
     findings,
+    needs,
   };
 }
 
@@ -116,15 +111,10 @@ function hostProblems(
   const of = { host: known.name };
   if (silent !== undefined) {
     const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
+    const { message: title, cause, remedy = checkHost } = silent.error;
     return isPassing
       ? []
-      : [
-          findingOf(new MinimeError({ remedy: checkHost, ...silent.error }), {
-            ...of,
-            id: 'vmware-host-silent',
-            severity: 'error',
-          }),
-        ];
+      : [{ id: 'vmware-host-silent', severity: 'error', host: known.name, title, cause, remedy }];
   }
   const found = leftovers.map(
     ({ what, error }): Finding => ({

@@ -192,6 +192,16 @@ export async function rehearseEsxi(host: Host, target: string): Promise<Rehearsa
     const [choice, at] = [vm.cause === 'rule' ? undefined : settings.toKvm?.[uuid], keeper?.points?.[uuid]];
     const reasons = [staysDownText(vm), ...vm.refused.map(refusalText)];
     if (choice === undefined || at === undefined) return { uuid, name, outcome: 'stays-down', reasons };
+    const noRoom = problems.find(
+      ({ id, host: about, subject }) => id === 'vmware-no-room' && about === target && subject === name,
+    );
+    if (noRoom !== undefined)
+      return {
+        uuid,
+        name,
+        outcome: 'stays-down',
+        reasons: [...reasons, `${noRoom.title} ${noRoom.cause ?? ''}`],
+      };
     const loss = `Once ${target} is confirmed to be off, it starts on KVM, and loses what it wrote after ${new Date(at).toISOString()}.`;
     return { uuid, name, outcome: 'starts', host: choice.to, reasons: [...reasons, loss] };
   });

@@ -4,16 +4,19 @@ import { datastoreOf, type VmwareVm } from '../../../contract/vmware/vmwareState
 import { isOn, parseVmx } from '../../../vmware/vmx.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { hasNoLocks } from '../keptFiles.ts';
-import type { Down, Stale } from './ledger.ts';
+import type { Down, Facts, Stale } from './ledger.ts';
 import { entryIn, hasLostLock, runsWell } from './scene.ts';
 
-/** `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks. */
+/**
+ * `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks.
+ * `leftMark`: the start that failed may have left the mark of a clean shutdown.
+ */
 export type Result =
   | { kind: 'started' }
   | { kind: 'shut-down' }
   | { kind: 'on-kvm'; host: string }
   | { kind: 'unlocked' }
-  | { kind: 'locked' | 'invalid' | 'failed' | 'open'; reason: string; wasAsked?: boolean };
+  | { kind: 'locked' | 'invalid' | 'failed' | 'open'; reason: string; leftMark?: boolean };
 
 export interface Gate {
   /** True if no earlier attempt can have told this host to start the VM. */
@@ -42,7 +45,8 @@ export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<R
     await gate.turn();
     const isOff = entry.power !== 'on' && entry.question === undefined;
     const bytes = isOff ? await readUnlessLocked(watch, vm) : undefined;
-    if (bytes !== undefined && vm.ignoresMark !== true && wasShutDown(bytes)) return { kind: 'shut-down' };
+    if (bytes !== undefined && vm.ignoresMark !== true && markIn(bytes) === 'clean')
+      return { kind: 'shut-down' };
     if (bytes !== undefined && vm.needs?.unlocked !== true && hasNoLocks(bytes)) return { kind: 'unlocked' };
     await gate.check();
     await vmware.takeOver?.(vm.vmx, gate.fenced());
@@ -55,11 +59,10 @@ export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<R
     // A host that hangs before it was asked must not keep the VM from the others.
     const isOpen =
       kind === 'cancelled' || (wasAsked && ['timeout', 'unreachable', 'conflict'].includes(kind));
-    return {
-      kind: kind === 'busy' ? 'locked' : isOpen ? 'open' : 'failed',
-      reason: `${message} ${cause}`.trim(),
-      wasAsked,
-    };
+    const reason = `${message} ${cause}`.trim();
+    if (kind === 'busy' || isOpen) return { kind: kind === 'busy' ? 'locked' : 'open', reason };
+    const leftMark = wasAsked && (await markOf(watch, vm).catch(() => 'clean')) === 'clean';
+    return { kind: 'failed', reason, leftMark };
   }
 }
 
@@ -85,18 +88,27 @@ async function validEntry(watch: HostWatch, vm: Down, gate: Gate): Promise<Vmwar
   }
 }
 
-const readUnlessLocked = ({ reached }: HostWatch, { vmx }: Down): Promise<Buffer | undefined> =>
+const readUnlessLocked = ({ reached }: HostWatch, { vmx }: Facts): Promise<Buffer | undefined> =>
   reached.vmware.readFile(vmx, limits.vmxFile.value).catch((error: unknown) => {
     if (['busy', 'invalid-input'].includes(toErrorInfo(error).kind)) return undefined;
     throw error;
   });
 
-/** A file that cannot be understood says nothing: one VM too many is better than one lost. */
-function wasShutDown(bytes: Buffer): boolean {
+type Mark = 'clean' | 'unclean' | 'none';
+
+/** What its `.vmx` says about how the VM has ended. */
+export async function markOf(watch: HostWatch, vm: Facts): Promise<Mark> {
+  const bytes = await readUnlessLocked(watch, vm);
+  return bytes === undefined ? 'none' : markIn(bytes);
+}
+
+/** A file that cannot be understood says nothing. */
+function markIn(bytes: Buffer): Mark {
   try {
-    return isOn(parseVmx(bytes), 'cleanShutdown');
+    const vmx = parseVmx(bytes);
+    return isOn(vmx, 'cleanShutdown') ? 'clean' : isOn(vmx, 'cleanShutdown', true) ? 'none' : 'unclean';
   } catch {
-    return false;
+    return 'none';
   }
 }
 

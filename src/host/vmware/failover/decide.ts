@@ -30,27 +30,31 @@ export function decide(
   const { settings, policy, sights, now } = scene;
   const site = { settings, keeper: { hosts: views, progress: {} } };
   const [all, input] = [siteHosts(site), vmwarePlanInput(site, policy)];
-  const down = restartOrder(policy, ledger.down).flatMap(({ vm }) => (isMoving(scene, vm) ? [] : vm));
+  const down = restartOrder(policy, ledger.down).flatMap(({ vm }) =>
+    isMoving(scene, vm) || vm.toKvm === true ? [] : vm,
+  );
   const isLive = (name: string | null): boolean => sights.get(name ?? '')?.live !== undefined;
   const fixed = new Map(down.map((vm) => [vm, vm.target ?? homeFor(scene, vm)]));
-  const toPlan = down.map((vm): PlanVm => {
-    const { id: uuid, name, memory, vcpus } = vm;
-    const [host, home] = [fixed.get(vm), all.find((each) => each.name === vm.from)];
-    if (host !== undefined || home === undefined)
-      return { uuid, name, memory, vcpus, host: host ?? null, starting: true };
-    const { unprotected, hosts } = placesOf(vm, home, all, entryOf(ledger, vm.from)?.off !== undefined);
-    const excludedHosts = [
-      ...hosts.flatMap(({ host: other, whyNot }) =>
-        whyNot === undefined ? [] : { host: other, reason: whyNot },
-      ),
-      ...vm.failedOn.filter(({ until }) => until > now),
-      { host: vm.from, reason: 'it cannot start the VM now' },
-    ];
-    const cpuMhz = entryIn(sights.get(vm.from)?.state, vm.vmx)?.cpuMhz ?? 0;
-    const { mhz = 0, cores = 0 } = home.state?.cpu ?? {};
-    const cpuPercent = cpuMhz * mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz;
-    return { uuid, name, memory, vcpus, cpuPercent, host: null, unprotected, excludedHosts };
-  });
+  const toPlan = down
+    .filter(({ held }) => held === undefined)
+    .map((vm): PlanVm => {
+      const { id: uuid, name, memory, vcpus } = vm;
+      const [host, home] = [fixed.get(vm), all.find((each) => each.name === vm.from)];
+      if (host !== undefined || home === undefined)
+        return { uuid, name, memory, vcpus, host: host ?? null, starting: true };
+      const { unprotected, hosts } = placesOf(vm, home, all, entryOf(ledger, vm.from)?.off !== undefined);
+      const excludedHosts = [
+        ...hosts.flatMap(({ host: other, whyNot }) =>
+          whyNot === undefined ? [] : { host: other, reason: whyNot },
+        ),
+        ...vm.failedOn.filter(({ until }) => until > now),
+        { host: vm.from, reason: 'it cannot start the VM now' },
+      ];
+      const cpuMhz = entryIn(sights.get(vm.from)?.state, vm.vmx)?.cpuMhz ?? 0;
+      const { mhz = 0, cores = 0 } = home.state?.cpu ?? {};
+      const cpuPercent = cpuMhz * mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz;
+      return { uuid, name, memory, vcpus, cpuPercent, host: null, unprotected, excludedHosts };
+    });
   const made = plan({
     hosts: input.hosts.map((host) =>
       isLive(host.name) ? host : { ...host, unavailable: 'it does not answer' },
@@ -63,6 +67,8 @@ export function decide(
     failed: [],
   });
   const verdictOf = (vm: Down): Verdict => {
+    if (vm.held !== undefined)
+      return { kind: 'down', why: { cause: vm.held, remedy: 'Start it, or leave it off.' } };
     const planned = made.vms.find(({ uuid }) => uuid === vm.id);
     const host = fixed.get(vm) ?? (planned?.outcome === 'start' ? planned.host : undefined);
     if (vm.target !== undefined) return { kind: 'start', host: vm.target };
@@ -133,7 +139,7 @@ function lastResort(ledger: Ledger, scene: Scene, vm: Down, planned: PlannedStay
   )
     return stays;
   const mayChange =
-    vm.failedOn.length > 0 ||
+    vm.failedOn.some(({ host }) => sights.has(host)) ||
     [...sights.values()].some(
       ({ known, live, isQuiet }) => known.protected && live === undefined && !isQuiet,
     );
@@ -141,11 +147,26 @@ function lastResort(ledger: Ledger, scene: Scene, vm: Down, planned: PlannedStay
   return unguarded(ledger, scene, vm) ?? { kind: 'kvm' };
 }
 
-/** True if a VM of a higher tier is on its first try, or has started and is not ready yet. Pure. */
-export function waitsForTier(ledger: Ledger, { policy, sights, now }: Scene, vm: Down): boolean {
+/**
+ * True if a VM of a higher tier is on its first try, or has started and is not ready yet. The locks of one host lapse
+ * together, so a VM that has met one also waits for the next try of those that have too. `turns`: the VMs that are ready
+ * to be powered on, and since when. Pure.
+ */
+export function waitsForTier(
+  ledger: Ledger,
+  { policy, sights, now }: Scene,
+  vm: Down,
+  turns: ReadonlyMap<Down, { since: number }>,
+): boolean {
   const { tier } = lineOf(ledger, vm);
-  const isFirstTry = (other: Down): boolean => other.target !== undefined && other.nextTry === undefined;
-  if (ledger.down.some((other) => isFirstTry(other) && lineOf(ledger, other).tier < tier)) return true;
+  const isPatient = now - (turns.get(vm)?.since ?? now) < minuteMs;
+  const isAhead = (other: Down): boolean =>
+    (other.target !== undefined && other.nextTry === undefined) ||
+    (vm.locked === true &&
+      other.locked === true &&
+      other.incident === vm.incident &&
+      (isPatient || turns.has(other)));
+  if (ledger.down.some((other) => isAhead(other) && lineOf(ledger, other).tier < tier)) return true;
   const started = ledger.incidents
     .flatMap(({ record }) => record.vms)
     .filter(({ outcome }) => outcome === 'running');

@@ -3,7 +3,6 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import type { VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
-import { minuteMs } from '../../../util/units.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
@@ -13,18 +12,19 @@ import type { HostWatch } from '../hostWatch.ts';
 import { decide, isToBeFenced } from './decide.ts';
 import { failoverFindings } from './findings.ts';
 import { Journal } from './journal.ts';
+import { KvmOutlook } from './kvmOutlook.ts';
 import { Lookout } from './lookout.ts';
 import { observe } from './observe.ts';
 import { failoverOrders, obey } from './orders.ts';
 import { Reports } from './reports.ts';
 import { hostsRunning, type Scene } from './scene.ts';
-import { lastPoints } from './toKvm.ts';
 import { Work } from './work.ts';
+
+const isFailedTry = ({ failover, phase }: KvmMove): boolean => failover === true && phase === 'failed';
 
 /** Restarts the VMs of ESXi hosts that have failed. Each look decides anew, from the ledger and what the hosts show. */
 export class EsxiFailover {
-  /** See `KeeperView`. */
-  points: Record<string, number> | undefined;
+  readonly kvm: KvmOutlook;
   readonly #host: Host;
   readonly #journal: Journal;
   readonly #lookout: Lookout;
@@ -33,13 +33,13 @@ export class EsxiFailover {
   readonly #show: ReturnType<typeof activityWriter>;
   readonly #ownUuid: string | undefined;
   readonly #began: number;
-  #pointsRead = { at: Number.NEGATIVE_INFINITY, of: '' };
   #sights: Scene['sights'] = new Map();
 
   private constructor(host: Host, journal: Journal, ownUuid: string | undefined, wake: () => void) {
     this.#host = host;
     this.#journal = journal;
     this.#ownUuid = ownUuid;
+    this.kvm = new KvmOutlook(host);
     this.#lookout = new Lookout(host, wake);
     this.#work = new Work(host, journal, wake);
     this.#reports = new Reports(host);
@@ -66,7 +66,12 @@ export class EsxiFailover {
     const [host, journal, work] = [this.#host, this.#journal, this.#work];
     const { ledger } = journal;
     const isIdle =
-      ledger.hosts.length + ledger.stale.length + ledger.autostart.length + ledger.incidents.length === 0;
+      ledger.hosts.length +
+        ledger.stale.length +
+        ledger.autostart.length +
+        ledger.incidents.length +
+        moves.length ===
+      0;
     if (isIdle && !settings.hosts.some((known) => known.protected)) return [];
     const [self, cluster, { policy }, { orders }] = await Promise.all([
       nodeNameOf(host),
@@ -87,6 +92,7 @@ export class EsxiFailover {
       moves,
       sights,
       busy: work.busy,
+      runningOnKvm: this.kvm.running,
       newId: randomUUID,
     };
     const watchOf = (name: string): HostWatch | undefined =>
@@ -117,15 +123,12 @@ export class EsxiFailover {
           isQuiet,
         );
     }
+    work.readMarks(watchOf);
     if (hasHeard) work.cleanUp(scene, watchOf);
     for (const watch of watches) work.keepAutostart(scene, watch);
     this.#reports.look(ledger, scene, members, made);
-    this.#readPoints(settings);
-    const findings = failoverFindings(ledger, scene, {
-      isAlone: members.length < 2,
-      runsOn,
-      points: this.points,
-    });
+    this.kvm.look(ledger, scene);
+    const findings = failoverFindings(ledger, scene, { members, runsOn, kvm: this.kvm });
     const obeyed = [...ledger.obeyed];
     await this.#show(
       ledger.incidents.flatMap(({ record }) => (record.times.ended === undefined ? record.id : [])),
@@ -136,6 +139,7 @@ export class EsxiFailover {
         orders: all.orders.filter(({ id }) => !obeyed.includes(id)),
       }));
     await this.#redirectMoves(scene);
+    if (moves.some(isFailedTry)) await this.#dropFailedMoves(scene);
     return journal.problem === undefined ? findings : [...findings, journal.problem];
   }
 
@@ -153,6 +157,14 @@ export class EsxiFailover {
     await Promise.all([this.#journal.close(), this.#show([], [])]);
   }
 
+  /** Once the ledger has their failure, the failover reports it. */
+  async #dropFailedMoves(scene: Scene): Promise<void> {
+    const noted = scene.moves.filter(isFailedTry).map(({ uuid }) => uuid);
+    await kvmMoves.change(this.#host.engine, ({ moves }) => ({
+      moves: moves.filter((move) => !(isFailedTry(move) && noted.includes(move.uuid))),
+    }));
+  }
+
   /** A move that waits for its switch follows its VM to the new host. */
   async #redirectMoves(scene: Scene): Promise<void> {
     for (const { uuid, vmx, from, phase } of scene.moves) {
@@ -164,22 +176,5 @@ export class EsxiFailover {
         ),
       }));
     }
-  }
-
-  #readPoints({ toKvm = {} }: VmwareSettings): void {
-    const host = this.#host;
-    const read = { at: host.clock.elapsed(), of: JSON.stringify(toKvm) };
-    if (read.of === this.#pointsRead.of && read.at - this.#pointsRead.at < 2 * minuteMs) return;
-    if (read.of !== this.#pointsRead.of) this.points = undefined;
-    this.#pointsRead = read;
-    const timesIn = async (repository: string): Promise<[string, number][]> =>
-      [...(await lastPoints(host, repository))].flatMap(([uuid, { at }]) =>
-        toKvm[uuid]?.repository === repository ? [[uuid, at]] : [],
-      );
-    Promise.all([...new Set(Object.values(toKvm).map(({ repository }) => repository))].map(timesIn)).then(
-      (times) => this.#pointsRead === read && (this.points = Object.fromEntries(times.flat())),
-      (error: unknown) =>
-        host.log.warn({ error }, 'cannot read the restore points of VMs that may fail over to KVM'),
-    );
   }
 }

@@ -1,28 +1,29 @@
 import { causeText } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
+import type { KvmOutlook } from './kvmOutlook.ts';
 import { type Ledger, lineOf } from './ledger.ts';
 import { hostsRunning, type Scene } from './scene.ts';
 
 interface Keeper {
-  isAlone: boolean;
+  /** The Linux hosts. */
+  members: readonly string[];
   /** The ESXi host on which this machine is a VM. */
   runsOn: string | undefined;
-  /** By UUID, once the repositories were read. */
-  points: Record<string, number> | undefined;
+  kvm: Pick<KvmOutlook, 'points' | 'noRoom'>;
 }
 
 /** What an admin must know about the failover of ESXi hosts. Pure. */
 export function failoverFindings(
   ledger: Ledger,
   scene: Scene,
-  { isAlone, runsOn, points }: Keeper,
+  { members, runsOn, kvm: { points, noRoom } }: Keeper,
 ): Finding[] {
-  const { self, settings, sights } = scene;
+  const { self, settings, sights, moves, policy } = scene;
   const found: Finding[] = [];
   const warn = (id: Finding['id'], host: string, title: string, remedy: string, subject?: string): void =>
     void found.push({ id, severity: 'warning', host, subject, title, remedy });
-  if (isAlone && ledger.hosts.length > 0)
+  if (members.length < 2 && ledger.hosts.length > 0)
     warn(
       'vmware-keeper-alone',
       self,
@@ -53,6 +54,14 @@ export function failoverFindings(
           `Back it up to ${settings.toKvm[uuid].repository}.`,
           name,
         );
+    for (const { uuid, name } of wanted)
+      if (settings.toKvm?.[uuid] !== undefined && noRoom.has(uuid))
+        found.push({
+          ...{ id: 'vmware-no-room', severity: 'warning', host, subject: name },
+          title: `${name} cannot fail over to KVM: no Linux host can take it.`,
+          cause: noRoom.get(uuid),
+          remedy: 'Make room on a Linux host that can read its repository, or lower the memory threshold.',
+        });
     const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));
     if (cutOff.length > 0) {
       const title = `${host} has lost the storage of ${firstOf(cutOff, 10)}.`;
@@ -76,6 +85,18 @@ export function failoverFindings(
       down: down.map(({ uuid, name }) => ({ uuid, name })),
     });
   }
+  for (const { uuid, name, to, phase } of moves)
+    if (
+      phase === 'moved' &&
+      policy.rules.vms[uuid]?.allowedHosts?.some((host) => members.includes(host)) === false
+    )
+      warn(
+        'vmware-rule-outdated',
+        to,
+        `${name} is on KVM, but its rule allows no Linux host: it stays down if its host fails.`,
+        'Change its allowed hosts under Priorities.',
+        name,
+      );
   for (const { host, vm } of ledger.stale) {
     const hosts = hostsRunning(scene, vm.vmx);
     if (hosts.length < 2) continue;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { drillSchema } from '../../../contract/cluster/drill.ts';
 import { type FailoverVm, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
 import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
+import { minuteMs } from '../../../util/units.ts';
 
 /** What is needed to start a VM whose host cannot tell any more. VMs go by their `.vmx`: UUIDs can be shared. */
 const factsSchema = vmwareVmViewSchema.pick({
@@ -39,10 +40,24 @@ const downSchema = factsSchema.extend({
   ignoresMark: z.literal(true).optional(),
   /** Set while its last start met a lock. */
   locked: z.literal(true).optional(),
+  /** Set if it has crashed on a host that is well. */
+  crashed: z.literal(true).optional(),
+  /** Why it starts only on an admin's word. */
+  held: z.string().optional(),
   failedOn: z.array(z.object({ host: z.string(), reason: z.string(), until: z.number() })),
   nextTry: z.number().optional(),
 });
 export type Down = z.infer<typeof downSchema>;
+
+/** A VM that went off on a host that is well. Its `.vmx` may tell whether somebody wanted that. */
+const endedSchema = z.object({
+  host: z.string(),
+  vm: factsSchema,
+  at: z.number(),
+  /** Absent until it was looked for. */
+  mark: z.enum(['unclean', 'none', 'unread']).optional(),
+});
+export type Ended = z.infer<typeof endedSchema>;
 
 const incidentSchema = z.object({
   /** Without its plan, which is large. */
@@ -57,6 +72,9 @@ export const ledgerSchema = z.object({
   format: z.literal(1),
   hosts: z.array(hostSchema),
   down: z.array(downSchema),
+  ended: z.array(endedSchema).default([]),
+  /** Those of the last hour. */
+  crashes: z.array(z.object({ vmx: z.string(), at: z.number() })).default([]),
   /** Registrations that a failover has left behind. */
   stale: z.array(z.object({ host: z.string(), vm: factsSchema, isOnKvm: z.literal(true).optional() })),
   /** The `.vmx` of VMs whose autostart Minime has switched off, or that did not follow them to a new host. */
@@ -72,6 +90,7 @@ export type Stale = Ledger['stale'][number];
 
 export const emptyLedger = (): Ledger => ({
   ...{ format: 1, hosts: [], down: [], stale: [], autostart: [], stopping: [], incidents: [], obeyed: [] },
+  ...{ ended: [], crashes: [] },
 });
 
 export const factsOf = ({ uuid, name, vmx, memory, vcpus, networks, needs }: Facts): Facts => ({
@@ -93,6 +112,15 @@ export function lineOf({ incidents }: Ledger, { incident, id, name }: Down): Fai
 export function markStale(ledger: Ledger, host: string, vm: Facts, isOnKvm?: true): void {
   if (!ledger.stale.some((each) => each.host === host && each.vm.vmx === vm.vmx))
     ledger.stale.push({ host, vm: factsOf(vm), isOnKvm });
+}
+
+/** That host is passed over for a while: the longer the VM has been down, the longer. */
+export function noteFailure(vm: Down, host: string, reason: string, now: number): void {
+  const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
+  vm.failedOn = [
+    ...vm.failedOn.filter((each) => each.host !== host),
+    { host, reason: `its start there failed: ${reason}`, until },
+  ];
 }
 
 /** Ends the start that is open. */

@@ -1,8 +1,10 @@
+import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
 import { needsOf } from '../../../planner/vmware/places.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { isProbeVm } from '../../vmware-hosts/ownThings.ts';
+import { afterEnd } from './crashes.ts';
 import {
   close,
   type Down,
@@ -14,6 +16,7 @@ import {
   type Ledger,
   lineOf,
   markStale,
+  noteFailure,
 } from './ledger.ts';
 import {
   entryIn,
@@ -21,12 +24,13 @@ import {
   hasStorage,
   hostsRunning,
   isMoving,
+  kvmTurn,
   runsWell,
   type Scene,
   type Sight,
 } from './scene.ts';
 
-type Fallen = Facts & Pick<Down, 'ignoresMark'>;
+type Fallen = Facts & Pick<Down, 'ignoresMark' | 'held' | 'crashed' | 'nextTry'>;
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;
@@ -46,7 +50,21 @@ export function observe(ledger: Ledger, scene: Scene): void {
   ledger.stopping = ledger.stopping.filter(({ until }) => until > now);
   for (const vm of ledger.down) settle(ledger, scene, vm);
   for (const [name, sight] of sights) if (isProtected(name)) follow(ledger, scene, sight);
+  settleEnded(ledger, scene);
 }
+
+function settleEnded(ledger: Ledger, scene: Scene): void {
+  for (const ended of ledger.ended.splice(0)) {
+    const { host, vm, mark } = ended;
+    const entry = entryOf(ledger, host);
+    if (entry === undefined || !isFree(ledger, scene, vm) || isWanted(ledger, vm.vmx)) continue;
+    if (mark === undefined) ledger.ended.push(ended);
+    else open(ledger, scene, entry, 'end', [{ ...vm, ...afterEnd(ledger, scene, ended) }]);
+  }
+}
+
+const isWanted = ({ hosts }: Ledger, vmx: string): boolean =>
+  hosts.some(({ wanted }) => wanted.some((vm) => vm.vmx === vmx));
 
 function follow(ledger: Ledger, scene: Scene, sight: Sight): void {
   const { known, state, live } = sight;
@@ -83,17 +101,17 @@ function noteRunning(ledger: Ledger, scene: Scene, sight: Sight, entry: HostEntr
     const isUnlocked =
       sight.unlocked.get(vm.vmx) ??
       (before.get(vm.vmx) ?? ledger.stale.find((each) => each.vm.vmx === vm.vmx)?.vm)?.needs?.unlocked;
-    return factsOf({
-      ...vm,
-      needs: { ...needsOf(state, vm), ...(isUnlocked === true ? { unlocked: true } : {}) },
-    });
+    const needs = needsOf(state, vm);
+    if (isUnlocked === true) needs.unlocked = true;
+    return Object.assign(factsOf(vm), { needs });
   };
   entry.wanted = [];
   for (const vm of state.vms) {
     const was = before.get(vm.vmx);
+    const isOurs = !isProbeVm(vm) && isFree(ledger, scene, was ?? vm);
     if (vm.valid && vm.power === 'off')
       ledger.stopping = ledger.stopping.filter(({ uuid }) => uuid !== vm.uuid);
-    if (isProbeVm(vm) || !isFree(ledger, scene, was ?? vm)) continue;
+    if (!isOurs) continue;
     if (runsWell(state, vm)) entry.wanted.push(facts(vm));
     else if (was === undefined) {
       if (hasBooted && startsAtBoot(ledger, entry, state, vm))
@@ -104,8 +122,8 @@ function noteRunning(ledger: Ledger, scene: Scene, sight: Sight, entry: HostEntr
       if (hostsRunning(scene, vm.vmx).length > 0) fallen.push(was);
       else entry.wanted.push({ ...was, cutOff: true });
     } else if (vm.valid && (vm.power === 'on' || vm.question !== undefined)) entry.wanted.push(was);
-    // Otherwise someone has shut it down.
     else if (!vm.valid || was.cutOff === true) fallen.push(was);
+    else if (vm.power === 'off') ledger.ended.push({ host: entry.name, vm: factsOf(was), at: scene.now });
   }
   open(ledger, scene, entry, 'rejoin', fallen);
 }
@@ -121,13 +139,13 @@ const startsAtBoot = (
   !state.maintenance &&
   ledger.autostart.includes(vmx) &&
   !ledger.stale.some(({ host, vm }) => host === name && vm.vmx === vmx) &&
-  !ledger.hosts.some(({ wanted }) => wanted.some((vm) => vm.vmx === vmx));
+  !isWanted(ledger, vmx);
 
 function open(
   ledger: Ledger,
   scene: Scene,
   entry: HostEntry,
-  kind: 'failover' | 'rejoin',
+  cause: 'failover' | 'rejoin' | 'end',
   fallen: readonly Fallen[],
 ): void {
   if (fallen.length === 0) return;
@@ -135,9 +153,10 @@ function open(
   const [incident, from] = [scene.newId(), entry.name];
   const vms = restartOrder(policy, fallen).map(({ vm, tier }) => {
     const id = ledger.down.some((each) => each.id === vm.uuid) ? `${vm.uuid} ${vm.vmx}` : vm.uuid;
+    const { ignoresMark, held, crashed, nextTry } = vm;
     ledger.down.push({
       ...factsOf(vm),
-      ignoresMark: vm.ignoresMark,
+      ...{ ignoresMark, held, crashed, nextTry },
       id,
       from,
       incident,
@@ -145,6 +164,7 @@ function open(
       failedOn: [],
     });
     const tierName = policy.tiers[tier]?.name ?? '';
+    const why = { cause: 'It has crashed again, so its next start waits.', until: nextTry };
     return {
       uuid: id,
       name: vm.name,
@@ -155,14 +175,17 @@ function open(
       outcome: 'pending' as const,
       reasons: [],
       handedOver: false,
+      ...(nextTry === undefined
+        ? {}
+        : { outcome: 'stays-down' as const, why, reasons: [why.cause], nextTry }),
     };
   });
   const drill = entry.drill !== undefined && now - entry.drill.at < 30 * minuteMs ? entry.drill : undefined;
   entry.drill = undefined;
   const times = { detected: entry.lostAt, begun: now };
-  const fencing = {
-    [from]: kind === 'rejoin' ? 'it is back' : "not responding; VMware's locks guard its disks",
-  };
+  const kind = cause === 'failover' ? cause : 'rejoin';
+  const how = kind === 'rejoin' ? 'it is back' : "not responding; VMware's locks guard its disks";
+  const fencing = cause === 'end' ? {} : { [from]: how };
   const owners = [{ host: self, from: now }];
   ledger.incidents.push({
     record: {
@@ -186,6 +209,8 @@ function open(
 function settle(ledger: Ledger, scene: Scene, vm: Down): void {
   const { now, sights } = scene;
   const move = scene.moves.find(({ uuid }) => uuid === vm.uuid);
+  if (move?.failover === true && isMoving(scene, vm)) vm.toKvm = true;
+  if (vm.toKvm === true) return settleOnKvm(ledger, scene, vm, move);
   if (move !== undefined && isMoving(scene, vm)) {
     if (move.phase === 'starting') return;
     const isThere = move.phase === 'moved' && move.error === undefined;
@@ -199,7 +224,6 @@ function settle(ledger: Ledger, scene: Scene, vm: Down): void {
       now,
       isThere ? { outcome: 'running', host: move.to, reasons } : { outcome: 'stays-down', reasons },
     );
-    if (vm.toKvm === true) markStale(ledger, vm.from, vm, true);
     return;
   }
   // A VM may count as on while its start still waits for locks.
@@ -208,7 +232,7 @@ function settle(ledger: Ledger, scene: Scene, vm: Down): void {
     close(ledger, vm, now, {
       outcome: host === vm.target ? 'running' : 'running-elsewhere',
       host,
-      reasons: [],
+      reasons: vm.crashed === true ? ['It had crashed.'] : [],
     });
     if (host === vm.from) return;
     markStale(ledger, vm.from, vm);
@@ -219,5 +243,37 @@ function settle(ledger: Ledger, scene: Scene, vm: Down): void {
     endAttempt(lineOf(ledger, vm), 'unknown', now, `${vm.target} has fallen silent.`);
     if (vm.target !== vm.from) markStale(ledger, vm.target, vm);
     [vm.target, vm.nextTry] = [undefined, undefined];
+  } else if (vm.held !== undefined) {
+    const live = sights.get(vm.from)?.live;
+    if (live !== undefined && entryIn(live, vm.vmx) === undefined)
+      close(ledger, vm, now, { outcome: 'not-wanted', reasons: [`It was removed from ${vm.from}.`] });
   }
+}
+
+/** It stays among the VMs that are down until it runs on KVM. After a start that has failed there, any host may get it. */
+function settleOnKvm(ledger: Ledger, scene: Scene, vm: Down, move: KvmMove | undefined): void {
+  const { now, busy, runningOnKvm } = scene;
+  const line = lineOf(ledger, vm);
+  const staysDown = (cause: string, remedy?: string): void =>
+    void Object.assign(line, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
+  if (move?.failover !== true) {
+    // The list of moves may be older than its entry.
+    if (!busy.has(kvmTurn) && (vm.nextTry ?? 0) <= now) vm.toKvm = undefined;
+    return;
+  }
+  const { to, phase, error, stuck, notes = [] } = move;
+  const reason = `${error?.message ?? ''} ${error?.cause ?? ''}`.trim();
+  if (phase === 'moved') {
+    markStale(ledger, vm.from, vm, true);
+    const host = error === undefined ? to : runningOnKvm.get(vm.uuid);
+    if (host !== undefined) close(ledger, vm, now, { outcome: 'running', host, reasons: notes });
+    else staysDown(`It is on ${to}, but has not started. ${reason}`, 'Start it there.');
+  } else if (phase === 'failed') {
+    endAttempt(line, 'failed', now, reason);
+    noteFailure(vm, to, reason, now);
+    staysDown(`It has not started on ${to}. ${reason}`, error?.remedy);
+    [vm.toKvm, vm.nextTry] = [undefined, undefined];
+  } else if (phase !== 'starting' && error === undefined)
+    close(ledger, vm, now, { outcome: 'stays-down', reasons: ['An admin has sent it back from KVM.'] });
+  else if (stuck !== undefined) staysDown(stuck.message, stuck.remedy);
 }

@@ -4,7 +4,7 @@ import { drillSchema } from '../../../contract/cluster/drill.ts';
 import { minuteMs } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
 import { SharedDocument } from '../../util/sharedDocument.ts';
-import { close, entryOf, type Ledger } from './ledger.ts';
+import { close, type Down, entryOf, type Ledger } from './ledger.ts';
 import type { Scene } from './scene.ts';
 
 const wishSchema = z.discriminatedUnion('kind', [
@@ -38,12 +38,20 @@ export function obey(ledger: Ledger, scene: Scene, orders: readonly Order[]): vo
     if (!ledger.obeyed.includes(order.id) && isDone(ledger, scene, order)) ledger.obeyed.push(order.id);
 }
 
-function isDone(ledger: Ledger, { now, sights }: Scene, { at, wish }: Order): boolean {
+function isDone(ledger: Ledger, { now, sights, moves }: Scene, { at, wish }: Order): boolean {
   if ('uuids' in wish) {
-    const down = ledger.down.filter(({ uuid, toKvm }) => wish.uuids.includes(uuid) && toKvm !== true);
+    const hasArrived = (vm: Down): boolean =>
+      moves.some(({ uuid, phase }) => uuid === vm.uuid && phase === 'moved');
+    const down = ledger.down.filter(
+      (vm) => wish.uuids.includes(vm.uuid) && (vm.toKvm !== true || hasArrived(vm)),
+    );
     ledger.stopping = ledger.stopping.filter(({ uuid }) => !wish.uuids.includes(uuid));
     if (wish.kind === 'try-again') {
-      for (const vm of down) Object.assign(vm, { failedOn: [], nextTry: vm.nextTry && now });
+      for (const vm of down) {
+        if (vm.held !== undefined) vm.ignoresMark = true;
+        Object.assign(vm, { failedOn: [], held: undefined, nextTry: vm.nextTry && now });
+      }
+      ledger.crashes = ledger.crashes.filter(({ vmx }) => !down.some((vm) => vm.vmx === vmx));
       return true;
     }
     for (const vm of down) close(ledger, vm, now, { outcome: 'not-wanted', reasons: [] });

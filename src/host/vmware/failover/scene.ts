@@ -30,8 +30,13 @@ export interface Scene {
   sights: ReadonlyMap<string, Sight>;
   /** By `.vmx`: since when a call about that VM is under way. */
   busy: ReadonlyMap<string, number>;
+  /** By UUID: the Linux host that ran it a short while ago. */
+  runningOnKvm: ReadonlyMap<string, string>;
   newId(): string;
 }
+
+/** In `busy`, while a VM is being entered in the list of moves. */
+export const kvmTurn = 'to KVM';
 
 export const entryIn = (state: VmwareState | undefined, vmx: string): VmwareVm | undefined =>
   state?.vms.find((vm) => vm.vmx === vmx);

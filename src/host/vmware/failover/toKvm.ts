@@ -2,10 +2,11 @@ import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
-import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
+import type { Host } from '../../host.ts';
 import { kvmMoves } from '../../vmware-hosts/settings.ts';
+import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Down } from './ledger.ts';
+import type { Scene } from './scene.ts';
 
 /** By UUID: the last restore point, if it has every disk. */
 export async function lastPoints(
@@ -26,20 +27,20 @@ export async function lastPoints(
 export async function handToKvm(
   host: Host,
   vm: Down,
-  target: KvmFallback,
+  { target, scene, arriving }: { target: KvmFallback; scene: Scene; arriving: readonly Arriving[] },
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
   const { uuid, name, from, vmx } = vm;
-  const [points, { defined }, { members }] = await Promise.all([
-    lastPoints(host, target.repository),
-    vmsOnKvm(host),
-    host.engine.state(),
-  ]);
+  const [points, linux] = await Promise.all([lastPoints(host, target.repository), surveyLinux(host)]);
+  const holder = linux.find(
+    ({ survey }) =>
+      survey?.defined?.includes(uuid) === true || survey?.running.some((each) => each.uuid === uuid),
+  );
   const point = points.get(uuid);
-  if (defined.has(uuid))
+  if (holder !== undefined)
     throw new MinimeError({
       kind: 'conflict',
-      message: `${defined.get(uuid)} has this VM already.`,
+      message: `${holder.name} has this VM already.`,
       remedy: 'Start it there.',
     });
   if (point === undefined)
@@ -48,9 +49,14 @@ export async function handToKvm(
       message: `${target.repository} has no whole restore point of it to start on KVM.`,
       remedy: `Bring ${from} back.`,
     });
-  const to = members.some((member) => member.name === target.to && member.online)
-    ? target.to
-    : await nodeNameOf(host);
+  const place = placeOnKvm(linux, scene, [vm], arriving).get(uuid) ?? { whyNot: '' };
+  if ('whyNot' in place)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `Neither an ESXi host nor a Linux host can take it. ${place.whyNot}`,
+      remedy: `Remove that cause, or bring ${from} back.`,
+    });
+  const to = place.host;
   const loss = `It starts on KVM from its restore point of ${new Date(point.at).toISOString()}. What it wrote later is only on its old disks.`;
   const move = {
     ...target,
@@ -71,7 +77,7 @@ export async function handToKvm(
       : {
           moves: [
             ...all.moves.filter((each) => each.uuid !== uuid),
-            { ...move, phase: 'starting', was: { running: true, autostart: false } },
+            { ...move, phase: 'starting', failover: true, was: { running: true, autostart: false } },
           ],
         },
   );

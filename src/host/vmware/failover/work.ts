@@ -1,5 +1,6 @@
 import type { Why } from '../../../contract/cluster/failover.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { pause } from '../../../util/time.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
@@ -7,7 +8,7 @@ import { fencingFailedMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
 import { type OnKvm, vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
 import type { HostWatch } from '../hostWatch.ts';
-import { attempt, clean, type Result } from './attempt.ts';
+import { attempt, clean, markOf, type Result } from './attempt.ts';
 import { boardOf } from './boards.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
 import type { Journal } from './journal.ts';
@@ -19,15 +20,18 @@ import {
   type HostEntry,
   lineOf,
   markStale,
+  noteFailure,
   type Stale,
 } from './ledger.ts';
-import { entryIn, hostsRunning, isMoving, type Scene } from './scene.ts';
+import { entryIn, hostsRunning, isMoving, kvmTurn, type Scene } from './scene.ts';
 import { handToKvm } from './toKvm.ts';
 
 /** A start that takes longer waits for locks, and leaves its turn to the next. */
 const turnMs = 3000;
 /** A registration whose answer was lost, or that waited for a hung hostd, shows within this time. */
 const lateMs = 15_000;
+/** The `.vmx` of a VM that went off is asked for this long. */
+const markMs = 30_000;
 
 /** All that the failover changes on hosts and boards. Each piece runs by itself, and may be cut off and repeated. */
 export class Work {
@@ -39,8 +43,8 @@ export class Work {
   readonly #end = new AbortController();
   readonly #notBefore = new Map<string, number>();
   readonly #notFenced = new Set<string>();
-  /** VMs that can be powered on, and since when they are. */
-  readonly #turns = new Map<Down, { at?: number; go: () => void }>();
+  /** VMs that can be powered on, since when they can, and `at` what time they were let. */
+  readonly #turns = new Map<Down, { since: number; at?: number; go: () => void }>();
   /** Since when the host of each has been answering without it. */
   readonly #absentSince = new WeakMap<Stale, number>();
   #kvm: { at: number; found: Promise<OnKvm> } | undefined;
@@ -88,7 +92,11 @@ export class Work {
     for (const [vm, { go }] of this.#turns) if (vm.target === undefined) go();
     for (const vm of inOrder) {
       const turn = this.#turns.get(vm);
-      if (turn === undefined || turn.at !== undefined || waitsForTier(this.#journal.ledger, scene, vm))
+      if (
+        turn === undefined ||
+        turn.at !== undefined ||
+        waitsForTier(this.#journal.ledger, scene, vm, this.#turns)
+      )
         continue;
       const starting = [...this.#turns].filter(
         ([{ target }, { at = 0 }]) => target === vm.target && scene.now - at < turnMs,
@@ -129,6 +137,27 @@ export class Work {
         throw error;
       }
     });
+  }
+
+  /** Finds out whether the VMs that went off were shut down. */
+  readMarks(watchOf: (name: string) => HostWatch | undefined): void {
+    const { ledger } = this.#journal;
+    for (const ended of ledger.ended) {
+      const watch = watchOf(ended.host);
+      if (watch === undefined) continue;
+      this.#run(`mark ${ended.vm.vmx}`, 0, async () => {
+        try {
+          const mark = await markOf(watch, ended.vm);
+          // A VM that an admin has started again has no such mark either.
+          if (mark !== 'clean' && entryIn(await watch.refresh(), ended.vm.vmx)?.power === 'off')
+            ended.mark = mark;
+          else ledger.ended = ledger.ended.filter((each) => each !== ended);
+        } catch {
+          if (this.#host.clock.now() - ended.at > markMs) ended.mark = 'unread';
+          else await pause(this.#host.clock, 5000, { signal: this.#end.signal });
+        }
+      });
+    }
   }
 
   /** Removes stale entries from the hosts that answer. */
@@ -211,7 +240,7 @@ export class Work {
       check,
       turn: () =>
         new Promise<void>((go) => {
-          this.#turns.set(vm, { go });
+          this.#turns.set(vm, { since: this.#host.clock.now(), go });
           this.#wake();
         }),
       onKvm: async () => {
@@ -270,13 +299,8 @@ export class Work {
         remedy: `Repair the network of ${vm.from}, or cut its power.`,
       });
     }
-    // A start that fails may leave the mark of a clean shutdown.
-    if (result.wasAsked === true) vm.ignoresMark = true;
-    const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
-    vm.failedOn = [
-      ...vm.failedOn.filter(({ host }) => host !== target),
-      { host: target, reason: `its start there failed: ${reason}`, until },
-    ];
+    if (result.leftMark === true) vm.ignoresMark = true;
+    noteFailure(vm, target, reason, now);
   }
 
   #later(vm: Down, ms: number, why: Why | undefined): void {
@@ -290,13 +314,18 @@ export class Work {
       });
   }
 
-  #toKvm({ settings, now }: Scene, vm: Down): void {
+  #toKvm(scene: Scene, vm: Down): void {
+    const { settings, moves, now } = scene;
     const { ledger } = this.#journal;
     const target = settings.toKvm?.[vm.uuid];
-    if (target === undefined) return;
+    // The entry of its last try must be gone, or that would count as the failure of this one.
+    if (target === undefined || moves.some(({ uuid, failover }) => uuid === vm.uuid && failover)) return;
     // One at a time, so that they are listed in restart order.
-    this.#run('to KVM', 0, async () => {
+    this.#run(kvmTurn, 0, async () => {
       try {
+        const arriving = ledger.down.flatMap((other) =>
+          other.toKvm === true ? { ...other, to: lineOf(ledger, other).attempts.at(-1)?.host ?? '' } : [],
+        );
         vm.toKvm = true;
         const isSaved = await this.#journal.save();
         const mayGo = (): boolean =>
@@ -304,12 +333,14 @@ export class Work {
           vm.target === undefined &&
           ledger.down.includes(vm) &&
           ledger.hosts.some(({ name, off }) => name === vm.from && off !== undefined);
-        const { to, loss } = await handToKvm(this.#host, vm, target, () => this.#check(mayGo));
+        const { to, loss } = await handToKvm(this.#host, vm, { target, scene, arriving }, () =>
+          this.#check(mayGo),
+        );
         const line = lineOf(ledger, vm);
         Object.assign(line, {
           reasons: [loss],
           why: undefined,
-          attempts: [...line.attempts, { host: to, startedAt: now }],
+          attempts: [...line.attempts.slice(-19), { host: to, startedAt: now }],
         });
         this.#later(vm, 15_000, undefined);
       } catch (error) {

@@ -67,6 +67,11 @@ export class Arrivals {
         vm === undefined
           ? (await vmsOnKvm(host)).defined.has(move.uuid)
           : !isOff(vm.state) || vm.off === 'by-will';
+      if (!hasRun && move.failover === true) {
+        // If no earlier agent has begun, only this host can have it. So a silent one does not hold up the next try.
+        const phase = move.claimed === true || !(await this.#forget(move, vm)) ? 'stopping' : 'failed';
+        return await advance(host, move, { phase, error: toErrorInfo(error), stuck: undefined });
+      }
       if (!hasRun) {
         // The keeper makes sure that no host has it.
         await advance(host, move, { phase: 'stopping', error: toErrorInfo(error), stuck: undefined });
@@ -95,6 +100,17 @@ export class Arrivals {
     });
     // Copies its disks out of the repository.
     await host.agent.lookAtBackups();
+  }
+
+  /** False if it is still defined here. */
+  async #forget({ uuid }: KvmMove, vm: VmRecord | undefined): Promise<boolean> {
+    return (
+      vm === undefined ||
+      (await this.#host.hypervisor.undefine(uuid).then(
+        () => true,
+        () => false,
+      ))
+    );
   }
 
   /** Its disks stay. */

@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import type { KvmMove, MovePhase } from '../../../contract/host-api/kvmMove.ts';
 import { noteEvent } from '../../history/note.ts';
 import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
 import { withHost } from '../../vmware-hosts/reach.ts';
@@ -8,6 +9,10 @@ import { advance, tell } from './advance.ts';
 import type { Step } from './copying.ts';
 
 const arrivalMs = 60_000;
+
+/** The VM of a failed host has nowhere to return to, unless an admin says so. */
+const afterKvm = ({ failover, error }: KvmMove): MovePhase =>
+  failover === true && error !== undefined ? 'failed' : 'returning';
 
 /** Makes sure that a VM does not stay down in silence because the host that was to start it has failed. */
 export async function awaitArrival({ host, move, signal, show }: Step): Promise<void> {
@@ -21,8 +26,14 @@ export async function awaitArrival({ host, move, signal, show }: Step): Promise<
       message,
       remedy: `Check ${move.to}, and begin the move again.`,
     };
-    await advance(host, move, { phase: 'returning', error }, ({ claimed }) => claimed !== true);
-    return tell(host, `${move.name} goes back to ${move.from}.`, error);
+    await advance(
+      host,
+      move,
+      { phase: afterKvm({ ...move, error }), error },
+      ({ claimed }) => claimed !== true,
+    );
+    if (move.failover !== true) tell(host, `${move.name} goes back to ${move.from}.`, error);
+    return;
   }
   // A failover may have taken it to another host.
   if ((await vmsOnKvm(host)).running.has(move.uuid))
@@ -43,7 +54,7 @@ export async function leaveKvm({ host, move, signal, show }: Step): Promise<void
     const { defined, silent } = await vmsOnKvm(host);
     const where = defined.get(move.uuid);
     if (where === undefined && silent.length === 0)
-      return await advance(host, move, { phase: 'returning', stuck: undefined });
+      return await advance(host, move, { phase: afterKvm(move), stuck: undefined });
     if (where === undefined || host.clock.elapsed() > end) {
       throw new MinimeError({
         kind: 'conflict',

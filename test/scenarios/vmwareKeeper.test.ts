@@ -1,0 +1,194 @@
+import { describe, expect, it } from 'vitest';
+import { initialPolicy, type Policy } from '../../src/contract/cluster/policy.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import type { EsxiDescription } from '../../src/embedded/esxi/description.ts';
+import { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
+import type { EsxiSwitches } from '../../src/embedded/esxi/switches.ts';
+import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
+import { actOnVmware } from '../../src/host/vmware/actions.ts';
+import { confirmOff } from '../../src/host/vmware/failover/admin.ts';
+import { giveOrder } from '../../src/host/vmware/failover/orders.ts';
+import { Keepers } from '../esxi-disasters/keepers.ts';
+
+interface Site {
+  esxi: EsxiWorld;
+  keepers: Keepers;
+  wait: (seconds: number) => Promise<void>;
+  mails: () => string;
+  problems: () => string[];
+}
+
+interface Options extends EsxiDescription {
+  switches?: Partial<EsxiSwitches>;
+  policy?: Policy;
+  linux?: string[];
+}
+
+const web = { name: 'web', host: 'e1' };
+const uuids = [uuidOf('web')];
+
+/** e1 and e2 are protected, and web runs on e1. */
+async function withSite(
+  { switches, policy = initialPolicy, linux, ...description }: Options,
+  test: (site: Site) => Promise<void>,
+): Promise<void> {
+  const clock = new VirtualClock();
+  const esxi = new EsxiWorld({ clock });
+  Object.assign(esxi.switches, switches);
+  esxi.add({
+    hosts: [{ name: 'e1' }, { name: 'e2' }],
+    datastores: [{ name: 'shared' }],
+    vms: [web],
+    ...description,
+  });
+  for (const host of esxi.hosts.values()) host.bootedAt -= 3_600_000;
+  const keepers = new Keepers(esxi, () => undefined, linux);
+  const wait = (seconds: number): Promise<void> => clock.runUntil(clock.elapsed() + seconds * 1000);
+  try {
+    await keepers.setUp(policy, []);
+    keepers.start();
+    await wait(12);
+    await test({
+      ...{ esxi, keepers, wait },
+      mails: () => keepers.mails.map(({ text }) => text).join(),
+      problems: () => keepers.problems.map(({ id }) => id),
+    });
+    expect(keepers.crashes).toEqual([]);
+  } finally {
+    keepers.close();
+  }
+}
+
+describe('a VM that goes off on a host that is well', () => {
+  it('is restarted after a crash, with pauses, as often as the policy allows, whoever is the keeper', () =>
+    withSite({}, async ({ esxi, keepers, wait, mails, problems }) => {
+      for (const pauseS of [0, 15, 60]) {
+        esxi.crashVm('web');
+        await wait(pauseS);
+        expect(esxi.runsOn('web')).toEqual([]);
+        await wait(15);
+        expect(esxi.runsOn('web')).toEqual(['e1']);
+        expect(keepers.mails.at(-1)?.text).toContain('web: It had crashed.');
+      }
+      keepers.kill();
+      esxi.crashVm('web');
+      keepers.start('n2');
+      await wait(300);
+      expect([esxi.runsOn('web'), problems()]).toEqual([[], ['vmware-vms-down']]);
+      expect(mails()).toContain('It has crashed 4 times within an hour');
+      await giveOrder(keepers.admin, { kind: 'try-again', uuids });
+      await wait(10);
+      esxi.crashVm('web');
+      await wait(15);
+      expect([esxi.runsOn('web'), problems()]).toEqual([['e1'], []]);
+    }));
+
+  it.each(['shutDownVm', 'powerOffVm'] as const)('stays off without a word after %s', (end) =>
+    withSite({}, async ({ esxi, wait, mails, problems }) => {
+      esxi[end]('web');
+      await wait(60);
+      expect([esxi.runsOn('web'), mails(), problems()]).toEqual([[], '', []]);
+    }),
+  );
+
+  it.each([
+    ['powerOffVm', { marksPowerOff: false }, 'It has crashed, or was powered off'],
+    ['crashVm', { marksPowerOff: false }, 'It has crashed, or was powered off'],
+    ['crashVm', { marksCleanShutdown: false }, 'does not say whether it was shut down'],
+  ] as const)('is only reported after %s with %o, even if its host then dies', (end, switches, text) =>
+    withSite({ switches }, async ({ esxi, keepers, wait, mails, problems }) => {
+      esxi[end]('web');
+      await wait(10);
+      expect([mails(), problems()]).toEqual([expect.stringContaining(text), ['vmware-vms-down']]);
+      esxi.cutPower('e1');
+      await wait(90);
+      expect(esxi.runsOn('web')).toEqual([]);
+      await giveOrder(keepers.admin, { kind: 'try-again', uuids });
+      await wait(30);
+      expect(esxi.runsOn('web')).toEqual(['e2']);
+    }),
+  );
+
+  it('is reported if its .vmx cannot be read, until an admin leaves it off', () =>
+    withSite({}, async ({ esxi, keepers, wait, mails, problems }) => {
+      esxi.set('e1', { sshOn: false });
+      esxi.crashVm('web');
+      await wait(50);
+      expect(mails()).toContain('cannot read on e1 whether it was shut down');
+      esxi.set('e1', { sshOn: true });
+      await giveOrder(keepers.admin, { kind: 'leave-off', uuids });
+      await wait(20);
+      expect([esxi.runsOn('web'), problems()]).toEqual([[], []]);
+    }));
+
+  it('is not reported if it was forced off through Minime', () =>
+    withSite({ switches: { marksPowerOff: false } }, async ({ esxi, keepers, wait, mails }) => {
+      await Promise.all([actOnVmware(keepers.admin, { host: 'e1', uuids, action: 'force-off' }), wait(30)]);
+      expect([esxi.runsOn('web'), mails()]).toEqual([[], '']);
+    }));
+});
+
+it('leaves off a VM that is shut down on its isolated host, although a start of it had failed', () =>
+  withSite({ switches: { lockedVmxIsInvalid: false } }, async ({ esxi, wait, mails }) => {
+    esxi.set('e2', { failsToStart: ['web'] });
+    esxi.set('e1', { connected: false });
+    await wait(40);
+    expect(mails()).toContain('its start there failed');
+    esxi.shutDownVm('web', 'e1');
+    esxi.set('e2', { failsToStart: [] });
+    await wait(120);
+    expect(esxi.runsOn('web')).toEqual([]);
+  }));
+
+it('keeps the order of the tiers when locks lapse only after their first tries', () => {
+  const names = ['db', 'app', 'web'];
+  const tiers = names.map((name) => ({
+    name,
+    vms: [uuidOf(name)],
+    readiness: { kind: 'delay' as const, seconds: 12 },
+  }));
+  const site = { vms: names.map((name) => ({ name, host: 'e1' })), policy: { ...initialPolicy, tiers } };
+  return withSite({ ...site, switches: { lockedVmxIsInvalid: false } }, async ({ esxi, wait }) => {
+    esxi.set('e1', { connected: false });
+    // Between the retries of the first tier and of the second.
+    await wait(66);
+    esxi.cutPower('e1');
+    await wait(180);
+    expect(esxi.record.starts.flatMap(({ vm, host }) => (host === 'e2' ? vm : []))).toEqual(names);
+  });
+});
+
+describe('findings', () => {
+  it('call a single Linux host a single point of failure, without a mail', () =>
+    withSite({ linux: ['n1'] }, async ({ keepers, mails }) => {
+      expect([keepers.problems, mails()]).toMatchObject([[{ id: 'vmware-keeper-alone', host: 'n1' }], '']);
+    }));
+
+  it('say that the keeper is a VM on a protected host', () =>
+    withSite({}, async ({ keepers, wait, mails, problems }) => {
+      expect(problems()).toEqual([]);
+      keepers.kill();
+      keepers.dmiUuid = uuidOf('web');
+      keepers.start('n2');
+      await wait(5);
+      expect(keepers.problems).toMatchObject([{ id: 'vmware-keeper-inside', host: 'e1' }]);
+      expect(mails()).toContain('n2 is a VM on e1');
+    }));
+
+  it('say that a VM without locks runs twice after a wrong word, and end neither copy', () =>
+    withSite(
+      { vms: [{ ...web, settings: { 'disk.locking': 'FALSE' } }] },
+      async ({ esxi, keepers, wait, mails, problems }) => {
+        esxi.set('e1', { connected: false });
+        await wait(40);
+        await Promise.all([confirmOff(keepers.admin, { target: 'e1' }), wait(20)]);
+        esxi.set('e1', { connected: true });
+        await wait(40);
+        expect([esxi.runsOn('web'), problems()]).toEqual([['e1', 'e2'], ['vmware-vm-twice']]);
+        expect(mails()).toContain('web runs on both e1 and e2');
+        esxi.shutDownVm('web', 'e1');
+        await wait(30);
+        expect([esxi.registrations('web').map(({ host }) => host.name), problems()]).toEqual([['e2'], []]);
+      },
+    ));
+});
