@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { VmwareSection } from '../../src/contract/host-api/vmwareSection.ts';
 import { MiB } from '../../src/util/units.ts';
 import { LabConsole } from '../support/labConsole.ts';
 import { waitUntil } from '../support/progress.ts';
-import { must } from './command.ts';
+import { must, run } from './command.ts';
 import { compiledParts } from './esxi/system/parts.ts';
 import { readRecords } from './guests.ts';
 import { Bmcs } from './machine/bmc.ts';
@@ -35,9 +35,10 @@ const runs = async (host: string, vm: string): Promise<boolean> =>
 const vmsOf = ({ keeper }: VmwareSection, host: string) =>
   keeper?.hosts.find(({ name }) => name === host)?.state?.vms;
 const tidy = () =>
-  site.until('no snapshot is left', () =>
-    readdirSync(outside, { recursive: true }).every((name) => !/-\d{6}\.vmdk$|^minime-/.test(String(name))),
-  );
+  waitUntil('no snapshot or folder of Minime is left', async () => {
+    const { stdout } = await run(['find', outside, '-name', '*-00000?.vmdk', '-o', '-name', 'minime-*']);
+    return stdout === '';
+  });
 
 async function addVm(name: string, content: Buffer, vmx?: Record<string, string>): Promise<string> {
   const uuid = await newVm(`${outside}/.new`, name, { content, vmx });
@@ -65,7 +66,7 @@ const hasBooted = (vm: string, times: number) =>
   );
 
 beforeAll(async () => {
-  site = await VmwareLab.start('workstation', { hosts: 0, machines: 2 });
+  site = await VmwareLab.start('vmware', { hosts: 0, machines: 2 });
   outside = `${site.lab.sharedDirectory}/my VMs`;
   await site.lab.exec(a, ['install', '-d', '-o', user, folder]);
   await site.vmcl('vmware', 'network', 'bridged', 'vmbr0');
@@ -146,6 +147,7 @@ it('a backup of a running VM sends only the blocks that have changed, and is res
   const copy = await site.sees('copy', b);
   await site.vmcl('vmware', 'start', copy);
   expect(await runs(b, 'copy')).toBe(true);
+  await tidy();
   for (const vm of [copy, uuid]) await site.vmcl('vmware', 'force-off', vm);
   expect(await site.backUp(uuid)).toMatchObject({ read: 0, consistency: 'clean' });
 });

@@ -1,5 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
-import { esxiKeysFile, ownPrefix } from '../../../src/contract/vmware/vmwareAddress.ts';
+import { esxiKeysFile, ownPrefix, workstationKeysFile } from '../../../src/contract/vmware/vmwareAddress.ts';
 import type { KnownVmwareHost } from '../../../src/contract/vmware/vmwareSettings.ts';
 import { minuteMs } from '../../../src/util/units.ts';
 import { type ProofContext, throwIfAborted } from '../deploy/context.ts';
@@ -9,7 +9,7 @@ import type { KnownCluster } from './clusterRef.ts';
 
 interface Site {
   clusterId: string;
-  hosts: readonly Pick<KnownVmwareHost, 'name' | 'protected'>[];
+  hosts: readonly Pick<KnownVmwareHost, 'name' | 'protected' | 'workstation'>[];
   /** Calls `vmware.remove`. Null if no connected host can. */
   remove: ((name: string) => Promise<unknown>) | null;
 }
@@ -33,7 +33,7 @@ export function esxiSiteOf(sessions: Sessions, cluster: KnownCluster, by: string
 }
 
 /**
- * Takes key and account from the ESXi hosts of a cluster that is about to be removed: afterwards nobody has the key. A host
+ * Takes key and account from the VMware hosts of a cluster that is about to be removed: afterwards nobody has the key. A host
  * that cannot be cleaned gets a finding. Throws `conflict` or `busy` if Minime still has work on one.
  */
 export async function leaveEsxi(
@@ -43,20 +43,24 @@ export async function leaveEsxi(
   if (remove !== null && hosts.some((host) => host.protected))
     throw new MinimeError({
       kind: 'conflict',
-      message: 'Failover is on for ESXi hosts, so nothing was removed.',
+      message: 'Failover is on for VMware hosts, so nothing was removed.',
       remedy: 'Switch it off under VMware first, so that their VMs get their autostart back.',
     });
   const prefix = ownPrefix(clusterId);
-  const left = (host: string, cause: string): void =>
+  const left = ({ name: host, workstation }: Site['hosts'][number], cause: string): void =>
     reporter.finding({
       ...{ id: 'vmware-not-removed', severity: 'warning', host, cause },
-      title: `${host} still has Minime's key and account.`,
-      remedy: `There, delete the line with ${prefix}key from ${esxiKeysFile}, and the user and the role whose names begin with ${prefix.toLowerCase()}.`,
+      title: `${host} still has Minime's key${workstation === undefined ? ' and account' : ''}.`,
+      remedy:
+        workstation !== undefined
+          ? `There, delete the line with ${prefix}key from ~${workstation.user}/${workstationKeysFile}.`
+          : `There, delete the line with ${prefix}key from ${esxiKeysFile}, and the user and the role whose names begin with ${prefix.toLowerCase()}.`,
     });
-  for (const { name } of hosts) {
+  for (const host of hosts) {
+    const { name } = host;
     throwIfAborted(signal);
     if (remove === null) {
-      left(name, 'No host that has quorum is connected.');
+      left(host, 'No host that has quorum is connected.');
       continue;
     }
     const id = `${name}/vmware/remove`;
@@ -68,7 +72,7 @@ export async function leaveEsxi(
       const { kind, message } = toErrorInfo(error);
       reporter.step(id, { state: 'failed', detail: message });
       if (kind === 'conflict' || kind === 'busy' || signal.aborted) throw error;
-      left(name, message);
+      left(host, message);
     }
   }
 }

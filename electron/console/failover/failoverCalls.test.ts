@@ -327,7 +327,7 @@ describe('with ESXi hosts', () => {
     const { calls } = await setUp({ n1: { sections: { vmware } } });
     const forecast = (...failed: string[]) =>
       calls['policy.forecast']({ clusterId: CLUSTER, policy: initialPolicy, failed });
-    expect(() => forecast('e1')).toThrow('What runs on the ESXi hosts is not known');
+    expect(() => forecast('e1')).toThrow('What runs on the VMware hosts is not known');
     expect(() => forecast('e1', 'n1')).toThrow('fail over apart from each other');
   });
 });

@@ -55,13 +55,13 @@ function esxiForecast(views: readonly HostView[], { clusterId, policy, failed }:
   if (!failed.every((name) => isEsxiHost(views, clusterId, name)))
     throw new MinimeError({
       kind: 'invalid-input',
-      message: 'ESXi hosts and Linux hosts fail over apart from each other.',
+      message: 'VMware hosts and Linux hosts fail over apart from each other.',
       remedy: 'Choose hosts of one kind.',
     });
   if (site?.keeper === undefined)
     throw new MinimeError({
       kind: 'unreachable',
-      message: 'What runs on the ESXi hosts is not known to this console.',
+      message: 'What runs on the VMware hosts is not known to this console.',
       remedy: 'Connect to the host that looks after them, then try again.',
     });
   const planned = plan({ ...vmwarePlanInput(site, policy), failed });

@@ -15,7 +15,7 @@ it('a host names the tools that it lacks, once a failover needs them', () =>
     const board = { agent: 'fence_ipmilan', address: 'board.invalid', user: 'admin' };
     await site.outcome(changeHost(host, 'e1', { protected: true, board }));
     expect(await missing()).toEqual([
-      'n1 cannot fail over ESXi hosts: ping is not installed.',
-      'n1 cannot fence ESXi hosts: fence_ipmilan is not installed.',
+      'n1 cannot fail over VMware hosts: ping is not installed.',
+      'n1 cannot fence VMware hosts: fence_ipmilan is not installed.',
     ]);
   }));

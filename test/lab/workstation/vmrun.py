@@ -10,7 +10,7 @@ import base64, glob, hashlib, json, os, re, socket, subprocess, sys, time
 name = os.environ.get('VMRUN_MACHINE') or socket.gethostname()
 digest = lambda text: hashlib.md5(text.encode()).digest()
 machine = base64.b64encode(digest(name)).decode()
-run = '/dev/shm/vmware-%d-%s' % (os.getuid(), name)
+run = '/tmp/vmware-%d-%s' % (os.getuid(), name)
 
 
 def fail(text):

@@ -208,7 +208,7 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
       );
   vmware
     .command('to-kvm <vm>')
-    .description('let a VM start on KVM from its last restore point if no ESXi host can take it')
+    .description('let a VM start on KVM from its last restore point if no VMware host can take it')
     .option('--from <repository>', 'the name of its backup repository')
     .option('--into <folder>', 'where its disks go')
     .option('--to <host>', 'the Linux host that starts it; default: this one')

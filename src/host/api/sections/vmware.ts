@@ -42,8 +42,8 @@ async function missingTools(host: Host, { hosts }: VmwareSettings): Promise<Find
     const self = await nodeNameOf(host);
     const [loss, remedy] =
       tool === 'ping'
-        ? ['fail over ESXi hosts', 'Install iputils-ping there; on RHEL and SUSE, iputils.']
-        : ['fence ESXi hosts', 'Install the package with that fence agent there.'];
+        ? ['fail over VMware hosts', 'Install iputils-ping there; on RHEL and SUSE, iputils.']
+        : ['fence VMware hosts', 'Install the package with that fence agent there.'];
     const title = `${self} cannot ${loss}: ${tool} is not installed.`;
     found.push({ id: 'vmware-tool-missing', severity: 'error', host: self, subject: tool, title, remedy });
   }

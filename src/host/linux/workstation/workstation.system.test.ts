@@ -47,7 +47,7 @@ function machine(name: string, path = `${root}/bin:/usr/bin`) {
     vmrun,
     names: async () => (await host.state()).vms.map((vm) => `${vm.name} ${vm.power}`),
     cutPower: () => {
-      const run = `/dev/shm/vmware-${process.getuid?.()}-${env.VMRUN_MACHINE}`;
+      const run = `/tmp/vmware-${process.getuid?.()}-${env.VMRUN_MACHINE}`;
       for (const file of existsSync(run) ? readdirSync(run).filter((one) => one.endsWith('.json')) : []) {
         const { pid } = JSON.parse(readFileSync(`${run}/${file}`, 'utf8'));
         const children = `/proc/${pid}/task/${pid}/children`;

@@ -107,9 +107,9 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
   repositoryCommand(
     backup,
     'restore-to-vmware <vm>',
-    'create a VM on an ESXi host from a restore point that was made on VMware, and leave it off',
+    'create a VM on a VMware host from a restore point that was made on VMware, and leave it off',
   )
-    .requiredOption('--host <name>', 'the ESXi host')
+    .requiredOption('--host <name>', 'the VMware host')
     .requiredOption('--datastore <name>', 'it gets a new folder there')
     .option('--point <name>', 'which one; default: the last')
     .option('--as <name>', 'a new VM with this name; default: in place of the original, which must be lost')
