@@ -126,6 +126,8 @@ export class Judge {
       marksCleanShutdown &&
       marksPowerOff &&
       entry.host.sshOn &&
+      // The mark is lost with the file.
+      !this.#disaster.faults.some((fault) => fault.kind === 'vmx damaged' && fault.vm === name) &&
       this.#crashes.filter((each) => each === name).length <= this.#disaster.policy.failover.restartsPerHour;
     const since = this.#esxi.clock.elapsed();
     this.#wishes.set(vm, { to: restarts ? 'run' : 'be reported', since, unseenOn: entry.host });
