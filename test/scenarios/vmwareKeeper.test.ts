@@ -22,6 +22,7 @@ interface Options extends EsxiDescription {
   switches?: Partial<EsxiSwitches>;
   policy?: Policy;
   linux?: string[];
+  boards?: string[];
 }
 
 const web = { name: 'web', host: 'e1' };
@@ -29,7 +30,7 @@ const uuids = [uuidOf('web')];
 
 /** e1 and e2 are protected, and web runs on e1. */
 async function withSite(
-  { switches, policy = initialPolicy, linux, ...description }: Options,
+  { switches, policy = initialPolicy, linux, boards = [], ...description }: Options,
   test: (site: Site) => Promise<void>,
 ): Promise<void> {
   const clock = new VirtualClock();
@@ -45,8 +46,7 @@ async function withSite(
   const keepers = new Keepers(esxi, () => undefined, linux);
   const wait = (seconds: number): Promise<void> => clock.runUntil(clock.elapsed() + seconds * 1000);
   try {
-    await keepers.setUp(policy, []);
-    keepers.start();
+    void keepers.setUp(policy, boards).then(() => keepers.start());
     await wait(12);
     await test({
       ...{ esxi, keepers, wait },
@@ -155,6 +155,22 @@ it('keeps the order of the tiers when locks lapse only after their first tries',
     esxi.cutPower('e1');
     await wait(180);
     expect(esxi.record.starts.flatMap(({ vm, host }) => (host === 'e2' ? vm : []))).toEqual(names);
+  });
+});
+
+it('fences a host for a VM without locks, although the .vmx of another is damaged', () => {
+  const vms = [
+    { ...web, settings: { 'disk.locking': 'FALSE' } },
+    { name: 'db', host: 'e1' },
+  ];
+  return withSite({ vms, boards: ['e1'] }, async ({ esxi, wait, mails }) => {
+    const file = esxi.datastore('shared').files.get(esxi.registrations('db')[0]?.vmx ?? '');
+    Object.assign(file ?? {}, { bytes: Buffer.alloc(0) });
+    esxi.setStorage('e1', false);
+    esxi.set('e1', { connected: false });
+    await wait(180);
+    expect([esxi.host('e1').power, esxi.runsOn('web')]).toEqual(['off', ['e2']]);
+    expect(mails()).toContain('Its .vmx is damaged');
   });
 });
 

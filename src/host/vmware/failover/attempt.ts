@@ -16,7 +16,7 @@ export type Result =
   | { kind: 'shut-down' }
   | { kind: 'on-kvm'; host: string }
   | { kind: 'unlocked' }
-  | { kind: 'locked' | 'invalid' | 'failed' | 'open'; reason: string; leftMark?: boolean };
+  | { kind: 'locked' | 'invalid' | 'damaged' | 'failed' | 'open'; reason: string; leftMark?: boolean };
 
 export interface Gate {
   /** True if no earlier attempt can have told this host to start the VM. */
@@ -39,8 +39,9 @@ export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<R
     const [entry, onKvm] = await Promise.all([validEntry(watch, vm, gate), gate.onKvm()]);
     if (onKvm !== undefined) return { kind: 'on-kvm', host: onKvm };
     if (!entry.valid) {
-      await vmware.readFile(vm.vmx, limits.vmxFile.value);
-      return { kind: 'invalid', reason: 'Its .vmx is locked or damaged.' };
+      return isDamaged(await vmware.readFile(vm.vmx, limits.vmxFile.value))
+        ? { kind: 'damaged', reason: 'Its .vmx is damaged.' }
+        : { kind: 'invalid', reason: 'Its .vmx is locked or damaged.' };
     }
     await gate.turn();
     const isOff = entry.power !== 'on' && entry.question === undefined;
@@ -93,6 +94,15 @@ const readUnlessLocked = ({ reached }: HostWatch, { vmx }: Facts): Promise<Buffe
     if (['busy', 'invalid-input'].includes(toErrorInfo(error).kind)) return undefined;
     throw error;
   });
+
+/** If so, it is no sign of a lock that a host calls the VM invalid. */
+function isDamaged(bytes: Buffer): boolean {
+  try {
+    return parseVmx(bytes).get('virtualHW.version') === undefined;
+  } catch {
+    return true;
+  }
+}
 
 type Mark = 'clean' | 'unclean' | 'none';
 

@@ -194,7 +194,7 @@ export function isToBeFenced(
     const entry = entryIn(sights.get(target)?.live, vmx);
     return nextTry !== undefined && entry?.question !== undefined && !asksIfMoved(entry);
   };
-  const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm));
+  const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm) && vm.damaged !== true);
   if (own.some(([vm, { kind }]) => kind === 'start' || vm.locked === true)) return false;
   return (
     [...verdicts.values()].some((verdict) => verdict.kind === 'fence' && verdict.hosts.includes(name)) ||

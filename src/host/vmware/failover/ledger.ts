@@ -40,6 +40,8 @@ const downSchema = factsSchema.extend({
   ignoresMark: z.literal(true).optional(),
   /** Set while its last start met a lock. */
   locked: z.literal(true).optional(),
+  /** Set while its last start found its `.vmx` damaged, so that its locks cannot be tried. */
+  damaged: z.literal(true).optional(),
   /** Set if it has crashed on a host that is well. */
   crashed: z.literal(true).optional(),
   /** Why it starts only on an admin's word. */

@@ -259,6 +259,7 @@ export class Work {
     const target = watch.reached.known.name;
     const { ledger } = this.#journal;
     const now = Math.floor(this.#host.clock.now());
+    vm.damaged = result.kind === 'damaged' || undefined;
     if (result.kind === 'shut-down')
       return close(ledger, vm, now, {
         outcome: 'not-wanted',
@@ -277,7 +278,7 @@ export class Work {
     if (target !== vm.from) markStale(ledger, target, vm);
     [vm.target, vm.locked] = [undefined, ['locked', 'invalid'].includes(result.kind) || undefined];
     if (result.kind === 'unlocked') return;
-    if (result.kind === 'invalid')
+    if (result.kind === 'invalid' || result.kind === 'damaged')
       return this.#later(vm, 30_000, {
         cause: `${target} calls it invalid. ${reason}`,
         remedy: 'Unless it still runs somewhere, repair that file: "vmcl vmware vmx" prints its last copy.',
