@@ -35,6 +35,8 @@ export class Judge {
   readonly #wrong = new Set<string>();
   /** Since when the keeper has been able to ask each host. */
   readonly #inSightSince = new Map<EsxiHost, number>();
+  /** A call that began before its host was back gets no answer, and the keeper cannot know that until its time is up. */
+  readonly #waitsUntil = new Map<EsxiHost, number>();
   /** Power cuts of a site that was whole, until something else happens. */
   readonly #cuts: { vms: DisasterVm[]; from: number; until?: number }[] = [];
   /** When the keeper could last see each VM run, with time to spare. */
@@ -52,9 +54,17 @@ export class Judge {
 
   look(): void {
     const now = this.#esxi.clock.elapsed();
-    for (const host of this.#esxi.hosts.values())
-      if (!this.#isInSight(host)) this.#inSightSince.delete(host);
-      else if (!this.#inSightSince.has(host)) this.#inSightSince.set(host, now);
+    const { apiLimitMs, connectMs } = this.#esxi.timing;
+    for (const host of this.#esxi.hosts.values()) {
+      const waitsUntil = Math.max(now, this.#waitsUntil.get(host) ?? 0);
+      if (this.#isInSight(host)) {
+        if (!this.#inSightSince.has(host)) this.#inSightSince.set(host, waitsUntil);
+        continue;
+      }
+      this.#inSightSince.delete(host);
+      if (this.#keepers.isAlive)
+        this.#waitsUntil.set(host, Math.max(waitsUntil, now + (host.hostdHangs ? apiLimitMs : connectMs)));
+    }
     for (const [vm, wish] of this.#wishes) {
       if (wish.unseenOn !== undefined && !(this.#isInSight(wish.unseenOn) && hasStorage(wish.unseenOn)))
         wish.to = unseen(wish);
