@@ -122,6 +122,9 @@ class Vm:
         for index, (slot, file) in enumerate(self.disks.items()):
             # QEMU's own locks would keep a second copy away where Workstation's do not.
             drive = 'if=none,id=%s,format=vmdk,file.locking=off,file.filename=%s' % (slot.replace(':', '-'), file.replace(',', ',,'))
+            head = open(file, 'rb').read(4096)
+            for extent in range(0 if head.startswith(b'KDMV') else head.count(b'\nRW ')):
+                drive += ',extents.%d.locking=off' % extent
             argv += ['-drive', drive, '-device', 'ide-hd,bus=ide.%d,drive=%s' % (index, slot.replace(':', '-'))]
         qemu = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         if qemu.stdout.readline():

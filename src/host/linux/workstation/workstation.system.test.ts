@@ -85,9 +85,13 @@ afterEach(async () => {
   rmSync(root, { recursive: true });
 });
 
-it.each(['twoGbMaxExtentSparse', 'monolithicSparse', 'monolithicFlat'])(
-  'reads and hashes a frozen %s disk below a snapshot of the admin, while the guest writes on',
-  async (subformat) => {
+it.each([
+  ['twoGbMaxExtentSparse', 0],
+  ['monolithicSparse', 1],
+  ['monolithicFlat', 0],
+])(
+  'reads and hashes a frozen %s disk with %i snapshots of the admin, while the guest writes on',
+  async (subformat, own) => {
     const name = `büro 'db' $(x)`;
     const disk = Buffer.concat([Buffer.alloc(512), randomBytes(3 * MiB)], 64 * MiB);
     const uuid = await newVm(vms, name, { content: disk, subformat });
@@ -96,7 +100,7 @@ it.each(['twoGbMaxExtentSparse', 'monolithicSparse', 'monolithicFlat'])(
       a.vmrun('monitor', vmx, `qemu-io sata0-0 "write -P ${byte} ${offset} 4096"`);
       disk.fill(byte, offset, offset + 4096);
     };
-    a.vmrun('snapshot', vmx, 'mine');
+    if (own > 0) a.vmrun('snapshot', vmx, 'mine');
     await a.start(vmx);
     write(MiB + 512, 1);
     write(40 * MiB, 2);
@@ -117,9 +121,16 @@ it.each(['twoGbMaxExtentSparse', 'monolithicSparse', 'monolithicFlat'])(
       subformat === 'monolithicFlat' ? [{ start: 0, length: 64 * MiB }] : sparse,
     );
     await a.removeSnapshot(vmx, taken.id);
-    await waitUntil('it is removed', async () => (await a.state()).vms[0].snapshots.length === 1);
+    await waitUntil('it is removed', async () => (await a.state()).vms[0].snapshots.length === own);
     expect((await a.state()).vms).toMatchObject([
-      { uuid, name, power: 'on', hasTools: true, snapshots: [{ name: 'mine' }], disks: [{ size: 64 * MiB }] },
+      {
+        uuid,
+        name,
+        power: 'on',
+        hasTools: true,
+        snapshots: [{ name: 'mine' }].slice(0, own),
+        disks: [{ size: 64 * MiB }],
+      },
     ]);
   },
 );
