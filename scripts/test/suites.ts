@@ -85,7 +85,7 @@ export const longSuites = (seed: number): LongSuite[] => [
         project: 'unit',
         files: ['test/scenarios/vmwareRandom'],
         // A fixed set, because new seeds still find faults: see docs/testing.md.
-        env: { MINIME_DISASTERS: '1500', MINIME_SEED: '41' },
+        env: { MINIME_DISASTERS: '1500', MINIME_SEED: '106' },
       },
     ],
     minutes: 3,

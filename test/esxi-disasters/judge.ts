@@ -68,7 +68,8 @@ export class Judge {
     for (const [vm, wish] of this.#wishes) {
       if (wish.unseenOn !== undefined && !(this.#isInSight(wish.unseenOn) && hasStorage(wish.unseenOn)))
         wish.to = unseen(wish);
-      if (now - wish.since > noticeMs) wish.unseenOn = undefined;
+      const inSightSince = wish.unseenOn && this.#inSightSince.get(wish.unseenOn);
+      if (now - Math.max(wish.since, inSightSince ?? now) > noticeMs) wish.unseenOn = undefined;
       const entry = this.#esxi.registrations(vm.name).find(writes);
       if (entry === undefined) continue;
       if (this.#isKnown(entry)) this.#seenAt.set(vm.name, now - noticeMs);
