@@ -10,6 +10,7 @@ export const probeSteps = {
   clone: 'Read a frozen disk from a clone',
   hashes: 'Hash a frozen disk on the host, and read it',
   tracking: 'Tell which blocks have changed',
+  mark: 'Tell a power-off from a crash',
   lock: 'Keep a second host from starting it',
   takeover: 'Start it on the second host once it is off',
   remove: 'Remove the VM and its files',

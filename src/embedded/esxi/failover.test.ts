@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { listRecords } from '../../host/history/store.ts';
 import { chooseKvm, confirmOff, protect } from '../../host/vmware/failover/admin.ts';
+import { changeHost } from '../../host/vmware-hosts/settings.ts';
 import { uuidOf } from '../description.ts';
 import { VmwareSite, vmFolder } from '../testing/vmwareSite.ts';
 
@@ -81,3 +82,21 @@ it("starts a VM on KVM only after the admin's word, and its old copy stays off",
     await site.wait(60);
     expect([esxi.registrations('web'), esxi.record.lost]).toEqual([[], []]);
   }));
+
+it.each([true, false])(
+  'restarts a VM that crashes only if the probe finds power-offs marked: %s',
+  (isMarked) =>
+    VmwareSite.run(two, async (site) => {
+      const { esxi } = site;
+      esxi.switches.marksPowerOff = isMarked;
+      const probe = await site.work('probe-vmware', { host: 'e1' });
+      expect(probe.steps.flatMap(({ step, result }) => (result === 'failed' ? step : []))).toEqual(
+        isMarked ? [] : ['mark'],
+      );
+      await site.outcome(changeHost(site.host(), 'e1', { probe }));
+      await protectBoth(site);
+      esxi.crashVm('web');
+      await site.wait(20);
+      expect([esxi.runsOn('web'), site.mails.length]).toEqual([isMarked ? ['e1'] : [], 1]);
+    }),
+);

@@ -1,7 +1,9 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
 import { type ProbeReport, type ProbeStep, stepsOf } from '../../../contract/vmware/probe.ts';
 import type { Datastore, VmwareState } from '../../../contract/vmware/vmwareState.ts';
 import { MiB } from '../../../util/units.ts';
+import { isOn, parseVmx } from '../../../vmware/vmx.ts';
 import type { Host } from '../../host.ts';
 import { lockOf, ownFolder, ownName, removeOwn, usableDatastores } from '../ownThings.ts';
 import { type Reached, stateOnce, withHost } from '../reach.ts';
@@ -50,6 +52,7 @@ class Probe {
         (await this.#step('start', () => this.#start()))
       ) {
         await this.#backups();
+        await this.#mark();
         await this.#failover();
       }
     } finally {
@@ -177,6 +180,21 @@ class Probe {
         throw wrong('The snapshot was not removed within two minutes.');
     });
     return disk && { shot: taken, disk };
+  }
+
+  /** Only then does a VM that went off without this mark count as crashed. */
+  async #mark(): Promise<void> {
+    const { vmware } = this.#reached;
+    await this.#step('mark', async () => {
+      await vmware.powerOff(this.#vm);
+      try {
+        const vmx = parseVmx(await vmware.readFile(`${this.#folder}/probe.vmx`, limits.vmxFile.value));
+        if (!isOn(vmx, 'cleanShutdown'))
+          throw wrong('A power-off is not marked as clean, so VMs that crash are only reported.');
+      } finally {
+        await vmware.start(this.#vm);
+      }
+    });
   }
 
   async #failover(): Promise<void> {

@@ -1,3 +1,4 @@
+import { hasPassed } from '../../../contract/vmware/probe.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { nextRestartAt } from '../../failover/model/ends.ts';
 import type { Down, Ended, Ledger } from './ledger.ts';
@@ -18,8 +19,7 @@ export function afterEnd(
     return { held: `It has stopped, and Minime cannot read on ${host} whether it was shut down.` };
   if (mark === 'none') return { held: 'It has stopped, and its .vmx does not say whether it was shut down.' };
   const { known, state } = sights.get(host) ?? {};
-  const steps = known?.probe?.build === state?.build ? known?.probe?.steps : undefined;
-  if (steps?.some(({ step, result }) => step === 'mark' && result === 'passed') !== true)
+  if (known?.probe?.build !== state?.build || !hasPassed(known?.probe, 'mark'))
     return { held: `It has crashed, or was powered off: ${host} has not proved that it tells these apart.` };
   ledger.crashes = [
     ...ledger.crashes.filter(({ at }) => at > now - rememberedMs && at <= now),
