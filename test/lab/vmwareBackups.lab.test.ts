@@ -62,7 +62,9 @@ describe.each([
     for (const host of [e1, e2]) await host.set(switches);
     await site.vmcl('vmware', 'probe', 'e1', '--again');
     const [report] = await site.probes();
-    expect(report?.steps.filter(({ result }) => result !== 'passed').map(({ step }) => step)).toEqual([]);
+    expect(report?.steps.filter(({ result }) => result !== 'passed').map(({ step }) => step)).toEqual(
+      switches.marksCleanShutdown ? [] : ['mark'],
+    );
     await site.tidy();
   });
 
