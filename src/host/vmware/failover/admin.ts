@@ -17,6 +17,7 @@ import { withHost } from '../../vmware-hosts/reach.ts';
 import { changeHost, knownHost, mustKeepVmware, vmwareSettings } from '../../vmware-hosts/settings.ts';
 import { boardOf, keepBoards } from './boards.ts';
 import { giveOrder } from './orders.ts';
+import { minuteText } from './toKvm.ts';
 
 const refuse = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message, remedy });
@@ -202,7 +203,7 @@ export async function rehearseEsxi(host: Host, target: string): Promise<Rehearsa
         outcome: 'stays-down',
         reasons: [...reasons, `${noRoom.title} ${noRoom.cause ?? ''}`],
       };
-    const loss = `Once ${target} is confirmed to be off, it starts on KVM, and loses what it wrote after ${new Date(at).toISOString()}.`;
+    const loss = `Once ${target} is confirmed to be off, it starts on KVM, and loses what it wrote after ${minuteText(at)}.`;
     return { uuid, name, outcome: 'starts', host: choice.to, reasons: [...reasons, loss] };
   });
   const off =

@@ -120,7 +120,7 @@ function unguarded(ledger: Ledger, { sights }: Scene, vm: Down, target?: string)
     (host) => entryOf(ledger, host)?.off === undefined || sights.get(host)?.isQuiet !== true,
   );
   if (hosts.length === 0) return undefined;
-  const cause = `No lock would keep it from running twice, and nothing proves that ${hosts.join(' and ')} is off.`;
+  const cause = `It could run twice: nothing proves that ${hosts.join(' and ')} is off, and no lock can tell.`;
   return {
     kind: 'fence',
     hosts,
@@ -131,7 +131,16 @@ function unguarded(ledger: Ledger, { sights }: Scene, vm: Down, target?: string)
 function lastResort(ledger: Ledger, scene: Scene, vm: Down, planned: PlannedStaysDown): Verdict {
   const { settings, sights, now } = scene;
   const reasons = [staysDownText(planned), ...planned.refused.map(refusalText)];
-  const stays = { kind: 'down', why: { cause: reasons.slice(0, 4).join(' ') }, reasons } as const;
+  const stays = {
+    kind: 'down',
+    why: {
+      cause: reasons
+        .slice(0, 4)
+        .map((reason) => reason.replace(/\.?$/, '.'))
+        .join(' '),
+    },
+    reasons,
+  } as const;
   if (
     settings.toKvm?.[vm.uuid] === undefined ||
     planned.cause === 'rule' ||

@@ -8,6 +8,10 @@ import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Down } from './ledger.ts';
 import type { Scene } from './scene.ts';
 
+/** The keeper does not know the admin's time zone. */
+export const minuteText = (at: number): string =>
+  `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
 /** By UUID: the last restore point, if it has every disk. */
 export async function lastPoints(
   host: Host,
@@ -57,7 +61,7 @@ export async function handToKvm(
       remedy: `Remove that cause, or bring ${from} back.`,
     });
   const to = place.host;
-  const loss = `It starts on KVM from its restore point of ${new Date(point.at).toISOString()}. What it wrote later is only on its old disks.`;
+  const loss = `It starts on KVM from its restore point of ${minuteText(point.at)}. What it wrote later is only on its old disks.`;
   const move = {
     ...target,
     to,
