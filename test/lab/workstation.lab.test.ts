@@ -94,7 +94,7 @@ it('the console adds the other, and asks for no sudo', async () => {
   const clusterId = (await console_.view(linux)).sections.cluster?.id ?? '';
   const { address } = site.lab.host(b);
   await console_.call('vmware.findWorkstation', { address, user, identityFile: site.lab.sshKeyPath });
-  const [{ id: foundId = '' } = {}] = (await console_.snapshot()).foundEsxi ?? [];
+  const foundId = (await console_.snapshot()).foundEsxi?.[0]?.id ?? '';
   const host = { name: b, address, sshPort: 22, apiPort: 443 };
   await console_.call('vmware.add', { clusterId, foundId, host, folders: [folder] });
   expect((await site.status()).settings.hosts[1]?.workstation).toEqual({ user, folders: [folder] });

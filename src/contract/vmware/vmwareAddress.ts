@@ -10,7 +10,6 @@ export const workstationSchema = z.object({
   /** The folders with its VMs, which may lie up to four levels deep. They serve as its datastores. */
   folders: z.array(folderSchema).min(1).max(20),
 });
-export type Workstation = z.infer<typeof workstationSchema>;
 
 /** How a Linux host reaches a VMware host, and recognises it. Holds no secret. */
 export const vmwareAddressSchema = z.object({
