@@ -113,7 +113,7 @@ export class Judge {
     const now = this.#esxi.clock.elapsed();
     const runsSince = Math.max(0, ...(entry.run?.writers.map(({ from }) => from) ?? []));
     const isKnown = this.#isKnown(entry);
-    const isMarked = this.#esxi.switches.marksCleanShutdown && (!hard || this.#esxi.switches.marksPowerOff);
+    const isMarked = this.#keepsMark(name) && (!hard || this.#esxi.switches.marksPowerOff);
     if (hard) this.#esxi.powerOffVm(name, entry.host.name);
     else this.#esxi.shutDownVm(name, entry.host.name);
     this.#wishes.set(vm, {
@@ -128,17 +128,14 @@ export class Judge {
     const entry = this.#esxi.registrations(name).find(writes);
     const [vm, wish] = [...this.#wishes].find(([each]) => each.name === name) ?? [];
     if (entry === undefined || vm === undefined || wish === undefined) return;
-    const { marksCleanShutdown, marksPowerOff } = this.#esxi.switches;
     const isKnown = this.#isKnown(entry);
     this.#esxi.crashVm(name, entry.host.name);
     this.#crashes.push(name);
     if (wish.to === 'either' && !isKnown) return;
     const restarts =
-      marksCleanShutdown &&
-      marksPowerOff &&
+      this.#keepsMark(name) &&
+      this.#esxi.switches.marksPowerOff &&
       entry.host.sshOn &&
-      // The mark is lost with the file.
-      !this.#disaster.faults.some((fault) => fault.kind === 'vmx damaged' && fault.vm === name) &&
       this.#crashes.filter((each) => each === name).length <= this.#disaster.policy.failover.restartsPerHour;
     const since = this.#esxi.clock.elapsed();
     this.#wishes.set(vm, { to: restarts ? 'run' : 'be reported', since, unseenOn: entry.host });
@@ -202,6 +199,12 @@ export class Judge {
 
   #wanted(): DisasterVm[] {
     return [...this.#wishes].flatMap(([vm, { to }]) => (to === 'run' || to === 'be reported' ? vm : []));
+  }
+
+  /** The mark of a clean shutdown is lost with a damaged file. */
+  #keepsMark(name: string): boolean {
+    const isDamaged = this.#disaster.faults.some(({ kind, vm }) => kind === 'vmx damaged' && vm === name);
+    return this.#esxi.switches.marksCleanShutdown && !isDamaged;
   }
 
   /** True if the keeper has had the time to see this run. */

@@ -27,7 +27,7 @@ export function failoverFindings(
     warn(
       'vmware-keeper-alone',
       self,
-      `${self} is a single point of failure: while it is down, no ESXi host fails over.`,
+      `${self} is a single point of failure: while it is down, no VMware host fails over.`,
       'Add a second Linux host.',
     );
   if (runsOn !== undefined && sights.get(runsOn)?.known.protected === true)
