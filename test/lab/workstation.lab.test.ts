@@ -30,6 +30,8 @@ const vmrun = (host: string, verb: string, vm: string, ...given: string[]): Prom
     `${folder}/${vm}/${vm}.vmx`,
     ...given,
   );
+const authorize = async (host: string): Promise<string> =>
+  await asUser(host, 'echo "$1" >>~/.ssh/authorized_keys', (await site.vmcl('vmware', 'key')).trim());
 const runs = async (host: string, vm: string): Promise<boolean> =>
   (await asUser(host, 'vmrun -T ws list')).includes(`/${vm}.vmx`);
 const vmsOf = ({ keeper }: VmwareSection, host: string) =>
@@ -78,7 +80,7 @@ beforeAll(async () => {
 afterAll(() => site?.lab.down());
 
 it('one machine is added by commands', async () => {
-  await asUser(a, 'echo "$1" >>~/.ssh/authorized_keys', (await site.vmcl('vmware', 'key')).trim());
+  await authorize(a);
   const hostKey = (await asUser(a, 'cut -d" " -f1,2 /etc/ssh/ssh_host_ed25519_key.pub')).trim();
   const add = ['vmware', 'add', a, site.lab.host(a).address, '--host-key', hostKey, '--workstation', user];
   expect((await site.attempt(...add)).stderr).toContain('workstation.folders');
@@ -180,7 +182,15 @@ it('without a board, a VM waits for the word that its machine is off', async () 
   await site.vmcl('vmware', 'confirm-off', a, '--yes');
   await waitUntil(`it runs on ${b}`, () => runs(b, 'mover'));
   await hasBooted('mover', 3);
+});
+
+it('the machine returns, is reported while it refuses the key, and loses its stale entry', async () => {
+  // The lab writes authorized_keys anew at each boot.
   await site.lab.boot(a);
+  await site.until('the refusal is reported', ({ problems }) =>
+    problems.some(({ title }) => title.includes('does not accept the SSH key')),
+  );
+  await authorize(a);
   await site.until(
     `${a} is back without it`,
     (status) =>

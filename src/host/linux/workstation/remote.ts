@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ErrorKind, MinimeError } from '../../../contract/errors.ts';
+import { type ErrorKind, type MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { timeLimit } from '../../../util/time.ts';
 import { parseJson } from '../../util/json.ts';
@@ -10,6 +10,8 @@ import { Incoming } from '../esxi/wire/incoming.ts';
 import { greeting, program } from './program.ts';
 
 const callMs = 60_000;
+/** Until a refused key is tried again. Since 9.8, sshd drops the connections of an address that fails more often. */
+const refusedMs = 20_000;
 /** What a shell may print before the program begins. */
 const mostNoise = 2 ** 16;
 
@@ -105,7 +107,9 @@ export class Remote {
       if (this.#session === session) this.#session = undefined;
     };
     const session = this.#connect(forget);
-    session.catch(forget);
+    session.catch((error: unknown) =>
+      toErrorInfo(error).kind === 'auth-failed' ? setTimeout(forget, refusedMs).unref() : forget(),
+    );
     return session;
   }
 

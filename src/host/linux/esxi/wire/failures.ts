@@ -1,7 +1,8 @@
 import { type ErrorKind, MinimeError } from '../../../../contract/errors.ts';
 import { withTimeout } from '../../../../util/time.ts';
 
-export const addAgain = 'Add the host to Minime again, which renews its key, password and certificate.';
+export const addAgain =
+  'Add the host to Minime again, which renews its key, and on ESXi its password and certificate.';
 
 /** `said`: what the host or a tool has said, of which the end is kept. */
 export const failure = (kind: ErrorKind, message: string, remedy: string, said = ''): MinimeError =>
