@@ -208,3 +208,28 @@ describe('findings', () => {
       },
     ));
 });
+
+describe('a failover that does not end', () => {
+  it('is reported if the new host loses its storage as the VM starts', () =>
+    withSite({}, async ({ esxi, wait, mails, problems }) => {
+      esxi.cutPower('e1');
+      while (esxi.runsOn('web').includes('e2') === false) await wait(0.01);
+      esxi.setStorage('e2', false);
+      await wait(30);
+      expect(mails()).toContain('web is down. e2 has lost its storage');
+      expect(problems()).toContain('vmware-vms-down');
+    }));
+
+  it('is reported whatever it waits for', () => {
+    const tiers = [
+      { name: 'Slow', vms: [uuidOf('db')], readiness: { kind: 'delay', seconds: 1800 } },
+      { name: 'Last', vms: uuids, readiness: { kind: 'started' } },
+    ];
+    const policy = { ...initialPolicy, tiers };
+    return withSite({ policy, vms: [web, { name: 'db', host: 'e1' }] }, async ({ esxi, wait, mails }) => {
+      esxi.cutPower('e1');
+      await wait(1000);
+      expect(mails()).toContain('web is down. It has not started on e2 within 15 minutes');
+    });
+  });
+});

@@ -23,11 +23,13 @@ import {
   noteFailure,
   type Stale,
 } from './ledger.ts';
-import { entryIn, hostsRunning, isMoving, kvmTurn, type Scene } from './scene.ts';
+import { entryIn, hasStorage, hostsRunning, isMoving, kvmTurn, type Scene } from './scene.ts';
 import { handToKvm } from './toKvm.ts';
 
 /** A start that takes longer waits for locks, and leaves its turn to the next. */
 const turnMs = 3000;
+/** One VM without an outcome holds back the notification about all that are down. */
+const overdueMinutes = 15;
 /** A registration whose answer was lost, or that waited for a hung hostd, shows within this time. */
 const lateMs = 15_000;
 /** The `.vmx` of a VM that went off is asked for this long. */
@@ -72,6 +74,11 @@ export class Work {
       line.why = verdict.why;
       line.reasons = (verdict.kind === 'down' ? verdict.reasons : undefined) ?? [verdict.why.cause];
       return;
+    }
+    if (line.outcome === 'pending' && scene.now - vm.since > overdueMinutes * minuteMs) {
+      const cause = `It has not started on ${verdict.kind === 'kvm' ? 'KVM' : verdict.host} within ${overdueMinutes} minutes.`;
+      const remedy = 'Minime keeps trying. Look at that host, and at the tiers above this VM.';
+      Object.assign(line, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
     }
     if (this.busy.has(vm.vmx) || (vm.nextTry ?? 0) > scene.now) return;
     if (verdict.kind === 'kvm') return this.#toKvm(scene, vm);
@@ -267,7 +274,16 @@ export class Work {
       });
     if (result.kind === 'on-kvm')
       return close(ledger, vm, now, { outcome: 'running-elsewhere', host: result.host, reasons: [] });
-    if (result.kind === 'started') return this.#later(vm, 15_000, undefined);
+    if (result.kind === 'started') {
+      const [{ state }, entry] = [watch, entryIn(watch.state, vm.vmx)];
+      const isCutOff = state !== undefined && entry !== undefined && !hasStorage(state, entry);
+      const remedy = `Bring the storage back, or cut the power of ${target}.`;
+      return this.#later(
+        vm,
+        15_000,
+        isCutOff ? { cause: `${target} has lost its storage.`, remedy } : undefined,
+      );
+    }
     if (result.kind === 'unlocked') vm.needs &&= { ...vm.needs, unlocked: true };
     const reason = 'reason' in result ? result.reason : 'Its disks have no lock.';
     if (result.kind === 'open') {
