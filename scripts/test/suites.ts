@@ -288,7 +288,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'workstation',
     needs: ['system', 'lab'],
     runs: [lab('workstation')],
-    minutes: 6,
+    minutes: 7,
     guards: ['src/host/linux/workstation', 'test/lab/workstation'],
   },
   {

@@ -243,5 +243,5 @@ it('a start that never returns counts once the VM runs', async () => {
 it('a machine that is removed no longer has the key', async () => {
   await site.vmcl('vmware', 'protect', '--off', a, b);
   await site.vmcl('vmware', 'remove', a);
-  expect(await asUser(a, 'cat ~/.ssh/authorized_keys')).not.toContain('minime-');
+  expect(await asUser(a, 'cut -d" " -f1 ~/.ssh/authorized_keys')).toBe('ssh-ed25519\n');
 });
