@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
 import { guestOf } from '../../src/embedded/esxi/registry.ts';
@@ -81,6 +83,13 @@ async function watch(): Promise<object> {
       clock.after(loadMs, measure);
     };
     clock.after((at * loadMs) / hosts, measure);
+  }
+  // Otherwise the keeper would grow into the garbage of making the hosts, unseen.
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  for (let rounds = 0; rounds < 3; rounds++) {
+    collect();
+    await sleepOn(clock, 1000);
   }
   const before = process.memoryUsage.rss();
   const keepers = new Keepers(esxi, (line) => console.error(line));
