@@ -199,6 +199,7 @@ it('the machine returns, is reported while it refuses the key, and loses its sta
         .join() === 'db',
     30,
   );
+  expect([await runs(a, 'mover'), await runs(b, 'mover')]).toEqual([false, true]);
 });
 
 it('a machine that is cut off is fenced before its VM starts on the other', async () => {
