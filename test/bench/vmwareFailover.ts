@@ -65,7 +65,12 @@ async function secondsUntilTenRun(withKeeper: boolean): Promise<number> {
   return (clock.elapsed() - cutAt) / 1000;
 }
 
-/** In real time. The memory is what this process has grown by since the hosts were made, and includes the quorum disk. */
+function heapBytes(): number {
+  const { heapUsed, external } = process.memoryUsage();
+  return heapUsed + external;
+}
+
+/** In real time. The memory is the most that the heap has grown by, garbage included, since the hosts were made, and includes the quorum disk. */
 async function watch(): Promise<object> {
   const clock = new RealClock();
   const esxi = new EsxiWorld({ clock });
@@ -84,23 +89,19 @@ async function watch(): Promise<object> {
     };
     clock.after((at * loadMs) / hosts, measure);
   }
-  // Otherwise the keeper would grow into the garbage of making the hosts, unseen.
+  // Otherwise the garbage of making the hosts would hide what the keeper takes.
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void;
-  for (let rounds = 0; rounds < 3; rounds++) {
-    collect();
-    await sleepOn(clock, 1000);
-  }
-  const before = process.memoryUsage.rss();
+  (runInNewContext('gc') as () => void)();
+  const before = heapBytes();
   const keepers = new Keepers(esxi, (line) => console.error(line));
   await keepers.setUp(initialPolicy, []);
   keepers.start();
   await sleepOn(clock, 15_000);
   const began = process.cpuUsage();
-  let peak = 0;
+  let [peak, rss] = [0, 0];
   for (let ms = 0; ms < watchMs; ms += 1000) {
     await sleepOn(clock, 1000);
-    peak = Math.max(peak, process.memoryUsage.rss());
+    [peak, rss] = [Math.max(peak, heapBytes()), Math.max(rss, process.memoryUsage.rss())];
   }
   const { user, system } = process.cpuUsage(began);
   keepers.close();
@@ -109,6 +110,6 @@ async function watch(): Promise<object> {
   return {
     keeper_mb: Math.round((peak - before) / 1e6),
     keeper_cpu: round((user + system) / 1000 / watchMs, 3),
-    process_mb: Math.round(peak / 1e6),
+    process_mb: Math.round(rss / 1e6),
   };
 }
