@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react';
 import { useState } from 'react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { deviceInUse, ipmi, operation, plan, preflightFindings } from '../../testing/fixtures/deployment.ts';
@@ -29,9 +29,15 @@ const core = (more: Handlers = {}): Handlers => ({
   ...more,
 });
 
+/** The buttons are enabled one render after the proposal appears, and ignore a click until then. */
+async function untilProposed() {
+  await screen.findByText('Shared folder');
+  await waitFor(() => expect(screen.queryByText('Checking what the hosts have')).toBeNull());
+}
+
 async function open(more: Handlers = {}) {
   const rendered = await renderConsole(<DeployScreen />, bare(), core(more));
-  await screen.findByText('Shared folder');
+  await untilProposed();
   return rendered;
 }
 
@@ -97,7 +103,7 @@ describe('the deployment page', () => {
         },
       }),
     );
-    await screen.findByText('Shared folder');
+    await untilProposed();
     fireEvent.click(screen.getByLabelText('Erase these 4 devices'));
     await click('Deploy now');
     await click('Reload');
