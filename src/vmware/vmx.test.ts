@@ -43,7 +43,8 @@ it('keeps any value as text', () => {
 });
 
 it('refuses what is no .vmx, or too large', () => {
-  for (const bytes of [latin(''), latin('a = 1\0'), Buffer.alloc(2 ** 20 + 1, 'a=1\n')])
+  const binary = latin('\x8b\x01\xe7=\x12\xff');
+  for (const bytes of [latin(''), latin('a = 1\0'), binary, Buffer.alloc(2 ** 20 + 1, 'a=1\n')])
     expect(() => parseVmx(bytes)).toThrow('cannot be read');
 });
 

@@ -11,13 +11,16 @@ export interface Vmx {
 }
 
 const what = 'The .vmx file';
+const plainKey = /^[\w.:*-]+$/;
 
 /** Throws `invalid-input` if it is too large, or no `.vmx` at all. */
 export function parseVmx(bytes: Uint8Array): Vmx {
   const { text, encoding } = textOf(bytes, what, limits.vmxFile);
   const escapesIn = encoding.startsWith('utf-') ? 'utf-8' : encoding;
   const settings = text.split(/[\r\n]+/).flatMap((line) => settingIn(line) ?? []);
-  if (settings.length === 0 || text.includes('\0')) throw unreadable(what, 'It is not a list of settings.');
+  // Most binary data has an equals sign somewhere.
+  if (!settings.some(({ key }) => plainKey.test(key)) || text.includes('\0'))
+    throw unreadable(what, 'It is not a list of settings.');
   return vmxOf(settings.map(({ key, value }) => [key, unescaped(value, '|', escapesIn)]));
 }
 
@@ -66,7 +69,7 @@ export function editVmx(
   const { text, encoding } = textOf(bytes, what, limits.vmxFile);
   const wanted = new Map<string, { key: string; value: string | undefined }>();
   for (const [key, value] of Object.entries(changes)) {
-    if (!/^[\w.:*-]+$/.test(key))
+    if (!plainKey.test(key))
       throw new MinimeError({ kind: 'invalid-input', message: `"${key}" is not a key of a .vmx file.` });
     const binary = binaryIn(encoding, escaped(value ?? ''));
     if (binary === undefined) return editVmx(inUtf8(text), changes);

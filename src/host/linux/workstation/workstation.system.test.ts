@@ -169,7 +169,7 @@ it('removes only the locks of hosts that are off, and the VM keeps its UUID', as
 it('refuses to tell a state that would lack VMs', async () => {
   await newVm(vms, 'web', { content: Buffer.alloc(0) });
   mkdirSync(`${vms}/broken`);
-  writeFileSync(vmxOf('broken'), randomBytes(300));
+  writeFileSync(vmxOf('broken'), Buffer.from('8b01e73d12ff', 'hex'));
   execFileSync('mkfifo', [`${vms}/broken/pipe.vmx`]);
   const a = await added('a');
   expect((await a.state()).vms.map(({ valid }) => valid)).toEqual([false, false, true]);
