@@ -1,10 +1,13 @@
 import { z } from 'zod';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Runner } from '../../ports/runner.ts';
+import { isUnusedHere } from './checker.ts';
 
 /** Older util-linux writes "0" and "1". */
 const flag = z.union([z.boolean(), z.enum(['0', '1']).transform((text) => text === '1')]);
-const listSchema = z.object({ loopdevices: z.array(z.object({ name: z.string(), dio: flag })) });
+/** `autoclear`: it was detached while something had it open, and disappears when that closes it (losetup(8)). */
+const deviceSchema = z.object({ name: z.string(), dio: flag, autoclear: flag });
+const listSchema = z.object({ loopdevices: z.array(deviceSchema) });
 
 /**
  * Loop devices of an image file. Direct I/O is not about speed: through the page cache this host would not
@@ -18,8 +21,10 @@ export class LoopDevices {
   }
 
   async attach(image: string): Promise<string> {
-    const [present] = await this.of(image);
-    if (present !== undefined) return present;
+    // udev opens a device after each unmount, so a detached one may be listed now and gone a moment later. One that is
+    // still mounted stays, and a second device would let the same file system be mounted twice.
+    for (const { name, autoclear } of await this.#list(image))
+      if (!autoclear || !(await isUnusedHere(name))) return name;
     const result = await this.#runner.run(['losetup', '--find', '--show', '--direct-io=on', image]);
     const device = result.stdout.trim();
     if (result.code !== 0) throw unusable(image, result.stderr.trim() || 'losetup failed.');
@@ -30,16 +35,21 @@ export class LoopDevices {
   }
 
   async detach(image: string): Promise<void> {
-    for (const device of await this.of(image)) await this.#runner.must(['losetup', '--detach', device]);
+    for (const { name, autoclear } of await this.#list(image))
+      if (!autoclear) await this.#runner.must(['losetup', '--detach', name]);
   }
 
-  /** Returns only devices with direct I/O. Minime did not create the others, and leaves them alone. */
   async of(image: string): Promise<string[]> {
-    const argv = ['losetup', '--associated', image, '--json', '--list', '--output', 'NAME,DIO'];
+    return (await this.#list(image)).map(({ name }) => name);
+  }
+
+  /** Only devices with direct I/O. Minime did not create the others, and leaves them alone. */
+  async #list(image: string): Promise<z.infer<typeof deviceSchema>[]> {
+    const argv = ['losetup', '--associated', image, '--json', '--list', '--output', 'NAME,DIO,AUTOCLEAR'];
     const output = (await this.#runner.must(argv)).trim();
     if (output === '') return [];
     const { loopdevices } = listSchema.parse(JSON.parse(output));
-    return loopdevices.filter(({ dio }) => dio).map(({ name }) => name);
+    return loopdevices.filter(({ dio }) => dio);
   }
 }
 
