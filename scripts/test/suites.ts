@@ -1,3 +1,5 @@
+import { slowMotion } from '../../test/lab/machines/slowMotion.ts';
+
 /** What a suite needs from the operating system, besides Node and npm. */
 export type Need = 'system' | 'sshd' | 'lab' | 'chromium' | 'guestfish' | 'machines' | 'pyvmomi' | 'vcsim';
 
@@ -315,8 +317,8 @@ export const longSuites = (seed: number): LongSuite[] => [
   {
     name: 'machines',
     needs: ['machines'],
-    runs: [lab('machines')],
-    minutes: 28,
+    runs: [{ ...lab('machines'), env: slowMotion }],
+    minutes: 29,
     guards: [
       'src/host/backup/restore/kvm/boot',
       'src/host/backup/restore/kvm/served',

@@ -8,6 +8,7 @@ import type { HostName } from './machines/hardware.ts';
 import { ensureMachineImage } from './machines/image.ts';
 import { type Machines, makeMachines } from './machines/machines.ts';
 import { Site } from './machines/site.ts';
+import { slowMotion } from './machines/slowMotion.ts';
 
 /** What containers cannot show: Debian's own kernel, AppArmor, NFS and a watchdog. Each test builds on the one before. */
 
@@ -16,6 +17,8 @@ let site: Site;
 const cleanUp: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
+  if (process.env.FAKETIME !== slowMotion.FAKETIME)
+    throw new Error('These tests need slow motion. Run: npm run test:full -- machines');
   execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
   machines = await makeMachines(await ensureMachineImage());
   cleanUp.push(() => machines.remove());
@@ -44,7 +47,7 @@ test('the check tries the locks of NFS 4.2 and NFS 3, and names root_squash', as
   const about = await checkOtherMounts(site);
   expect
     .soft(about('/srv/vms'))
-    .toContain('storage-lease: If n1 fails, its VMs in /srv/vms can start elsewhere after 90 s.');
+    .toContain('storage-lease: If n1 fails, its VMs in /srv/vms can start elsewhere after 45 s.');
   expect.soft(about('/srv/old')).toContain('storage-locks-not-seen');
   expect.soft(about('/srv/squashed')).toContain('add no_root_squash');
 });

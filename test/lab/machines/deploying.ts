@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import type { Operation } from '../../../src/contract/console-api/operation.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
+import { wizardDefaults } from '../../support/wizardDefaults.ts';
 import { heartbeatAddress, hostNames, poisonPill } from './hardware.ts';
 import type { Machines } from './machines.ts';
 import { during, say } from './progress.ts';
 import type { Site } from './site.ts';
 
 export const sharedFolder = '/srv/vms';
-/** Longer than the wizard's defaults, since an emulated host may stand still for seconds. */
-export const times = { tokenMs: 15_000, watchdogS: 20 };
 
 export async function boot(machines: Machines): Promise<void> {
   for (const name of ['nas', ...hostNames] as const) await machines[name].switchOn();
@@ -30,7 +29,7 @@ export async function expectWholeMachines(machines: Machines): Promise<void> {
 
 const device = '/dev/watchdog';
 
-/** With SBD on the watchdog, and with the quorum disks as files on NFS. */
+/** With SBD on the watchdog, the quorum disks as files on NFS, and the wizard's timeouts. */
 const specOf = ({ console: console_ }: Site): DeploymentSpec => ({
   clusterName: 'machines',
   hosts: hostNames.map((name) => ({
@@ -38,14 +37,12 @@ const specOf = ({ console: console_ }: Site): DeploymentSpec => ({
     nodeName: name,
     linkAddresses: [heartbeatAddress(name)],
   })),
-  transport: { kind: 'knet' },
-  tokenMs: times.tokenMs,
+  ...wizardDefaults,
   quorumDisks: { kind: 'image', folder: sharedFolder, sizeMiB: 100 },
   fencing: {
     method: 'sbd-disk',
     devices: [poisonPill.device],
     watchdog: { device },
-    watchdogS: times.watchdogS,
   },
   sharedFolders: [sharedFolder],
 });
@@ -94,13 +91,8 @@ export async function deploy(site: Site): Promise<void> {
     'the deployment',
     await site.console.call('deploy.run', { spec }),
   );
-  // Two emulated hosts that verify at once take longer for their trial starts than the product allows. `expectTried`
-  // shows that a trial works.
-  const errors = findings.filter(({ severity }) => severity === 'error').map(({ title }) => title);
-  const isOnlySlow =
-    error?.message.startsWith('The cluster is deployed and running') === true &&
-    errors.every((title) => /^virsh .* gave no answer within 30 s\.$/.test(title));
-  assert.ok(state === 'done' || isOnlySlow, JSON.stringify([error, errors]));
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  assert.equal(state, 'done', JSON.stringify([error, errors]));
   await site.untilHealthy();
 }
 
@@ -108,7 +100,7 @@ export async function deploy(site: Site): Promise<void> {
 export async function expectWatched(machines: Machines): Promise<void> {
   for (const host of hostNames) {
     const watchdog = await machines[host].shell('cd /sys/class/watchdog/watchdog0 && cat state timeout');
-    assert.equal(watchdog, `active\n${times.watchdogS}`);
+    assert.equal(watchdog, 'active\n5');
     assert.equal(await machines[host].shell('ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)'), 'sbd');
   }
 }

@@ -27,7 +27,7 @@ export async function startGuest(machines: Machines, host: HostName): Promise<vo
 
   const xml = guestXml({ name: vm.name, memoryMiB: 32 }).replace('</name>', `</name><uuid>${vm.uuid}</uuid>`);
   const start = `cat >/run/guest.xml && virsh define /run/guest.xml && virsh start ${vm.name}`;
-  await during(`libvirt on ${host} has started the VM`, () => machines[host].shell(start, xml, 400_000));
+  await during(`libvirt on ${host} has started the VM`, () => machines[host].shell(start, xml));
 }
 
 /** The host of each process of the VM. */

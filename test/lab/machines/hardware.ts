@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MachineImage } from './image.ts';
+import { slowdown } from './slowMotion.ts';
 
 export const hostNames = ['n1', 'n2'] as const;
 export type HostName = (typeof hostNames)[number];
@@ -37,7 +38,6 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
     'norandmaps',
     // Its animation of the jobs that it waits for would slow them down.
     'systemd.show_status=no',
-    'systemd.default_timeout_start_sec=600',
   ];
   const management = `net=10.99.0.0/24,hostfwd=tcp:127.0.0.1:${room.sshPorts[name]}-10.99.0.1${numbers[name]}:22`;
   return [
@@ -59,12 +59,13 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
 
 /**
  * On a busy machine, a kernel mismeasures its time stamp counter, and its clock then runs twice as fast or more. The
- * emulated counter is that of this machine, whose kernel shows its rate as two BogoMIPS for each MHz.
+ * emulated counter is that of this machine, whose kernel shows its rate as two BogoMIPS for each MHz. libfaketime cannot
+ * slow it down, so a second has more of its ticks.
  */
 function clockOptions(): string[] {
   const bogomips = /^bogomips\s*: ([\d.]+)$/m.exec(readFileSync('/proc/cpuinfo', 'utf8'))?.[1];
   if (process.arch !== 'x64' || bogomips === undefined) return ['no_timer_check', 'tsc=unstable'];
-  return ['no_timer_check', 'tsc=reliable', `tsc_early_khz=${Math.round(Number(bogomips) * 500)}`];
+  return ['no_timer_check', 'tsc=reliable', `tsc_early_khz=${Math.round(Number(bogomips) * 500 * slowdown)}`];
 }
 
 const serverParts = ({ cables }: Room): string[] =>

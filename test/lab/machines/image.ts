@@ -74,7 +74,8 @@ async function build(folder: string): Promise<void> {
       ...['doc', 'man', 'locale'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
       ...['--verbose', `--logfile=${log}`, `--customize-hook=${customize}`, 'trixie', root, '-'],
     ],
-    { stdin: `${sources.join('\n')}\n`, env: { ...process.env, MACHINES_OUT: building } },
+    // The new root has no libfaketime.
+    { stdin: `${sources.join('\n')}\n`, env: { ...process.env, LD_PRELOAD: '', MACHINES_OUT: building } },
   );
   if (exitCode !== 0) {
     await removeTree(building);

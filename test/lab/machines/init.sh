@@ -5,7 +5,7 @@
 set -eu
 export PATH=/usr/sbin:/usr/bin
 # Its name and its SSH keys.
-tar --extract --file /dev/vdb --directory / --no-same-owner
+tar --extract --file /dev/vdb --directory / --no-same-owner --touch
 
 mount -t proc proc /proc
 mount -t sysfs sysfs /sys
@@ -40,5 +40,9 @@ mkdir /run/rpcbind
 rpcbind
 rpc.statd
 rpc.mountd
-rpc.nfsd
+# The usual 90 s would add minutes to each failover in slow motion. These still outlast the fencing.
+rpc.nfsd --lease-time 45
+# It has had no clients that could reclaim locks.
+echo Y >/proc/fs/nfsd/v4_end_grace
+echo Y >/proc/fs/lockd/nlm_end_grace
 exec /usr/sbin/sshd -D

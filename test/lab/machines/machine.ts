@@ -121,13 +121,13 @@ export class Machine {
   }
 
   /** Runs a shell script as root, with none of the product's code. */
-  run(script: string, stdin = '', timeoutMs = commandMs): Promise<CommandResult> {
-    return run([...this.#ssh(), script], { stdin, timeoutMs });
+  run(script: string, stdin = ''): Promise<CommandResult> {
+    return run([...this.#ssh(), script], { stdin, timeoutMs: commandMs });
   }
 
   /** Like `run`, but resolves with the output, and throws if the script fails. */
-  async shell(script: string, stdin?: string, timeoutMs?: number): Promise<string> {
-    const result = await this.run(script, stdin, timeoutMs);
+  async shell(script: string, stdin?: string): Promise<string> {
+    const result = await this.run(script, stdin);
     if (result.exitCode !== 0) throw commandFailed([`${this.name}:`, script], result, this.name);
     return result.stdout.trim();
   }

@@ -2,6 +2,7 @@
 export const machinePackages: readonly string[] = [
   'debian-archive-keyring',
   'e2fsprogs',
+  'libfaketime',
   'mmdebstrap',
   'nasm',
   'openssh-client',

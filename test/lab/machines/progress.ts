@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../support/progress.ts';
 
 const began = Date.now();
-const reportMs = 30_000;
-/** Emulated, a single step such as the start of a VM may show nothing new for minutes. */
-const emulationS = 210;
+const reportMs = 10_000;
+const lookMs = 1000;
+/** The longest that the product waits by design: for its first trial, and for its next test of the locks. */
+const timerS = 60;
 
 const secondsSince = (time: number): number => Math.round((Date.now() - time) / 1000);
 
@@ -13,8 +14,8 @@ export function say(text: string): void {
 }
 
 /**
- * Resolves with the first answer of `look` that is neither undefined nor false, and says twice a minute how things
- * stand. Rejects if `state` says nothing new for five minutes.
+ * Resolves with the first answer of `look` that is neither undefined nor false, and says regularly how things stand.
+ * Rejects if `state` says nothing new for too long.
  */
 export async function until<T>(
   what: string,
@@ -29,7 +30,7 @@ export async function until<T>(
     return found !== undefined && found !== false && answers.push(found) > 0;
   };
   try {
-    await waitUntil(what, holds, { state, explain: state, timerS: emulationS, pause: () => sleep(3000) });
+    await waitUntil(what, holds, { state, explain: state, timerS, pause: () => sleep(lookMs) });
   } finally {
     clearInterval(report);
   }
@@ -41,6 +42,6 @@ export async function until<T>(
 export async function during<T>(what: string, work: () => Promise<T>, state?: () => string): Promise<T> {
   const done = work().then((result) => ({ result }));
   // Each look must end, or the state would never be looked at.
-  const { result } = await until(what, () => Promise.race([done, sleep(3000, undefined)]), state);
+  const { result } = await until(what, () => Promise.race([done, sleep(lookMs, undefined)]), state);
   return result;
 }
