@@ -1,4 +1,5 @@
 import type { Page } from 'playwright-core';
+import { stateOf, waitUntil } from '../../support/progress.ts';
 
 type Look = (step: string) => Promise<void>;
 
@@ -59,7 +60,14 @@ export async function failAndRunAgain(
 
 export async function untilDeployed(page: Page, look: Look): Promise<void> {
   const opens = page.getByRole('link', { name: 'Open e2e' });
-  await opens.or(runAgain(page)).waitFor({ timeout: 540_000 });
+  let shown = '';
+  await waitUntil('the deployment has ended', () => opens.or(runAgain(page)).isVisible(), {
+    state: async () => {
+      shown = await page.locator('main').innerText();
+      return stateOf(shown);
+    },
+    explain: () => shown,
+  });
   if (await runAgain(page).isVisible())
     throw new Error(`The deployment failed:\n${await page.locator('main').innerText()}`);
   await look('deploy-done');

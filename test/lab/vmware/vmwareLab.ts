@@ -14,7 +14,6 @@ import { sharedMountPoint } from '../names.ts';
 
 export const linux = 'n1';
 export const repository = `${sharedMountPoint}/backups`;
-const commandMs = 900_000;
 
 export type Backup = Manifest & { read: number; milliseconds: number };
 
@@ -59,12 +58,12 @@ export class VmwareLab {
   }
 
   vmcl(...args: string[]): Promise<string> {
-    return this.lab.exec(linux, ['vmcl', ...args], { timeoutMs: commandMs });
+    return this.lab.exec(linux, ['vmcl', ...args]);
   }
 
   /** For commands that may fail. */
   attempt(...args: string[]): Promise<CommandResult> {
-    return this.lab.run(linux, ['vmcl', ...args], { timeoutMs: commandMs });
+    return this.lab.run(linux, ['vmcl', ...args]);
   }
 
   async json<T>(...args: string[]): Promise<T> {
@@ -77,7 +76,7 @@ export class VmwareLab {
     const stdin = `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
     // The end of its input would cancel the call.
     const script = `out=$(mktemp); { cat; until grep -q '"id":1' $out; do sleep 0.2; done; } | vmcl serve >$out; cat $out`;
-    const answer = await this.lab.exec(linux, ['sh', '-c', script], { stdin, timeoutMs: commandMs });
+    const answer = await this.lab.exec(linux, ['sh', '-c', script], { stdin });
     if (answer.includes('"error":')) throw new Error(answer);
   }
 
