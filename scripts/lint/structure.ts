@@ -33,10 +33,23 @@ function siblings([from, to]: Import): Import[] {
   return [[one.slice(0, depth).join('/'), other.slice(0, depth).join('/')]];
 }
 
-export const cycles = (imports: readonly Import[]): string[] => [
-  ...cyclesIn(imports).map((cycle) => `Files import each other: ${cycle}`),
-  ...cyclesIn(imports.flatMap(siblings)).map((cycle) => `Folders import each other: ${cycle}`),
-];
+/** The innermost of the layers that holds the file, or else its folder in `src/host`. */
+const layerOf = (path: string, layers: readonly string[]): string | undefined =>
+  layers.find((layer) => layer.includes('/') && path.startsWith(`src/host/${layer}/`)) ??
+  /^src\/host\/([^/]+)\//.exec(path)?.[1];
+
+/** A layer inside another one, such as `vmware/hosts`, counts as its sibling. */
+export function cycles(imports: readonly Import[], layers: readonly string[] = []): string[] {
+  const lifted = (path: string): string => {
+    const layer = layerOf(path, layers) ?? '';
+    return path.replace(layer, layer.replaceAll('/', ':'));
+  };
+  const folders = imports.flatMap(([from, to]) => siblings([lifted(from), lifted(to)]));
+  return [
+    ...cyclesIn(imports).map((cycle) => `Files import each other: ${cycle}`),
+    ...cyclesIn(folders).map((cycle) => `Folders import each other: ${cycle}`),
+  ];
+}
 
 const named = (cell = ''): string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);
 
@@ -51,6 +64,9 @@ function rowsOf(page: string, heading: string): string[][] {
     .map((row) => row.split('|').slice(1, -1));
 }
 
+/** The rows of the table of layers, from the top. */
+export const layersIn = (page: string): string[][] => rowsOf(page, 'layer').map(([cell]) => named(cell));
+
 /** Imports that the two tables in `page`, docs/architecture.md, do not allow. */
 export function againstTables(imports: readonly Import[], page: string): string[] {
   const parts = rowsOf(page, 'folder').flatMap((cells) =>
@@ -60,9 +76,8 @@ export function againstTables(imports: readonly Import[], page: string): string[
       allowed: cells.at(-1)?.match(/[a-z]+/g) ?? ([] as string[]),
     })),
   );
-  const layers = rowsOf(page, 'layer').map(([cell]) => named(cell));
+  const layers = layersIn(page);
   const partOf = (path: string) => parts.find(({ folder }) => path.startsWith(`${folder}/`));
-  const layerOf = (path: string): string | undefined => /^src\/host\/([^/]+)\//.exec(path)?.[1];
   return imports.flatMap(([from, to]) => {
     const [part, other] = [partOf(from), partOf(to)];
     // The entry points in `electron` assemble the shells.
@@ -70,7 +85,7 @@ export function againstTables(imports: readonly Import[], page: string): string[
     if (part === undefined || other === undefined) return `${from} or ${to} is in no folder of the table.`;
     if (part !== other)
       return part.allowed.includes(other.name) ? [] : `${from} may not import ${other.folder}.`;
-    const [upper, lower] = [layerOf(from), layerOf(to)];
+    const [upper, lower] = [from, to].map((path) => layerOf(path, layers.flat()));
     if (upper === undefined || lower === undefined || upper === lower) return [];
     const [own = -1, its = -1] = [upper, lower].map((layer) =>
       layers.findIndex((row) => row.includes(layer)),

@@ -91,7 +91,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       },
     ],
     minutes: 3,
-    guards: ['src/host/vmware/failover', 'src/planner/vmware', 'src/embedded/esxi', 'test/esxi-disasters'],
+    guards: ['src/host/vmware/recovery', 'src/planner/vmware', 'src/embedded/esxi', 'test/esxi-disasters'],
   },
   {
     name: 'slow',
@@ -157,7 +157,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['system', 'lab', 'pyvmomi'],
     runs: [lab('esxi/alone', 'esxi/adapter', 'esxi/inLab')],
     minutes: 5,
-    guards: ['src/host/linux/esxi', 'test/lab/esxi', 'test/lab/real-guest'],
+    guards: ['src/host/adapters/vmware/esxi', 'test/lab/esxi', 'test/lab/real-guest'],
   },
   {
     name: 'demo',
@@ -281,7 +281,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     minutes: 12,
     guards: [
       'src/host/vmware',
-      'src/host/vmware-hosts',
+      'src/host/vmware/hosts',
       'src/host/backup/sources/vmware',
       'src/host/backup/restore/vmware',
     ],
@@ -291,7 +291,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['system', 'lab'],
     runs: [lab('workstation')],
     minutes: 7,
-    guards: ['src/host/linux/workstation', 'test/lab/workstation'],
+    guards: ['src/host/adapters/vmware/workstation', 'test/lab/workstation'],
   },
   {
     name: 'vmware-demo',
@@ -305,7 +305,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['vcsim'],
     runs: [lab('vcsim')],
     minutes: 2,
-    guards: ['src/host/linux/esxi/api', 'test/lab/vcsim'],
+    guards: ['src/host/adapters/vmware/esxi/api', 'test/lab/vcsim'],
   },
   {
     name: 'update',

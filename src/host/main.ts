@@ -1,9 +1,9 @@
+import { hostsCommand } from './adapters/vmware/esxi/calls.ts';
 import { filesCommand, serveFiles } from './linux/disk-process/serveFiles.ts';
-import { hostsCommand } from './linux/esxi/calls.ts';
 
 // A disk process may start in the middle of a failover, so it does not load the rest of the program, which
 // would take longer.
 if (process.argv[2] === filesCommand) serveFiles();
 else if (process.argv[2] === hostsCommand)
-  void import('./linux/esxi/serveHosts.ts').then(({ serveHosts }) => serveHosts());
+  void import('./adapters/vmware/esxi/serveHosts.ts').then(({ serveHosts }) => serveHosts());
 else void import('./tools.ts').then(() => import('./vmcl.ts'));

@@ -13,10 +13,10 @@ import { setPolicy } from '../../src/host/policy/policy.ts';
 import type { StatusFile } from '../../src/host/run-files/statusFile.ts';
 import type { VmwareStatus } from '../../src/host/run-files/vmwareStatus.ts';
 import { routeFiles } from '../../src/host/util/files.ts';
-import { protect } from '../../src/host/vmware/failover/admin.ts';
+import { withHost } from '../../src/host/vmware/hosts/reach.ts';
+import { vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
 import { keepVmware } from '../../src/host/vmware/keepVmware.ts';
-import { withHost } from '../../src/host/vmware-hosts/reach.ts';
-import { vmwareSettings } from '../../src/host/vmware-hosts/settings.ts';
+import { protect } from '../../src/host/vmware/recovery/admin.ts';
 import { oneAtATime } from '../../src/util/queue.ts';
 
 const root = '/keepers';

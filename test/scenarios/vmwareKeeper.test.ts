@@ -6,8 +6,8 @@ import { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
 import type { EsxiSwitches } from '../../src/embedded/esxi/switches.ts';
 import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
-import { confirmOff } from '../../src/host/vmware/failover/admin.ts';
-import { giveOrder } from '../../src/host/vmware/failover/orders.ts';
+import { confirmOff } from '../../src/host/vmware/recovery/admin.ts';
+import { giveOrder } from '../../src/host/vmware/recovery/orders.ts';
 import { Keepers } from '../esxi-disasters/keepers.ts';
 
 interface Site {

@@ -10,10 +10,10 @@ import { minuteMs } from '../../util/units.ts';
 import { editVmx } from '../../vmware/vmx.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
-import { lockOf } from '../vmware-hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn, withHost } from '../vmware-hosts/reach.ts';
-import { knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
-import { giveOrder } from './failover/orders.ts';
+import { lockOf } from './hosts/ownThings.ts';
+import { type Reached, stateOnce, vmIn, withHost } from './hosts/reach.ts';
+import { knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { giveOrder } from './recovery/orders.ts';
 
 export const shutdownMs = 5 * minuteMs;
 

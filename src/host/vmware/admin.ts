@@ -3,10 +3,10 @@ import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
-import { ownFolder, ownSnapshots, usableDatastores } from '../vmware-hosts/ownThings.ts';
-import { loginOf, type Reached, withHost } from '../vmware-hosts/reach.ts';
-import { changeHost, knownHost, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
-import { keepBoards } from './failover/boards.ts';
+import { ownFolder, ownSnapshots, usableDatastores } from './hosts/ownThings.ts';
+import { loginOf, type Reached, withHost } from './hosts/reach.ts';
+import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { keepBoards } from './recovery/boards.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
 

@@ -5,7 +5,7 @@ import { type Host, nodeNameOf } from '../host.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import type { VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
-import { keeperHome, kvmMoves, vmwareSettings } from '../vmware-hosts/settings.ts';
+import { keeperHome, kvmMoves, vmwareSettings } from './hosts/settings.ts';
 import { VmwareKeeper } from './keeper.ts';
 import { keeperDisk } from './keptFiles.ts';
 import { Arrivals } from './moves/arrivals.ts';

@@ -9,13 +9,13 @@ import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import { notKeeper, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
-import { vmsOnKvm } from '../vmware-hosts/onKvm.ts';
-import { reach } from '../vmware-hosts/reach.ts';
-import { EsxiFailover } from './failover/failover.ts';
+import { vmsOnKvm } from './hosts/onKvm.ts';
+import { reach } from './hosts/reach.ts';
 import { HostWatch } from './hostWatch.ts';
 import { KeptFiles } from './keptFiles.ts';
 import { Departures } from './moves/departures.ts';
 import { Prober } from './prober.ts';
+import { EsxiFailover } from './recovery/failover.ts';
 import { keeperView } from './view.ts';
 
 const surveyEveryMs = 2 * minuteMs;

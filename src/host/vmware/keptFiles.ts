@@ -12,8 +12,8 @@ import { makeFolder } from '../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
 import { rm } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
-import { isProbeVm } from '../vmware-hosts/ownThings.ts';
-import type { Reached } from '../vmware-hosts/reach.ts';
+import { isProbeVm } from './hosts/ownThings.ts';
+import type { Reached } from './hosts/reach.ts';
 
 const stateFile = 'state.json';
 const keptStateSchema = z.object({ format: z.literal(1), state: vmwareStateSchema });

@@ -10,8 +10,8 @@ import {
   removeClones,
   removeOwn,
   usableDatastores,
-} from '../vmware-hosts/ownThings.ts';
-import type { Reached } from '../vmware-hosts/reach.ts';
+} from './hosts/ownThings.ts';
+import type { Reached } from './hosts/reach.ts';
 
 export interface Leftover {
   /** "the snapshot … of web", or a folder. */

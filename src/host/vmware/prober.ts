@@ -3,9 +3,9 @@ import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
-import { usableDatastores } from '../vmware-hosts/ownThings.ts';
-import type { ProbeOptions } from '../vmware-hosts/probe/probe.ts';
-import { changeHost } from '../vmware-hosts/settings.ts';
+import { usableDatastores } from './hosts/ownThings.ts';
+import type { ProbeOptions } from './hosts/probe/probe.ts';
+import { changeHost } from './hosts/settings.ts';
 
 interface Candidate {
   known: KnownVmwareHost;

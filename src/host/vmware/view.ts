@@ -5,8 +5,8 @@ import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
 import { targetsOf } from '../../vmware/drives.ts';
 import { findingOf } from '../util/findingOf.ts';
-import { isProbeVm } from '../vmware-hosts/ownThings.ts';
-import { unproved } from '../vmware-hosts/reach.ts';
+import { isProbeVm } from './hosts/ownThings.ts';
+import { unproved } from './hosts/reach.ts';
 import type { HostWatch } from './hostWatch.ts';
 import { vmFindings } from './vmFindings.ts';
 

@@ -1,9 +1,9 @@
 import type { Finding } from '../../contract/finding.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { findingOf } from '../util/findingOf.ts';
-import { obstacleOf, whyLeftOut } from '../vmware-hosts/obstacles.ts';
-import { ownSnapshots } from '../vmware-hosts/ownThings.ts';
-import { sameUuid } from '../vmware-hosts/reach.ts';
+import { obstacleOf, whyLeftOut } from './hosts/obstacles.ts';
+import { ownSnapshots } from './hosts/ownThings.ts';
+import { sameUuid } from './hosts/reach.ts';
 
 export interface Surroundings {
   host: string;

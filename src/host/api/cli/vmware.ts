@@ -8,6 +8,16 @@ import { vmwareFailoverCalls } from '../../../contract/host-api/vmwareFailoverCa
 import { nodeNameOf } from '../../host.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
+import {
+  keeperHome,
+  knownHost,
+  kvmMoves,
+  mustKeepVmware,
+  vmwareSettings,
+} from '../../vmware/hosts/settings.ts';
+import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
 import {
   chooseKvm,
   confirmOff,
@@ -15,17 +25,7 @@ import {
   planStop,
   protect,
   vmsDown,
-} from '../../vmware/failover/admin.ts';
-import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
-import { type KeptVm, keptVms } from '../../vmware-hosts/keptVms.ts';
-import {
-  keeperHome,
-  knownHost,
-  kvmMoves,
-  mustKeepVmware,
-  vmwareSettings,
-} from '../../vmware-hosts/settings.ts';
+} from '../../vmware/recovery/admin.ts';
 import { readVmwareSection } from '../sections/vmware.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from './backup/context.ts';

@@ -44,6 +44,7 @@ import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
 import {
   beginEsxiDrill,
   chooseKvm,
@@ -53,8 +54,7 @@ import {
   protect,
   rehearseEsxi,
   testBoard,
-} from '../../vmware/failover/admin.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
+} from '../../vmware/recovery/admin.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
 import { checkMembership, proveMembership } from './membership.ts';

@@ -27,7 +27,7 @@ import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
 import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
-import { withHost } from '../../vmware-hosts/reach.ts';
+import { withHost } from '../../vmware/hosts/reach.ts';
 
 type Handlers = {
   [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;

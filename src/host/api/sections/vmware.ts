@@ -5,7 +5,7 @@ import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts'
 import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
-import { kvmMoves, vmwareSettings } from '../../vmware-hosts/settings.ts';
+import { kvmMoves, vmwareSettings } from '../../vmware/hosts/settings.ts';
 
 export async function readVmwareSection(host: Host): Promise<VmwareSection> {
   const { keeper, problems } = await readVmwareStatus(host);

@@ -1,6 +1,11 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
-import { damagedFile, lastPart, type SourceFile, type SourceFiles } from '../../util/vmdk/sourceFile.ts';
+import {
+  damagedFile,
+  lastPart,
+  type SourceFile,
+  type SourceFiles,
+} from '../../adapters/vmware/vmdk/sourceFile.ts';
 
 const block = 512;
 

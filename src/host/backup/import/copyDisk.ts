@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { MiB } from '../../../util/units.ts';
-import type { SourceDisk } from '../../util/vmdk/openVmdk.ts';
+import type { SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import { blockBytes, isZero } from '../images/blocks.ts';
 import type { DiskImage, Image } from '../images/image.ts';
 import type { Images } from '../images/images.ts';

@@ -2,8 +2,8 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
+import { SourceFile, type SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { withoutLinks } from '../../util/unfollowing.ts';
-import { SourceFile, type SourceFiles } from '../../util/vmdk/sourceFile.ts';
 
 /** Reads only ordinary files, and keeps them open until `close`. */
 export class FolderFiles implements SourceFiles {

@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { Machine } from '../../../vmware/machine.ts';
-import type { OpenNamed, SourceDisk } from '../../util/vmdk/openVmdk.ts';
-import { nameFor, type SourceFiles } from '../../util/vmdk/sourceFile.ts';
+import type { OpenNamed, SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import { nameFor, type SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
 
 export interface Reading {
   signal: AbortSignal;

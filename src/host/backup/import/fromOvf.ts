@@ -8,9 +8,14 @@ import { limits } from '../../../contract/limits.ts';
 import { GiB } from '../../../util/units.ts';
 import { firstOf } from '../../../util/words.ts';
 import { type OvfDisk, parseManifest, parseOvf } from '../../../vmware/ovf.ts';
+import { type OpenNamed, openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import {
+  damagedFile,
+  lastPart,
+  SourceFile,
+  type SourceFiles,
+} from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { temporaryFor } from '../../util/atomicFile.ts';
-import { type OpenNamed, openVmdk, type SourceDisk } from '../../util/vmdk/openVmdk.ts';
-import { damagedFile, lastPart, SourceFile, type SourceFiles } from '../../util/vmdk/sourceFile.ts';
 import { writeAll } from '../images/rawImage.ts';
 import { eachOnce, type ForeignDisk, type ForeignVm, type Reading } from './foreignVm.ts';
 import { mustHaveRoom } from './room.ts';

@@ -4,8 +4,8 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { machineOf } from '../../../vmware/machine.ts';
 import { parseVmx } from '../../../vmware/vmx.ts';
-import { openVmdk } from '../../util/vmdk/openVmdk.ts';
-import type { SourceFiles } from '../../util/vmdk/sourceFile.ts';
+import { openVmdk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import type { SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { eachOnce, type ForeignDisk, type ForeignVm } from './foreignVm.ts';
 
 /**

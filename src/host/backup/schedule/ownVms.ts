@@ -3,7 +3,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { type KeptVm, keptVms } from '../../vmware-hosts/keptVms.ts';
+import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
 import type { BackedUpVm } from './due.ts';
 
 export interface OwnVm extends BackedUpVm {

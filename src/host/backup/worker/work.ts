@@ -17,7 +17,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
-import { probe } from '../../vmware-hosts/probe/probe.ts';
+import { probe } from '../../vmware/hosts/probe/probe.ts';
 import { importVm } from '../import/importVm.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';

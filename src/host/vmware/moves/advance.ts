@@ -3,7 +3,7 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { pause } from '../../../util/time.ts';
 import type { Host } from '../../host.ts';
 import { notifyInBackground } from '../../notify/send.ts';
-import { kvmMoves } from '../../vmware-hosts/settings.ts';
+import { kvmMoves } from '../hosts/settings.ts';
 
 /** One phase of one move. */
 const isSamePhase = (one: KvmMove, other: KvmMove): boolean =>

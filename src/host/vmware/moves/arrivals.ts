@@ -6,7 +6,7 @@ import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { powerVms } from '../../vm-actions/power.ts';
-import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
+import { vmsOnKvm } from '../hosts/onKvm.ts';
 import { advance, Lane, tell } from './advance.ts';
 import { repositoryOf } from './copying.ts';
 

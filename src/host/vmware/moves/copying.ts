@@ -5,8 +5,8 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { MiB } from '../../../util/units.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { whyLeftOut } from '../../vmware-hosts/obstacles.ts';
-import { vmIn, withHost } from '../../vmware-hosts/reach.ts';
+import { whyLeftOut } from '../hosts/obstacles.ts';
+import { vmIn, withHost } from '../hosts/reach.ts';
 import { advance, tell } from './advance.ts';
 
 /** What the work of a phase gets. */

@@ -4,9 +4,9 @@ import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
-import { keptVms } from '../../vmware-hosts/keptVms.ts';
-import { mustHaveProved } from '../../vmware-hosts/reach.ts';
-import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../../vmware-hosts/settings.ts';
+import { keptVms } from '../hosts/keptVms.ts';
+import { mustHaveProved } from '../hosts/reach.ts';
+import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
 
 type Decision = Exclude<MoveOrder['kind'], 'prepare'>;
 

@@ -1,10 +1,10 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmMove, MovePhase } from '../../../contract/host-api/kvmMove.ts';
 import { noteEvent } from '../../history/note.ts';
-import { vmsOnKvm } from '../../vmware-hosts/onKvm.ts';
-import { withHost } from '../../vmware-hosts/reach.ts';
-import { kvmMoves } from '../../vmware-hosts/settings.ts';
 import { becomesOff, shutdownMs } from '../actions.ts';
+import { vmsOnKvm } from '../hosts/onKvm.ts';
+import { withHost } from '../hosts/reach.ts';
+import { kvmMoves } from '../hosts/settings.ts';
 import { advance, tell } from './advance.ts';
 import type { Step } from './copying.ts';
 

@@ -1,9 +1,9 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { ownSnapshots } from '../../vmware-hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn, withHost } from '../../vmware-hosts/reach.ts';
 import { becomesOff, shutdownMs } from '../actions.ts';
+import { ownSnapshots } from '../hosts/ownThings.ts';
+import { type Reached, stateOnce, vmIn, withHost } from '../hosts/reach.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
 

@@ -8,7 +8,7 @@ import { limits, shownLimit } from '../../../../contract/limits.ts';
 import { readBackupSettings, setBackupSettings, tooNew } from '../../../backup/schedule/settings.ts';
 import { allTold } from '../../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
-import { keptVms } from '../../../vmware-hosts/keptVms.ts';
+import { keptVms } from '../../../vmware/hosts/keptVms.ts';
 import { adminHere } from '../admin.ts';
 import type { Terminal } from '../context.ts';
 import { readTypedJson } from '../typedJson.ts';

@@ -9,7 +9,7 @@ import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
 import { readdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
-import { mustHaveLeftVmware } from '../../../vmware-hosts/mustBeLost.ts';
+import { mustHaveLeftVmware } from '../../../vmware/hosts/mustBeLost.ts';
 import type { Progress } from '../../progress.ts';
 import { mustBeOff } from '../../sources/mustBeOff.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';

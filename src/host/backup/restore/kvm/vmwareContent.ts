@@ -6,7 +6,7 @@ import { parseVmx } from '../../../../vmware/vmx.ts';
 import type { Host } from '../../../host.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
-import { networksOf } from '../../../vmware-hosts/settings.ts';
+import { networksOf } from '../../../vmware/hosts/settings.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { type Point, readPointFile, storedDisk } from '../../targets/repository/points/points.ts';
 import type { Patches } from '../patches.ts';

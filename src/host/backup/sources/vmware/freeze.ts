@@ -1,7 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
-import { ownName, ownSnapshots, removeClones } from '../../../vmware-hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn } from '../../../vmware-hosts/reach.ts';
+import { ownName, ownSnapshots, removeClones } from '../../../vmware/hosts/ownThings.ts';
+import { type Reached, stateOnce, vmIn } from '../../../vmware/hosts/reach.ts';
 
 /** The disks of a VM at one moment. */
 export interface Frozen {

@@ -8,9 +8,9 @@ import {
 } from '../../../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
 import type { DiskReader } from '../../../ports/vmware.ts';
-import { ownFolder, usableDatastores } from '../../../vmware-hosts/ownThings.ts';
-import type { Reached } from '../../../vmware-hosts/reach.ts';
-import { mustHaveRoom, reserveOf } from '../../../vmware-hosts/room.ts';
+import { ownFolder, usableDatastores } from '../../../vmware/hosts/ownThings.ts';
+import type { Reached } from '../../../vmware/hosts/reach.ts';
+import { mustHaveRoom, reserveOf } from '../../../vmware/hosts/room.ts';
 
 export interface OpenDisk {
   reader: DiskReader;

@@ -2,7 +2,7 @@ import { toErrorInfo } from '../../../../contract/errors.ts';
 import { hasPassed } from '../../../../contract/vmware/probe.ts';
 import type { VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import type { Area } from '../../../ports/vmware.ts';
-import type { Reached } from '../../../vmware-hosts/reach.ts';
+import type { Reached } from '../../../vmware/hosts/reach.ts';
 import { joined } from './areas.ts';
 
 /** What a restore point keeps of a disk's changed block tracking, as its `trackedImage`. */

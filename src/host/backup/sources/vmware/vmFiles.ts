@@ -5,8 +5,8 @@ import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import { domainName, domainOf } from '../../../../vmware/domain.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
-import type { Reached } from '../../../vmware-hosts/reach.ts';
-import { networksOf } from '../../../vmware-hosts/settings.ts';
+import type { Reached } from '../../../vmware/hosts/reach.ts';
+import { networksOf } from '../../../vmware/hosts/settings.ts';
 import { libvirtFiles } from '../libvirt/definition.ts';
 import type { Definition, PointFile } from '../source.ts';
 

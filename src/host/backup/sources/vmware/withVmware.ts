@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { domainName } from '../../../../vmware/domain.ts';
 import type { Host } from '../../../host.ts';
-import { keptVms } from '../../../vmware-hosts/keptVms.ts';
-import { reach } from '../../../vmware-hosts/reach.ts';
+import { keptVms } from '../../../vmware/hosts/keptVms.ts';
+import { reach } from '../../../vmware/hosts/reach.ts';
 import type { BackupSource, Definition, SourceVm } from '../source.ts';
 import { snapshotOf } from './snapshot.ts';
 

@@ -1,0 +1,75 @@
+import { MinimeError } from '../../../../../contract/errors.ts';
+import { type VmwareDisk, vmwareDiskSchema } from '../../../../../contract/vmware/vmwareState.ts';
+import { propertyOf } from '../api/collector.ts';
+import { devicesOf } from '../api/devices.ts';
+import { absolutePath } from '../api/stateOf.ts';
+import { vimCmd } from '../shell/tools.ts';
+import { failure, garbled } from '../wire/failures.ts';
+import { argument, type Context, vmOf } from './context.ts';
+import { carryOut } from './task.ts';
+
+/** Quiescing alone may take ten minutes. */
+const snapshotMs = 900_000;
+/** A removal that the host refuses fails within this time. */
+const refusalMs = 3000;
+
+export async function snapshot(
+  context: Context,
+  id: string,
+  name: string,
+  quiesce: boolean,
+): Promise<{ id: string; disks: VmwareDisk[] }> {
+  const before = await vmOf(context, id);
+  let made = '';
+  await carryOut(context, id, {
+    what: `take a snapshot of ${before.name}`,
+    command: vimCmd('vmsvc/snapshot.create', argument(id), argument(name), '', '0', quiesce ? '1' : '0'),
+    kind: /createSnapshot/i,
+    limitMs: snapshotMs,
+    isDone: ({ snapshots }, hasEnded) => {
+      made =
+        snapshots.find((one) => one.name === name && !before.snapshots.some((old) => old.id === one.id))
+          ?.id ?? '';
+      return hasEnded && made !== '';
+    },
+  });
+  const devices = await context.api.use((session) =>
+    propertyOf(session, { type: 'VirtualMachineSnapshot', id: made }, 'config.hardware.device'),
+  );
+  const { datastores } = await context.inventory.state();
+  const disks = devicesOf(devices).disks.map((disk) => ({
+    ...disk,
+    file: absolutePath(datastores, disk.file),
+  }));
+  if (devices !== undefined && vmwareDiskSchema.array().safeParse(disks).success) return { id: made, disks };
+  throw garbled(context.name, `It does not describe the disks in the snapshot of ${before.name}.`);
+}
+
+export async function removeSnapshot(context: Context, id: string, snapshotId: string): Promise<void> {
+  const { name } = await vmOf(context, id);
+  const found = context.inventory.objects.VirtualMachine.get(id)?.snapshot.find(
+    (one) => one.id === snapshotId,
+  );
+  if (found === undefined)
+    throw failure(
+      'not-found',
+      `${name} on ${context.name} has no snapshot ${snapshotId}.`,
+      'Look at it again.',
+    );
+  if (!found.name.startsWith(context.ownPrefix))
+    throw new MinimeError({
+      kind: 'not-permitted',
+      message: `The snapshot ${found.name} of ${name} was not made by this cluster, so Minime does not remove it.`,
+    });
+  let firstLook: number | undefined;
+  await carryOut(context, id, {
+    what: `remove the snapshot ${found.name} of ${name}`,
+    command: vimCmd('vmsvc/snapshot.remove', argument(id), argument(found.number)),
+    kind: /snapshot\.remove|removeSnapshot/i,
+    limitMs: snapshotMs,
+    isDone: ({ snapshots }) => {
+      firstLook ??= performance.now();
+      return !snapshots.some((one) => one.id === snapshotId) || performance.now() - firstLook > refusalMs;
+    },
+  });
+}
