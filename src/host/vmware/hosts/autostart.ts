@@ -1,0 +1,34 @@
+import { z } from 'zod';
+import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import type { Host } from '../../host.ts';
+import { SharedDocument } from '../../util/sharedDocument.ts';
+import type { Reached } from './reach.ts';
+
+const heldSchema = z.object({ uuid: z.string(), vmx: z.string() });
+export type HeldAutostart = z.infer<typeof heldSchema>;
+
+/** The autostart that Minime has taken from VMs, or that has not followed them to another host yet. The keeper gives it back. */
+export const heldAutostarts = new SharedDocument(
+  'esxi-autostart',
+  z.object({ vms: z.array(heldSchema) }),
+  { vms: [] },
+  'The list of VMware VMs with autostart',
+);
+
+/** True if the admin gave it autostart, also while Minime holds that. */
+export const hasAutostart = async (host: Host, vm: Pick<VmwareVm, 'vmx' | 'autostart'>): Promise<boolean> =>
+  vm.autostart || (await heldAutostarts.read(host.engine)).vms.some(({ vmx }) => vmx === vm.vmx);
+
+/** Keeps an entry that is there already. */
+export async function holdAutostart(host: Host, { uuid, vmx }: HeldAutostart): Promise<void> {
+  await heldAutostarts.change(host.engine, (all) =>
+    all.vms.some((each) => each.vmx === vmx) ? all : { vms: [...all.vms, { uuid, vmx }] },
+  );
+}
+
+/** Records the autostart of a VM, then switches it off. May be repeated. */
+export async function takeAutostart({ host, vmware }: Reached, vm: VmwareVm): Promise<void> {
+  if (!vm.autostart) return;
+  await holdAutostart(host, vm);
+  await vmware.setAutostart(vm.id, false);
+}
