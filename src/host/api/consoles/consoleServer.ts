@@ -73,24 +73,13 @@ interface ServeOptions {
   isReadOnly?: boolean;
 }
 
-/** Serves a console on a pair of streams until the input ends. */
-export async function serve(
+/** What answers each call of one console. `push` gets the changes that it subscribes to. */
+export function consoleHandlers(
   host: Host,
-  input: Readable,
-  output: NodeJS.WritableStream,
-  { sections = new SharedSections(host), isReadOnly = false }: ServeOptions = {},
-): Promise<void> {
-  const connection = isReadOnly
-    ? boundedConnection(input, output, {
-        maximum: limits.readOnlyMessages.value,
-        mostUnread: limits.readOnlyUnread.value,
-      })
-    : createMessageConnection(new StreamMessageReader(input), new WholeMessageWriter(output));
-  let open = true;
-  const push = (change: SectionChange): void => {
-    if (open) logIfUnsent(host, connection.sendNotification('section', change));
-  };
-  const handlers: Handlers = {
+  sections: SharedSections,
+  push: (change: SectionChange) => void,
+): Handlers {
+  return {
     // Answers consoles of any version, so that they know which of the two programs is older.
     hello: async () => ({
       protocol: HOST_PROTOCOL,
@@ -184,6 +173,26 @@ export async function serve(
     'vmware.drill': (params, { signal }) => beginEsxiDrill(host, params, signal),
     'vmware.move': ({ order, by }) => done(orderMoves(host, order, by)),
   };
+}
+
+/** Serves a console on a pair of streams until the input ends. */
+export async function serve(
+  host: Host,
+  input: Readable,
+  output: NodeJS.WritableStream,
+  { sections = new SharedSections(host), isReadOnly = false }: ServeOptions = {},
+): Promise<void> {
+  const connection = isReadOnly
+    ? boundedConnection(input, output, {
+        maximum: limits.readOnlyMessages.value,
+        mostUnread: limits.readOnlyUnread.value,
+      })
+    : createMessageConnection(new StreamMessageReader(input), new WholeMessageWriter(output));
+  let open = true;
+  const push = (change: SectionChange): void => {
+    if (open) logIfUnsent(host, connection.sendNotification('section', change));
+  };
+  const handlers = consoleHandlers(host, sections, push);
   for (const name of Object.keys(handlers) as HostCallName[]) {
     // Each handler takes the parameters that the schema of its own call produces.
     const handler = handlers[name] as Handler<unknown, unknown>;
