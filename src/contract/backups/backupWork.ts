@@ -255,6 +255,8 @@ export const backupWork = {
       retention: retentionSchema.optional(),
       prunesOthers,
       recovery: recoverySchema.optional(),
+      /** Compare every block, whatever change tracking says. Only differences are stored. */
+      readAll: z.boolean().optional(),
     }),
     result: z.object({
       point: pointSummarySchema,
@@ -357,6 +359,11 @@ export const backupWork = {
    * repository.
    */
   'ssh-key': { params: inRepository, result: z.object({ publicKey: z.string().regex(/^[\w-]+ [\w+/=]+$/) }) },
+  /** Compares the disks of a `.vmx` with a restore point. `bytes`: of the blocks that differ. */
+  'compare-vmware': {
+    params: ofPoint.extend({ host: z.string(), vmx: z.string() }),
+    result: z.object({ different: z.array(z.object({ target: z.string(), bytes })) }),
+  },
   /** Tries a VMware host on a tiny VM. `second`: another host, and the ID of a datastore that both have. */
   'probe-vmware': {
     params: z.object({

@@ -27,6 +27,8 @@ export interface BackupOptions extends JobOptions {
   repository: string;
   /** Reuse nothing from earlier points. */
   full?: boolean | undefined;
+  /** Compare every block, whatever change tracking says. */
+  readAll?: boolean | undefined;
   /** What the job keeps, for the record. Undefined if no job makes this backup. */
   retention?: Retention | undefined;
   recovery?: Recovery | undefined;
@@ -220,6 +222,7 @@ class Backup {
       limiter: new Limiter(this.#options.limit * MiB, host.clock),
       signal: stop.signal,
       now,
+      readAll: this.#options.readAll,
       onRead: (disk, bytes, share) => this.#progressed(disk, bytes, share),
     });
     // Reads the definition at the same moment as the disks, or shortly after.

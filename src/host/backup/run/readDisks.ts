@@ -16,11 +16,15 @@ import { sampleMatches } from './sample.ts';
 /** Change tracking is a hint: it misses whatever happens to an image outside the hypervisor. */
 const readWholeEveryMs = 30 * dayMs;
 
+/** Why a disk was read whole, if that has found more than its tracking. */
+export const trackingMissed = 'its change tracking had missed changes';
+
 export interface ReadOptions {
   limiter: Limiter;
   signal: AbortSignal;
   /** Unix milliseconds. */
   now: number;
+  readAll?: boolean | undefined;
   /** `share`: of all disks, 0 to 1. */
   onRead: (disk: string, bytes: number, share: number) => void;
 }
@@ -132,7 +136,7 @@ export class DiskReading {
     { disk, from, to, why }: OpenDisk,
     onRead: (bytes: number, position: number) => void,
   ): Promise<ReadDisk> {
-    const { limiter, signal, now } = this.#options;
+    const { limiter, signal, now, readAll = false } = this.#options;
     const { target, ...properties } = disk;
     const options = { limiter, signal, onRead };
     const result = (read: ManifestDisk['read'], wholeAt: number): ReadDisk => ({
@@ -149,7 +153,7 @@ export class DiskReading {
     if (why !== undefined) return result({ what: 'all', why }, now);
     const last = this.#writer.last?.manifest.disks.find((each) => each.target === target);
     const wholeAt = this.#writer.lastReadWhole(target);
-    const isDue = now - wholeAt >= readWholeEveryMs || !isPlausible(wholeAt, now);
+    const isDue = readAll || now - wholeAt >= readWholeEveryMs || !isPlausible(wholeAt, now);
     if (!isDue && (await sampleMatches(from, to.sink, last === undefined ? [] : usedPages(last))))
       return result({ what: 'changes' }, wholeAt);
     // Whatever this writes, the tracking has missed.
@@ -163,13 +167,8 @@ export class DiskReading {
     };
     await copyDisk(await this.#open(target, 'all'), watched, allBlocks, options);
     if (hasMissed) this.warnings.push(missedText(target, wholeAt));
-    return result(
-      {
-        what: 'all',
-        why: hasMissed ? 'its change tracking had missed changes' : 'that is done once a month',
-      },
-      now,
-    );
+    const occasion = readAll ? 'its change tracking was being checked' : 'that is done once a month';
+    return result({ what: 'all', why: hasMissed ? trackingMissed : occasion }, now);
   }
 }
 

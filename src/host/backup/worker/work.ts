@@ -28,6 +28,7 @@ import { isOfVmware } from '../restore/kvm/vmwareContent.ts';
 import { notStarted } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
+import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue, ownerOf } from '../run/inTurn.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
@@ -265,6 +266,9 @@ export function workers(platform: Platform): Workers {
       await withExplainedErrors(repository, () => endUsesOf(repository, vms, searched));
       return {};
     },
+    'compare-vmware': async (at, { signal, onProgress }) => ({
+      different: await compareVmware(host, { ...(await sourceOf(at)), signal }, at, onProgress),
+    }),
     'probe-vmware': ({ host: name, second }, { signal }) => probe(host, name, { second, signal }),
     keep: async (params) => {
       const { point } = await sourceOf(params);

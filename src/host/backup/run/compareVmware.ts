@@ -1,0 +1,112 @@
+import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { Host } from '../../host.ts';
+import type { DiskReader } from '../../ports/vmware.ts';
+import { type DiskFile, diskFilesOf } from '../../vmware/hosts/diskFiles.ts';
+import { lockOf, ownFolder, usableDatastores } from '../../vmware/hosts/ownThings.ts';
+import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
+import { mustHaveRoom } from '../../vmware/hosts/room.ts';
+import { blockBytes, blockCount, differentBlocks, hashesOf } from '../images/blocks.ts';
+import { HashList } from '../targets/repository/images/hashList.ts';
+import type { Source } from '../targets/repository/images/readChecked.ts';
+import { storedDisk } from '../targets/repository/points/points.ts';
+
+/** 4 MiB. Divides a page of hashes. */
+const blocksAtATime = 64;
+
+/**
+ * Compares every block of a VM that is off, and need not be registered, with a restore point. Resolves with the disks that
+ * differ. It makes no new point, which would count as newer than those of the VM on KVM.
+ */
+export async function compareVmware(
+  host: Host,
+  { points, point, signal }: Source,
+  old: { host: string; vmx: string },
+  onProgress: (progress: WorkProgress) => void,
+): Promise<{ target: string; bytes: number }[]> {
+  const { vm, disks } = point.manifest;
+  const total = disks.reduce((sum, { size }) => sum + size, 0);
+  let read = 0;
+  const onRead = (bytes: number): void => {
+    signal.throwIfAborted();
+    read += bytes;
+    onProgress({ share: read / total, read });
+  };
+  return await withHost(host, old.host, async (reached) => {
+    const files = await diskFilesOf(reached, { uuid: vm.uuid, vmx: old.vmx });
+    const different: { target: string; bytes: number }[] = [];
+    for (const disk of disks) {
+      const { target, size } = disk;
+      const file = files.find((each) => each.target === target);
+      if (file === undefined)
+        throw new MinimeError({ kind: 'not-found', message: `${old.vmx} no longer has the disk ${target}.` });
+      const stored = storedDisk(points, point, disk);
+      const image = await point.repository.openDisk(stored);
+      try {
+        const list = await HashList.open(image, stored);
+        const bytes = await withReader(
+          reached,
+          file,
+          { id: `compare-${vm.uuid}`, size, signal },
+          async (reader) => (reader.size === size ? await differentBytes(reader, list, onRead) : size),
+        );
+        if (bytes > 0) different.push({ target, bytes });
+      } finally {
+        await image.close();
+      }
+    }
+    return different;
+  });
+}
+
+async function differentBytes(
+  reader: DiskReader,
+  list: HashList,
+  onRead: (bytes: number) => void,
+): Promise<number> {
+  const buffer = Buffer.alloc(blocksAtATime * blockBytes);
+  let blocks = 0;
+  for (let offset = 0; offset < reader.size; offset += buffer.length) {
+    const length = Math.min(buffer.length, reader.size - offset);
+    const found = hashesOf(await reader.read(offset, length, buffer));
+    for (const { start, end } of differentBlocks(
+      await list.at(offset / blockBytes, blockCount(length)),
+      found,
+    ))
+      blocks += end - start;
+    onRead(length);
+  }
+  return blocks * blockBytes;
+}
+
+/** NFC reads only registered VMs. So a disk with snapshots is cloned first. */
+async function withReader<T>(
+  reached: Reached,
+  { file, hasParent }: DiskFile,
+  { id, size, signal }: { id: string; size: number; signal: AbortSignal },
+  work: (reader: DiskReader) => Promise<T>,
+): Promise<T> {
+  const { host, vmware, known } = reached;
+  const readFlat = async (path: string): Promise<T> => {
+    const reader = await vmware.openFlatDisk(path);
+    return await work(reader).finally(() => reader.close());
+  };
+  if (!hasParent) return await readFlat(file);
+  const [datastore] = usableDatastores(await vmware.state());
+  if (datastore === undefined)
+    throw new MinimeError({ kind: 'storage', message: `${known.name} has no datastore for a clone.` });
+  mustHaveRoom(datastore, size, `${file} cannot be cloned`);
+  const folder = ownFolder(reached, datastore, id);
+  return await host.exclusively(lockOf(id), async () => {
+    await vmware.removeOwnFolder(folder);
+    await vmware.makeFolder(folder);
+    try {
+      await vmware.cloneDisk(file, `${folder}/disk.vmdk`, { signal, onShare: () => undefined });
+      return await readFlat(`${folder}/disk.vmdk`);
+    } finally {
+      await vmware
+        .removeOwnFolder(folder)
+        .catch((error: unknown) => host.log.warn({ error }, 'cannot remove a clone; the keeper retries'));
+    }
+  });
+}
