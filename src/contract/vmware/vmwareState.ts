@@ -43,6 +43,20 @@ export const vmwareDiskSchema = z.object({
   changeId: name.optional(),
 });
 
+/** A VM's entry in the autostart list of its host, without the start action. */
+export const autostartEntrySchema = z.object({
+  /** From 1. -1: in any order, after the others. */
+  startOrder: z.number().int(),
+  /** Seconds. -1: the host's default. */
+  startDelay: z.number().int(),
+  /** What the host does to the VM when it shuts down, such as `guestShutdown`. */
+  stopAction: name,
+  /** Seconds. -1: the host's default. */
+  stopDelay: z.number().int(),
+  /** Whether the next VM starts as soon as this one's Tools run: `yes`, `no` or `systemDefault`. */
+  waitForHeartbeat: name,
+});
+
 export const vmwareVmSchema = z.object({
   /** ESXi's number for this registration, which changes with each. On Workstation, its `.vmx`. */
   id: name,
@@ -83,6 +97,8 @@ export const vmwareVmSchema = z.object({
   needsConsolidation: z.boolean(),
   /** The host starts it when it boots. */
   autostart: z.boolean(),
+  /** Absent if it is not in the host's autostart list. */
+  autostartEntry: autostartEntrySchema.optional(),
   /** Changes whenever its settings do. */
   changeVersion: name,
   /** Parents before their children. */
@@ -123,6 +139,7 @@ export const vmwareStateSchema = z.object({
   vms: z.array(vmwareVmSchema).max(2048),
 });
 
+export type AutostartEntry = z.infer<typeof autostartEntrySchema>;
 export type Datastore = z.infer<typeof datastoreSchema>;
 export type VmwareDisk = z.infer<typeof vmwareDiskSchema>;
 export type VmwareVm = z.infer<typeof vmwareVmSchema>;

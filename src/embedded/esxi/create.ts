@@ -7,6 +7,7 @@ import { addLink, newLink } from './files.ts';
 import type { Esxi, EsxiHost, Store } from './model.ts';
 import { powerOn } from './power.ts';
 import { register } from './registry.ts';
+import { setAutostart } from './settings.ts';
 import { newVmx } from './vmxText.ts';
 
 const hashOf = (text: string): Buffer => createHash('sha256').update(text).digest();
@@ -29,6 +30,7 @@ export const newHost = (described: z.infer<typeof esxiHostSchema>, bootedAt: num
   hasKey: true,
   hasAccount: true,
   boardAnswers: true,
+  failsToSave: false,
   lostAnswers: 0,
   asksAtStart: {},
   failsToStart: [],
@@ -39,6 +41,7 @@ export const newHost = (described: z.infer<typeof esxiHostSchema>, bootedAt: num
   mounts: [],
   vms: new Map(),
   lastId: 0,
+  lastSaved: undefined,
   late: [],
   shown: undefined,
 });
@@ -77,6 +80,7 @@ export function createVm(esxi: Esxi, host: EsxiHost, store: Store, described: Vm
     guest: { hasTools: described.tools, cpuMhz: described.cpuMhz, snapshots: [] },
   });
   const vm = register(esxi, host, `${folder}/${name}.vmx`);
-  vm.autostart = described.autostart;
+  if (described.autostart) setAutostart(esxi, vm, true);
+  host.lastSaved?.vms.push({ vm, autostart: vm.autostart, autostartEntry: vm.autostartEntry });
   if (described.running) powerOn(esxi, vm, 'admin', true);
 }

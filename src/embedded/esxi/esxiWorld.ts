@@ -13,6 +13,7 @@ import type { Link } from './link.ts';
 import type { Esxi, EsxiHost, HostTraits, Store, Vm } from './model.ts';
 import { vmwareHosts } from './port.ts';
 import { haltIfFull, powerOn, stop } from './power.ts';
+import { saveSettings } from './settings.ts';
 import { takeSnapshot } from './snapshots.ts';
 import { stateOf } from './state.ts';
 import { defaultSwitches, defaultTiming } from './switches.ts';
@@ -146,6 +147,7 @@ export class EsxiWorld implements Esxi {
   /** A planned stop: the guests shut down first. */
   shutDown(name: string): void {
     for (const vm of this.host(name).vms.values()) stop(this, vm, 'has shut down');
+    if (!this.host(name).failsToSave) saveSettings(this.host(name));
     this.cutPower(name);
   }
 

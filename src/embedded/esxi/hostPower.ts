@@ -1,6 +1,7 @@
 import type { Esxi, EsxiHost, Mount } from './model.ts';
 import { noticeStorage, powerOn, stop } from './power.ts';
 import { reload } from './registry.ts';
+import { loseUnsaved } from './settings.ts';
 
 /** A host renews its locks on a datastore while it is up and reaches it, and then frees those of VMs that have ended. */
 function noteSilence({ clock }: Esxi, mount: Mount): void {
@@ -22,6 +23,7 @@ export function cutPower(esxi: Esxi, host: EsxiHost): void {
     stop(esxi, vm, 'dies');
     vm.hasTask = false;
   }
+  loseUnsaved(esxi, host);
   esxi.tell(host, 'loses its power');
   esxi.changed(host);
 }

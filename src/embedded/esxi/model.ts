@@ -1,5 +1,11 @@
 import { type ErrorKind, MinimeError } from '../../contract/errors.ts';
-import type { Datastore, VmwareDisk, VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import {
+  type AutostartEntry,
+  type Datastore,
+  type VmwareDisk,
+  type VmwareState,
+  type VmwareVm,
+} from '../../contract/vmware/vmwareState.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import { withoutStack } from '../withoutStack.ts';
 import type { Link } from './link.ts';
@@ -108,6 +114,8 @@ export interface HostTraits {
   hasKey: boolean;
   hasAccount: boolean;
   boardAnswers: boolean;
+  /** Its boot device is broken. */
+  failsToSave: boolean;
   /** So many of the next changes take place, but their callers get a timeout. */
   lostAnswers: number;
   /** By VM name: VMware's ID of a question that each start asks. */
@@ -128,6 +136,8 @@ export interface EsxiHost extends HostTraits {
   mounts: Mount[];
   vms: Map<string, Vm>;
   lastId: number;
+  /** Set while its settings have unsaved changes: what a power cut before `until` brings back. */
+  lastSaved: { until: number; vms: ({ vm: Vm } & Pick<Vm, 'autostart' | 'autostartEntry'>)[] } | undefined;
   /** Changes that wait for a hung hostd. */
   late: (() => void)[];
   shown: VmwareState | undefined;
@@ -144,6 +154,7 @@ export interface Vm {
   /** The file was edited behind hostd's back, which writes over that unless it is told to reload. */
   edited: boolean;
   autostart: boolean;
+  autostartEntry: AutostartEntry | undefined;
   /** A snapshot is being taken or removed. */
   hasTask: boolean;
   run: Run | undefined;

@@ -12,10 +12,12 @@ import { PortDisks } from './portDisks.ts';
 import { list, readFile, removeOwnFolder, renameFolder, writeFile } from './portFiles.ts';
 import { answer, movedQuestion, powerOn, shutDownGuest, stop } from './power.ts';
 import { register, reload, unregister, vmOf } from './registry.ts';
+import { markUnsaved, saveSettings, setAutostart } from './settings.ts';
 import { changedAreas, enableTracking, removeSnapshot, takeSnapshot } from './snapshots.ts';
 import { stateOf } from './state.ts';
 
 const pingLimitMs = 2_000;
+const saveRetryMs = 60_000;
 
 /** The embedded ESXi hosts as one program sees them. */
 export function vmwareHosts(esxi: Esxi, caller: Caller): VmwareHosts {
@@ -50,14 +52,12 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
   return {
     ...filesOf(esxi, connection, ownPrefix(login.clusterId)),
     ...accountOf(esxi, connection),
-    state: () => connection.read('api', (host) => stateOf(esxi, host)),
+    ...settingsOf(esxi, connection),
     signsOfLife: async () => {
       await connection.sleep(connection.reached === undefined ? pingLimitMs : esxi.timing.sshMs);
       const host = connection.reached;
       return { ssh: host?.sshOn === true, ping: host !== undefined };
     },
-    register: (vmx) => connection.change('vim-cmd', (host) => register(esxi, host, vmx).id),
-    unregister: (id) => vimCmd(id, (vm) => unregister(esxi, vm)),
     reload: (id) => vimCmd(id, (vm) => (vm.run === undefined ? reload(esxi, vm) : undefined)),
     start: (id) => start(esxi, connection, id),
     shutdown: (id) => vimCmd(id, (vm) => shutDownGuest(esxi, vm)),
@@ -65,11 +65,6 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     powerOff: (id) =>
       vimCmd(id, (vm) => (vm.run?.phase === 'locking' ? undefined : stop(esxi, vm, 'is powered off'))),
     answer: (id, question, choice) => vimCmd(id, (vm) => answer(esxi, vm, question, choice)),
-    setAutostart: (id, on) =>
-      vimCmd(id, (vm) => {
-        vm.autostart = on;
-        esxi.changed(vm.host, vm);
-      }),
     enableTracking: (id) =>
       connection.change('api', (host) => {
         if (host.freeLicence) throw refusal(host, 'not-permitted', 'The free licence does not allow that.');
@@ -93,6 +88,42 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
       connection.isClosed = true;
       disks.close();
     },
+  };
+}
+
+/** As in the real adapter, the save is a second command, and one that has failed is repeated when the state is read. */
+function settingsOf(
+  esxi: Esxi,
+  connection: Connection,
+): Pick<VmwareHost, 'state' | 'saveSettings' | 'register' | 'unregister' | 'setAutostart'> {
+  let retryAt = Number.POSITIVE_INFINITY;
+  const save = (): Promise<void> => {
+    retryAt = Number.POSITIVE_INFINITY;
+    return connection.change('ssh', saveSettings, esxi.timing.saveMs).catch((error: unknown) => {
+      retryAt = esxi.clock.elapsed() + saveRetryMs;
+      throw error;
+    });
+  };
+  const change = <T>(work: (host: EsxiHost) => T): Promise<T> =>
+    connection.change('vim-cmd', (host) => {
+      markUnsaved(esxi, host);
+      return work(host);
+    });
+  return {
+    state: () =>
+      connection.read('api', (host) => {
+        if (esxi.clock.elapsed() >= retryAt) save().catch(() => undefined);
+        return stateOf(esxi, host);
+      }),
+    saveSettings: save,
+    register: async (vmx) => {
+      const { id } = await change((host) => register(esxi, host, vmx));
+      save().catch(() => undefined);
+      return id;
+    },
+    unregister: (id) => change((host) => unregister(esxi, vmOf(host, id))).then(save),
+    setAutostart: (id, on, entry) =>
+      change((host) => setAutostart(esxi, vmOf(host, id), on, entry)).then(save),
   };
 }
 

@@ -34,6 +34,7 @@ export function addRegistration(host: EsxiHost, id: string, vmx: string): Vm {
     config: undefined,
     edited: false,
     autostart: false,
+    autostartEntry: undefined,
     hasTask: false,
     run: undefined,
     shown: undefined,

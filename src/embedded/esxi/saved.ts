@@ -1,6 +1,6 @@
 import { deflateSync, inflateSync } from 'node:zlib';
 import { z } from 'zod';
-import { vmwareDiskSchema } from '../../contract/vmware/vmwareState.ts';
+import { autostartEntrySchema, vmwareDiskSchema } from '../../contract/vmware/vmwareState.ts';
 import type { EsxiWorld } from './esxiWorld.ts';
 import { catchUp } from './guest.ts';
 import { type Disk, Link } from './link.ts';
@@ -59,7 +59,15 @@ export const savedEsxiSchema = z.object({
       }),
       lostDatastores: z.array(z.string()),
       lastId: z.number(),
-      vms: z.array(z.object({ id: z.string(), vmx: z.string(), autostart: z.boolean(), runs: z.boolean() })),
+      vms: z.array(
+        z.object({
+          id: z.string(),
+          vmx: z.string(),
+          autostart: z.boolean(),
+          autostartEntry: autostartEntrySchema.optional(),
+          runs: z.boolean(),
+        }),
+      ),
     }),
   ),
 });
@@ -80,10 +88,11 @@ export function captureEsxi(world: EsxiWorld): SavedEsxi {
       traits: { connected, hostdHangs, hasKey, hasAccount },
       lostDatastores: host.mounts.flatMap(({ accessible, store }) => (accessible ? [] : store.name)),
       lastId: host.lastId,
-      vms: [...host.vms.values()].map(({ id, vmx, autostart, run }) => ({
+      vms: [...host.vms.values()].map(({ id, vmx, autostart, autostartEntry, run }) => ({
         id,
         vmx,
         autostart,
+        autostartEntry,
         runs: run?.phase === 'running' && hasItsLocks(run),
       })),
     })),
@@ -133,8 +142,8 @@ export function restoreEsxi(world: EsxiWorld, saved: SavedEsxi): void {
   }
   for (const { name, on, traits, lostDatastores, lastId, vms } of saved.hosts) {
     const host = Object.assign(world.host(name), { lastId });
-    for (const { id, vmx, autostart, runs } of vms) {
-      const vm = Object.assign(addRegistration(host, id, vmx), { autostart });
+    for (const { id, vmx, autostart, autostartEntry, runs } of vms) {
+      const vm = Object.assign(addRegistration(host, id, vmx), { autostart, autostartEntry });
       reload(world, vm);
       if (runs && vm.config !== undefined) powerOn(world, vm, 'admin', true);
     }

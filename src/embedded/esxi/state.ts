@@ -68,6 +68,7 @@ function shownVm({ switches }: Esxi, vm: Vm): VmwareVm {
     encrypted: config?.encrypted === true,
     needsConsolidation: links.some((link) => link?.chain.slice(1).some((each) => !isFrozen(vm, each))),
     autostart: vm.autostart,
+    ...(vm.autostartEntry === undefined ? {} : { autostartEntry: vm.autostartEntry }),
     changeVersion: config?.version ?? '',
     snapshots: config ? snapshots.map(({ number, name }) => ({ id: snapshotId(vm, number), name })) : [],
     disks: config?.disks.map((disk, index) => shownDisk(disk, links[index], !isOn)) ?? [],

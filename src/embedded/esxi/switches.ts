@@ -22,6 +22,8 @@ export const defaultSwitches = {
   hardStopResetsTracking: true,
   /** The free licence allows NFC and the query for changed areas. */
   freeLicenceReads: true,
+  /** A power cut undoes the changes of registrations and autostart since the settings were last saved. */
+  losesUnsavedSettings: true,
 };
 export type EsxiSwitches = typeof defaultSwitches;
 
@@ -30,6 +32,7 @@ export const defaultTiming = {
   apiMs: 50,
   sshMs: 100,
   vimCmdMs: 1_000,
+  saveMs: 2_000,
   /** Until a call gives up on a host that is silent. */
   connectMs: 10_000,
   /** Until a call gives up on a hostd that hangs. */

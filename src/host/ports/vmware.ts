@@ -1,6 +1,6 @@
 import type { Board } from '../../contract/vmware/board.ts';
 import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
-import type { VmwareDisk, VmwareState } from '../../contract/vmware/vmwareState.ts';
+import { type AutostartEntry, type VmwareDisk, type VmwareState } from '../../contract/vmware/vmwareState.ts';
 
 /** Bytes of a disk. */
 export interface Area {
@@ -69,9 +69,17 @@ export interface VmwareHost {
    */
   removeOwnFolder(path: string): Promise<void>;
 
-  /** Returns the ID. The VM may be invalid. Rejects with `conflict` if that `.vmx` is registered already. */
+  /**
+   * Makes registrations and autostart outlast a power cut: by itself, ESXi saves them only hourly. `state` also shows
+   * what is not saved, so call this before you rely on a change that may have been interrupted.
+   */
+  saveSettings(): Promise<void>;
+  /**
+   * Returns the ID. The VM may be invalid. Rejects with `conflict` if that `.vmx` is registered already. Begins to save
+   * the settings, but does not wait for that, which would delay a failover.
+   */
   register(vmx: string): Promise<string>;
-  /** Keeps the files. Rejects with `conflict` while the VM is on. */
+  /** Keeps the files, and saves the settings. Rejects with `conflict` while the VM is on. */
   unregister(vm: string): Promise<void>;
   /** Makes the host read the `.vmx` of a VM that is off again. */
   reload(vm: string): Promise<void>;
@@ -90,7 +98,11 @@ export interface VmwareHost {
   /** Resolves once it is off. */
   powerOff(vm: string): Promise<void>;
   answer(vm: string, question: string, choice: string): Promise<void>;
-  setAutostart(vm: string, on: boolean): Promise<void>;
+  /**
+   * Changes only the start action, or with `entry` all of the VM's entry, and saves the settings. ESXi drops an entry that
+   * neither starts nor stops its VM. Rejects with `conflict` if it would give other VMs autostart too.
+   */
+  setAutostart(vm: string, on: boolean, entry?: AutostartEntry): Promise<void>;
   /** Through the API; in effect from the next snapshot or start. Rejects with `not-permitted` under the free licence. */
   enableTracking(vm: string): Promise<void>;
 

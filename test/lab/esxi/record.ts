@@ -27,7 +27,7 @@ export interface AutostartEntry {
   waitForHeartbeat: string;
 }
 
-/** What a host keeps through a power cut. While it runs, only the host writes it. */
+/** The settings and the state of a host. While it runs, only the host writes it. */
 export interface HostRecord {
   name: string;
   address: string;
@@ -43,6 +43,8 @@ export interface HostRecord {
   vms: { id: string; vmx: string }[];
   nextVmId: number;
   autostart: { enabled: boolean; entries: AutostartEntry[] };
+  /** What it boots with. Absent before its first boot. */
+  saved?: Pick<HostRecord, 'accounts' | 'roles' | 'vms' | 'autostart'>;
   maintenance: boolean;
   isolated: boolean;
   storageLost: boolean;

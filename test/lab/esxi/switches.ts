@@ -46,6 +46,8 @@ export const likely = {
   lockLostWaits: true,
   /** The `.vmx` has `cleanShutdown`. */
   marksCleanShutdown: true,
+  /** A power cut undoes the changes of registrations and autostart since the settings were last saved. */
+  losesUnsavedSettings: true,
 };
 
 type Unsure = typeof likely;
@@ -80,6 +82,8 @@ export interface Switches extends Unsure {
   trackingLies: boolean;
   /** A removed snapshot leaves its deltas. */
   consolidationFails: boolean;
+  /** Its boot device is broken. */
+  failsToSave: boolean;
   /** What each `vim-cmd` takes. About 1000 on a real host. */
   vimCmdMs: number;
   /** Delay of each answer of the API, and of each batch of reads over NFC. */
@@ -110,6 +114,7 @@ export const defaultSwitches: Switches = {
   garbage: 'nothing',
   trackingLies: false,
   consolidationFails: false,
+  failsToSave: false,
   vimCmdMs: 0,
   answerMs: 0,
   snapshotMs: 20,

@@ -10,7 +10,7 @@ import {
 import { dirname } from 'node:path';
 import type { Switches } from '../switches.ts';
 import { sessions } from './api/sessions.ts';
-import { at, counts, product, record, save, switches } from './host.ts';
+import { at, counts, product, record, save, saveToBootBank, switches } from './host.ts';
 import { applyNetwork, dropConnections } from './network.ts';
 import { isAccessible, mountDatastores, pathOf, setFree } from './storage/datastores.ts';
 import { readDescriptor, writeDescriptor } from './storage/descriptor.ts';
@@ -96,6 +96,8 @@ export const control = {
 
   async addVm(options: VmOptions, image?: { file: string; format: string }): Promise<VmFacts> {
     const vm = createVm(options, image);
+    // An admin has made it long ago.
+    saveToBootBank();
     if (options.start !== false) await vm.powerOn();
     return factsOf(vm);
   },

@@ -32,6 +32,13 @@ export function save(): void {
   changed();
 }
 
+/** As `auto-backup.sh`. No test lasts until the hourly one. */
+export function saveToBootBank(): void {
+  const { accounts, roles, vms, autostart } = record;
+  record.saved = structuredClone({ accounts, roles, vms, autostart });
+  save();
+}
+
 export function note(log: Log, entry: unknown): void {
   appendFileSync(`${folder}/${log}.log`, `${JSON.stringify(entry)}\n`);
 }

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { deserialize, serialize } from 'node:v8';
 import { serveCommands } from './commands/server.ts';
 import { applySwitches, type Control, control } from './control.ts';
-import { changed, folder, record } from './host.ts';
+import { changed, folder, record, saveToBootBank } from './host.ts';
 import { mountDatastores } from './storage/datastores.ts';
 import { releaseLocksOfLastBoot, setSilent } from './storage/locks.ts';
 import { loadAndAutostart } from './vms/inventory.ts';
@@ -22,6 +22,8 @@ async function obey(socket: Socket): Promise<void> {
 }
 
 async function boot(): Promise<void> {
+  if (record.switches.losesUnsavedSettings) Object.assign(record, record.saved);
+  saveToBootBank();
   releaseLocksOfLastBoot();
   setSilent(record.storageLost);
   mountDatastores();

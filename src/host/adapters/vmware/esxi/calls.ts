@@ -7,18 +7,28 @@ export const hostsCommand = 'vmware-hosts';
 
 /** Their arguments and results can be sent to another process as they are. */
 export const plainCalls = [
-  ...(['setUp', 'tearDown', 'state', 'readFile', 'writeFile', 'list', 'makeFolder', 'renameFolder'] as const),
-  ...([
-    'removeOwnFolder',
-    'register',
-    'unregister',
-    'reload',
-    'start',
-    'shutdown',
-    'powerOff',
-    'answer',
-  ] as const),
-  ...(['setAutostart', 'enableTracking', 'snapshot', 'removeSnapshot', 'changedAreas'] as const),
+  'setUp',
+  'tearDown',
+  'state',
+  'readFile',
+  'writeFile',
+  'list',
+  'makeFolder',
+  'renameFolder',
+  'removeOwnFolder',
+  'saveSettings',
+  'register',
+  'unregister',
+  'reload',
+  'start',
+  'shutdown',
+  'powerOff',
+  'answer',
+  'setAutostart',
+  'enableTracking',
+  'snapshot',
+  'removeSnapshot',
+  'changedAreas',
 ] satisfies (keyof VmwareHost)[];
 export type PlainCall = (typeof plainCalls)[number];
 

@@ -16,12 +16,14 @@ import { openNfcReader } from './nfc/nfcReader.ts';
 import { certificateOf, removeAccount, renewAccount } from './shell/account.ts';
 import { filesOf } from './shell/files.ts';
 import { FlatDisks } from './shell/flatDisks.ts';
+import { SettingsSaver } from './shell/settingsSaver.ts';
 import { Shell } from './shell/shell.ts';
 import { Jobs } from './shell/tools.ts';
+import { setAutostart } from './vms/autostart.ts';
 import { cloneDisk } from './vms/clone.ts';
 import type { Context } from './vms/context.ts';
 import { answer, powerOff, shutdown, start } from './vms/power.ts';
-import { enableTracking, register, reload, setAutostart, unregister } from './vms/registry.ts';
+import { enableTracking, register, reload, unregister } from './vms/registry.ts';
 import { removeSnapshot, snapshot } from './vms/snapshots.ts';
 import { addAgain, closed, failure } from './wire/failures.ts';
 
@@ -55,6 +57,7 @@ class Connections implements Context {
   readonly ownPrefix: string;
   readonly shell: Shell;
   readonly jobs: Jobs;
+  readonly settings: SettingsSaver;
   readonly times: typeof defaultTimes;
   readonly #address: VmwareAddress;
   readonly #login: VmwareLogin;
@@ -75,6 +78,7 @@ class Connections implements Context {
       timeoutMs: this.times.command,
     });
     this.jobs = new Jobs(this.shell, this.ownPrefix);
+    this.settings = new SettingsSaver(this.shell);
     this.#address = address;
     this.#login = login;
     const host = createHash('sha256').update(address.hostKey).digest('hex').slice(0, 16);
@@ -173,7 +177,12 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     ...filesOf(host.shell, host.jobs, host.ownPrefix),
     setUp: () => host.setUp(),
     tearDown: () => host.tearDown(),
-    state: async () => host.inventory.state(),
+    state: async () => {
+      const state = await host.inventory.state();
+      host.settings.retryIfFailed();
+      return state;
+    },
+    saveSettings: () => host.settings.save(),
     register: (vmx) => register(host, vmx),
     unregister: (vm) => unregister(host, vm),
     reload: (vm) => reload(host, vm),
@@ -181,7 +190,7 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     shutdown: (vm) => shutdown(host, vm),
     powerOff: (vm) => powerOff(host, vm),
     answer: (vm, question, choice) => answer(host, vm, question, choice),
-    setAutostart: (vm, on) => setAutostart(host, vm, on),
+    setAutostart: (vm, on, entry) => setAutostart(host, vm, on, entry),
     enableTracking: (vm) => enableTracking(host, vm),
     snapshot: (vm, name, quiesce) => snapshot(host, vm, name, quiesce),
     removeSnapshot: (vm, id) => removeSnapshot(host, vm, id),

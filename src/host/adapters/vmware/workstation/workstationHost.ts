@@ -103,6 +103,8 @@ export function workstationHost(
     openFlatDisk: (file) => openDisk(remote, file),
     createDisk: (file, size) => createDisk(remote, files, file, size),
     answer: lacks('questions that Minime can answer'),
+    // Its registrations are files on a disk.
+    saveSettings: () => Promise.resolve(),
     setAutostart: lacks('autostart that Minime can set'),
     enableTracking: lacks('changed block tracking'),
     changedAreas: lacks('changed block tracking'),

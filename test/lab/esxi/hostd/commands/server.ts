@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import { checkPassword } from '../accounts.ts';
-import { at, note, product, switches } from '../host.ts';
+import { at, note, product, saveToBootBank, switches } from '../host.ts';
 import { type Call, Failure, table, unknown } from './command.ts';
 import { datastoreRows, esxcli } from './esxcli.ts';
 import { vimCmd } from './vimCmd.ts';
@@ -29,8 +29,11 @@ const programs: Record<string, (args: string[], call: Call) => Promise<void> | v
     });
     call.print(table([['Filesystem', 'Bytes', 'Used', 'Available', 'Use%', 'Mounted on'], ...rows], 1));
   },
-  // The settings of this host are always saved.
-  'auto-backup.sh': (_, call) => call.print('Saving current state in /bootbank\n'),
+  'auto-backup.sh': (_, call) => {
+    if (switches.failsToSave) throw new Failure('Bootbank cannot be found at path /bootbank');
+    saveToBootBank();
+    call.print('Saving current state in /bootbank\n');
+  },
   'check-password': ([password = '']) => {
     if (!checkPassword('root', password)) throw new Failure('');
   },

@@ -103,7 +103,17 @@ function updateAutostart([
     Object.values(numbers).every(Number.isInteger);
   if (!isValid) throw invalidArgument('spec.powerInfo');
   const entry = { vm: vmOf(id).id, startAction, stopAction, waitForHeartbeat, ...numbers };
-  record.autostart.entries = [...record.autostart.entries.filter(({ vm }) => vm !== id), entry];
+  const others = record.autostart.entries.filter(({ vm }) => vm !== id);
+  const ordered = others.filter((one) => one.startOrder > 0);
+  const unordered = others.filter((one) => one.startOrder <= 0);
+  if (entry.startOrder > (ordered.at(-1)?.startOrder ?? 0) + 1) throw invalidArgument('startOrder');
+  const isListed = !/^none$/i.test(startAction) || !/^none$/i.test(stopAction);
+  if (isListed && entry.startOrder > 0) ordered.splice(entry.startOrder - 1, 0, entry);
+  else if (isListed) unordered.push(entry);
+  record.autostart.entries = [
+    ...ordered.map((one, index) => ({ ...one, startOrder: index + 1 })),
+    ...unordered,
+  ];
   save();
   return 'Updated AutoStart order.\n';
 }
@@ -324,11 +334,14 @@ const commands: Record<string, [least: number, most: number, run: Run]> = {
   ],
 };
 
-export async function vimCmd([name = '', ...args]: string[], call: Call): Promise<void> {
+export async function vimCmd([name = '', ...words]: string[], call: Call): Promise<void> {
   await until(() => !switches.hostdHangs);
   if (switches.vimCmdMs > 0) await sleep(switches.vimCmdMs);
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw unknown(`Invalid command '${name}'.`);
+  const option = words.find((word) => word.startsWith('-'));
+  if (option !== undefined && words[0] !== '--') throw unknown(`Invalid option '${option}'`);
+  const args = option === undefined ? words : words.slice(1);
   const [least, most, run] = command;
   if (args.length < least || args.length > most)
     throw unknown(`${args.length < least ? 'Insufficient' : 'Too many'} arguments for ${name}.`);

@@ -58,8 +58,14 @@ export const readers = {
       isEnabled: isTrue(value, 'defaults', 'enabled'),
       entries: children(value, 'powerInfo').map((entry) => ({
         vm: valueOf(entry, 'key'),
-        order: numberOf(entry, 'startOrder'),
         starts: valueOf(entry, 'startAction').toLowerCase() === 'poweron',
+        entry: {
+          startOrder: numberOf(entry, 'startOrder'),
+          startDelay: numberOf(entry, 'startDelay'),
+          stopAction: valueOf(entry, 'stopAction') || 'systemDefault',
+          stopDelay: numberOf(entry, 'stopDelay'),
+          waitForHeartbeat: valueOf(entry, 'waitForHeartbeat') || 'systemDefault',
+        },
       })),
     }),
   },

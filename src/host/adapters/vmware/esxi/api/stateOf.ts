@@ -43,11 +43,13 @@ function vmFrom(
   id: string,
   vm: Properties<'VirtualMachine'>,
   datastores: readonly Datastore[],
-  autostart: boolean,
+  autostart: Properties<'HostSystem'>['config.autoStart'],
 ): VmwareVm {
   const { disks, networks, passedDevices, hasEncryptedDisk } = vm['config.hardware.device'];
   const valid = vm['runtime.connectionState'] === 'connected';
-  const [question, power] = [vm['runtime.question'], vm['runtime.powerState']];
+  const question = vm['runtime.question'];
+  const power = vm['runtime.powerState'];
+  const listed = autostart.entries.find((entry) => entry.vm === id);
   return {
     id,
     name: vm.name,
@@ -65,7 +67,8 @@ function vmFrom(
     tracksChanges: vm['config.changeTrackingEnabled'],
     encrypted: vm['config.keyId'] || hasEncryptedDisk,
     needsConsolidation: vm['runtime.consolidationNeeded'],
-    autostart,
+    autostart: autostart.isEnabled && listed?.starts === true,
+    ...(listed === undefined ? {} : { autostartEntry: listed.entry }),
     changeVersion: vm['config.changeVersion'],
     snapshots: vm.snapshot,
     disks: disks.map((disk) => ({ ...disk, file: absolutePath(datastores, disk.file) })),
@@ -101,10 +104,10 @@ export function stateOf(
   // An account that may see nothing gets an empty list, and no fault.
   if (host === undefined) throw garbled(service, 'It does not list the host itself.');
   const { model, cores, coreMhz, memory } = host['summary.hardware'];
-  const { isEnabled, entries } = host['config.autoStart'];
-  const starting = new Set(entries.filter(({ starts }) => isEnabled && starts).map(({ vm }) => vm));
   const datastores = [...objects.Datastore].map(([id, datastore]) => datastoreFrom(id, datastore));
-  const vms = [...objects.VirtualMachine].map(([id, vm]) => vmFrom(id, vm, datastores, starting.has(id)));
+  const vms = [...objects.VirtualMachine].map(([id, vm]) =>
+    vmFrom(id, vm, datastores, host['config.autoStart']),
+  );
   const about = child(content, 'about');
   const byId = (a: { id: string }, b: { id: string }): number =>
     a.id.length - b.id.length || (a.id < b.id ? -1 : 1);

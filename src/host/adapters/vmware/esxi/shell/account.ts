@@ -3,6 +3,7 @@ import { garbled } from '../wire/failures.ts';
 import { fingerprintOf } from '../wire/pinnedTls.ts';
 import { must, readFile } from './files.ts';
 import { cannot } from './output.ts';
+import { saveCommand } from './settingsSaver.ts';
 import { commandOf, quoted, type Shell } from './shell.ts';
 import { outcomeOf, vimCmd } from './tools.ts';
 
@@ -23,8 +24,8 @@ const privileges = [
   'VirtualMachine.Config.ChangeTracking',
 ];
 const timeoutMs = 180_000;
-/** ESXi saves its settings only once an hour, so a power cut would undo what was done. */
-const saveSettings = '/sbin/auto-backup.sh >/dev/null 2>&1 || :';
+/** A host that cannot save can still be backed up, or left. The probe reports it. */
+const saveSettings = `${saveCommand} >/dev/null 2>&1 || :`;
 
 const accounts = (verb: string, user: string): string =>
   commandOf('esxcli', 'system', 'account', verb, '-i', user);

@@ -5,6 +5,7 @@ import { systemClock } from '../../../../ports/clock.ts';
 import type { Inventory } from '../api/inventory.ts';
 import type { Api } from '../api/session.ts';
 import { cannot, hasFailed } from '../shell/output.ts';
+import { type SettingsSaver } from '../shell/settingsSaver.ts';
 import type { Shell } from '../shell/shell.ts';
 import { type Jobs, outcomeOf } from '../shell/tools.ts';
 import { failure } from '../wire/failures.ts';
@@ -16,6 +17,7 @@ export interface Context {
   ownPrefix: string;
   shell: Shell;
   jobs: Jobs;
+  settings: SettingsSaver;
   times: { locks: Record<'vmfs' | 'nfs' | 'nfs41', number> };
   readonly api: Api;
   readonly inventory: Inventory;

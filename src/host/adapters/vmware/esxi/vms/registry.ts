@@ -3,7 +3,6 @@ import { taskOf } from '../api/tasks.ts';
 import { pathWord } from '../shell/files.ts';
 import { cannot, registeredId } from '../shell/output.ts';
 import { vimCmd } from '../shell/tools.ts';
-import { failure } from '../wire/failures.ts';
 import { argument, type Context, change, findVm, notInTime, order, until, vmOf } from './context.ts';
 
 const reconfigureMs = 120_000;
@@ -21,6 +20,7 @@ export async function register(context: Context, vmx: string): Promise<string> {
     id = (added.find((vm) => vm.id === registeredId(said)) ?? added.find((vm) => vm.vmx === vmx))?.id;
     return id !== undefined;
   });
+  context.settings.saveInBackground();
   return id ?? '';
 }
 
@@ -30,46 +30,12 @@ export async function unregister(context: Context, id: string): Promise<void> {
   if (valid && power === 'on') throw cannot(context.name, what, 'It is on.', 'conflict');
   const isGone = async (): Promise<boolean> => (await findVm(context, id)) === undefined;
   await change(context, what, vimCmd('vmsvc/unregister', argument(id)), isGone);
+  await context.settings.save();
 }
 
 export async function reload(context: Context, id: string): Promise<void> {
   const { name } = await vmOf(context, id);
   await order(context, `read the settings of ${name} again`, vimCmd('vmsvc/reload', argument(id)));
-}
-
-export async function setAutostart(context: Context, id: string, on: boolean): Promise<void> {
-  const { inventory } = context;
-  const current = async (): Promise<{ isEnabled: boolean; starting: { vm: string; order: number }[] }> => {
-    inventory.doubt();
-    await inventory.state();
-    const [host] = inventory.objects.HostSystem.values();
-    const { isEnabled = false, entries = [] } = host?.['config.autoStart'] ?? {};
-    return { isEnabled, starting: entries.filter(({ starts }) => starts) };
-  };
-  const { name } = await vmOf(context, id);
-  const { isEnabled, starting } = await current();
-  const others = starting.filter(({ vm }) => vm !== id);
-  if (on && !isEnabled && others.length > 0)
-    throw failure(
-      'conflict',
-      `Autostart is switched off on ${context.name}, and switching it on for ${name} would also start other VMs.`,
-      'Set autostart in the Host Client.',
-    );
-  const place = Math.max(0, ...others.map((entry) => entry.order)) + 1;
-  const entry = on
-    ? ['powerOn', '120', String(place), 'systemDefault', '120', 'systemDefault']
-    : ['none', '0', '0', 'none', '0', 'yes'];
-  const commands = [
-    ...(on === others.length < starting.length
-      ? []
-      : [vimCmd('hostsvc/autostartmanager/update_autostartentry', argument(id), ...entry)]),
-    ...(on && !isEnabled ? [vimCmd('hostsvc/autostartmanager/enable_autostart', 'true')] : []),
-  ];
-  if (commands.length === 0) return;
-  await change(context, `set the autostart of ${name}`, commands.join(' && '), async () => {
-    const now = await current();
-    return now.starting.some(({ vm }) => vm === id) === on && (now.isEnabled || !on);
-  });
 }
 
 export async function enableTracking(context: Context, id: string): Promise<void> {
