@@ -20,6 +20,7 @@ import { protect } from '../../src/host/vmware/recovery/admin.ts';
 import { oneAtATime } from '../../src/util/queue.ts';
 
 const root = '/keepers';
+export const journalFile = `${root}/disk/vmware/_failover.json`;
 const key = Buffer.alloc(32, 7);
 
 /** What the probe of that host would find. */
@@ -43,6 +44,9 @@ export class Keepers {
   /** Where the keeper runs, or last ran. */
   name = 'n1';
   isConnected = true;
+  isQuorate = true;
+  /** UUIDs of the VMs that each Linux host says it runs. */
+  readonly runningOnKvm: string[] = [];
   /** What a keeper reads as the UUID of its machine when it starts. */
   dmiUuid: string | undefined;
   /** For the commands of an admin. */
@@ -130,7 +134,7 @@ export class Keepers {
       peers: {
         call: async (other: string, call: string, params: { name: string }) => {
           if (other !== name && !isConnected()) throw new Error(`${other} does not answer`);
-          if (call !== 'vmware.life') return { defined: [], running: [] };
+          if (call !== 'vmware.life') return { defined: this.runningOnKvm, running: this.runningOnKvm.map((uuid) => ({ uuid })) };
           return await withHost(this.#host(other, life), params.name, ({ vmware }) => vmware.signsOfLife());
         },
       },
@@ -159,9 +163,9 @@ export class Keepers {
 
   #engine(life: Life, now: <T>(work: () => T) => Promise<T>): object {
     const documents = this.#documents;
-    const state = { quorate: true, members: this.#names.map((name) => ({ name, online: true })) };
+    const members = this.#names.map((name) => ({ name, online: true }));
     return {
-      state: () => now(() => state),
+      state: () => now(() => ({ quorate: this.isQuorate, members })),
       documents: (prefix: string) =>
         now(() => new Map([...documents].filter(([name]) => name.startsWith(prefix)))),
       createDocument: (name: string, text: string) =>

@@ -1,63 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { initialPolicy, type Policy } from '../../src/contract/cluster/policy.ts';
+import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
-import type { EsxiDescription } from '../../src/embedded/esxi/description.ts';
-import { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
-import type { EsxiSwitches } from '../../src/embedded/esxi/switches.ts';
-import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import { confirmOff } from '../../src/host/vmware/recovery/admin.ts';
 import { giveOrder } from '../../src/host/vmware/recovery/orders.ts';
-import { Keepers } from '../esxi-disasters/keepers.ts';
+import { web, withSite } from '../esxi-disasters/withSite.ts';
 
-interface Site {
-  esxi: EsxiWorld;
-  keepers: Keepers;
-  wait: (seconds: number) => Promise<void>;
-  mails: () => string;
-  problems: () => string[];
-}
-
-interface Options extends EsxiDescription {
-  switches?: Partial<EsxiSwitches>;
-  policy?: Policy;
-  linux?: string[];
-  boards?: string[];
-}
-
-const web = { name: 'web', host: 'e1' };
 const uuids = [uuidOf('web')];
-
-/** e1 and e2 are protected, and web runs on e1. */
-async function withSite(
-  { switches, policy = initialPolicy, linux, boards = [], ...description }: Options,
-  test: (site: Site) => Promise<void>,
-): Promise<void> {
-  const clock = new VirtualClock();
-  const esxi = new EsxiWorld({ clock });
-  Object.assign(esxi.switches, switches);
-  esxi.add({
-    hosts: [{ name: 'e1' }, { name: 'e2' }],
-    datastores: [{ name: 'shared' }],
-    vms: [web],
-    ...description,
-  });
-  for (const host of esxi.hosts.values()) host.bootedAt -= 3_600_000;
-  const keepers = new Keepers(esxi, () => undefined, linux);
-  const wait = (seconds: number): Promise<void> => clock.runUntil(clock.elapsed() + seconds * 1000);
-  try {
-    void keepers.setUp(policy, boards).then(() => keepers.start());
-    await wait(12);
-    await test({
-      ...{ esxi, keepers, wait },
-      mails: () => keepers.mails.map(({ text }) => text).join(),
-      problems: () => keepers.problems.map(({ id }) => id),
-    });
-    expect(keepers.crashes).toEqual([]);
-  } finally {
-    keepers.close();
-  }
-}
 
 describe('a VM that goes off on a host that is well', () => {
   it('is restarted after a crash, with pauses, as often as the policy allows, whoever is the keeper', () =>
