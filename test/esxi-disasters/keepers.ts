@@ -134,7 +134,8 @@ export class Keepers {
       peers: {
         call: async (other: string, call: string, params: { name: string }) => {
           if (other !== name && !isConnected()) throw new Error(`${other} does not answer`);
-          if (call !== 'vmware.life') return { defined: this.runningOnKvm, running: this.runningOnKvm.map((uuid) => ({ uuid })) };
+          if (call !== 'vmware.life')
+            return { defined: this.runningOnKvm, running: this.runningOnKvm.map((uuid) => ({ uuid })) };
           return await withHost(this.#host(other, life), params.name, ({ vmware }) => vmware.signsOfLife());
         },
       },

@@ -46,7 +46,10 @@ export async function withSite(
     void keepers.setUp(policy, boards).then(() => keepers.start());
     await wait(12);
     await test({
-      esxi, keepers, wait, log,
+      esxi,
+      keepers,
+      wait,
+      log,
       mails: () => keepers.mails.map(({ text }) => text).join(),
       problems: () => keepers.problems.map(({ id }) => id),
     });
@@ -55,4 +58,3 @@ export async function withSite(
     keepers.close();
   }
 }
-

@@ -1,12 +1,12 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
 import type { Finding } from '../../contract/finding.ts';
-import { raiseAlarm } from '../failover/alarm.ts';
 import { WaitNotifier } from '../failover/read/waits.ts';
 import type { Host } from '../host.ts';
 import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { copyChannels } from '../notify/settings.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
+import { raiseAlarm } from '../recovery/alarm.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 

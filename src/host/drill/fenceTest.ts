@@ -63,8 +63,9 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
 
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
-  host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
   await host.engine.confirmFenced(target);
+  host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
+
   await noteEvent(host, {
     kind: 'fence-confirmed',
     severity: 'warning',

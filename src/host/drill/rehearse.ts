@@ -13,6 +13,7 @@ import { fencingNeverTestedWarning } from '../policy/fencingWarning.ts';
 import { readFenceTested } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { rehearsedByPlan } from '../recovery/rehearse.ts';
 import { survey } from '../survey/survey.ts';
 import { requireTarget } from './target.ts';
 
@@ -124,13 +125,7 @@ function rehearsed(
   const there = running.get(uuid);
   if (there !== undefined) return { uuid, name, outcome: 'runs-elsewhere', host: there, reasons: [] };
   if (state === 'refused') return { uuid, name, outcome: 'refused', reasons };
-  const planned = plan.vms.find((vm) => vm.uuid === uuid);
-  if (planned?.outcome === 'start') {
-    const problems = obstacles.get(uuid);
-    return { uuid, name, outcome: 'starts', host: planned.host, reasons: yieldedTexts(planned), problems };
-  }
-  const why = planned === undefined ? [] : [staysDownText(planned), ...planned.refused.map(refusalText)];
-  return { uuid, name, outcome: 'stays-down', reasons: why };
+  return rehearsedByPlan({ uuid, name }, plan, obstacles.get(uuid));
 }
 
 function engineFindings(target: string, { votes, fencing, members }: EngineState): Finding[] {

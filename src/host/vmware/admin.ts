@@ -6,7 +6,7 @@ import type { VmwareHost } from '../ports/vmware.ts';
 import { ownFolder, ownSnapshots, usableDatastores } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
-import { keepBoards } from './recovery/boards.ts';
+import { keepBoards } from './recovery/bmc.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
 

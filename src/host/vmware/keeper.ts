@@ -75,7 +75,7 @@ export class VmwareKeeper {
         now: clock.now(),
       });
     this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
-    const found = await this.#failover.look(settings, moves, watches, () => view().hosts);
+    const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
     const { hosts, problems } = view();
     problems.push(...found);
     await this.#status.show({

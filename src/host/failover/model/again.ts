@@ -1,12 +1,6 @@
+import { retryPauseMs } from '../../recovery/retry.ts';
 import type { BoardVm } from './board.ts';
 
-/** A VM that stays down is retried after a quarter of the time it has been down, within these bounds. */
-const pauseMs = { least: 15_000, most: 5 * 60_000 };
-/**
- * If only room is missing, the longest pause is shorter: checking for room costs each host one answer and
- * starts nothing.
- */
-const lookMs = 60_000;
 const soonMs = 5000;
 
 /** True if the VM is down for now and will be retried, because no one decided that it should stay down. */
@@ -20,6 +14,5 @@ export function tryLater(vm: BoardVm, now: number, soon = false): void {
     return;
   }
   const failed = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
-  const most = failed ? pauseMs.most : lookMs;
-  vm.retry = { since, at: now + Math.min(most, Math.max(pauseMs.least, (now - since) / 4)) };
+  vm.retry = { since, at: now + retryPauseMs(failed ? 'start' : 'plan', now - since) };
 }

@@ -1,4 +1,5 @@
 import type { Log } from '../../host.ts';
+import { changePhase, type Transitions } from '../../recovery/phase.ts';
 import type { BoardVm, Phase } from './board.ts';
 
 /** What a survey can show of a VM that this failover has not started yet. */
@@ -9,7 +10,7 @@ const freed = ['to-plan', 'refused'] as const;
 const readAgain = ['to-check', 'to-plan', 'refused', 'not-wanted', 'handed'] as const;
 
 /** The only way to `starting` leads through `planned`, so no VM starts without a survey and a plan. */
-const next: Readonly<Record<Phase, readonly Phase[]>> = {
+const next: Transitions<Phase> = {
   'to-check': [...found, ...freed, 'down'],
   'to-plan': [...found, 'to-check', 'down'],
   planned: ['starting', ...found, ...freed, 'to-check', 'down'],
@@ -23,15 +24,5 @@ const next: Readonly<Record<Phase, readonly Phase[]>> = {
   'not-wanted': ['to-plan', 'to-check', 'down'],
 };
 
-/**
- * The one place where the phase of a VM changes. A transition that is not in the table is a defect. It is logged as one,
- * which fails every simulated disaster, and then made: to throw would stop the failover of all other VMs.
- */
-export function setPhase(log: Log, vm: BoardVm, to: Phase, why: string): void {
-  const { name, uuid, phase: from } = vm;
-  if (from === to) return;
-  const message = `${name}: ${from} -> ${to}: ${why}`;
-  if (next[from].includes(to)) log.info({ uuid }, message);
-  else log.error({ uuid, error: new Error(`A VM cannot go from ${from} to ${to}.`) }, message);
-  Object.assign(vm, { phase: to });
-}
+export const setPhase = (log: Log, vm: BoardVm, to: Phase, why: string): void =>
+  changePhase(next, log, vm, to, why);

@@ -5,6 +5,7 @@ import type { Plan } from '../../../contract/cluster/plan.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostLoss } from '../../../contract/host-api/survey.ts';
+import { RecordSender } from '../../recovery/recordSender.ts';
 import { Wakeup } from '../../util/wakeup.ts';
 import { isWaiting } from './again.ts';
 import type { BoardVm } from './board.ts';
@@ -12,7 +13,6 @@ import type { PastStarts } from './deaths.ts';
 import type { FailoverWorld } from './deps.ts';
 import { Notes } from './notes.ts';
 import { recordOf } from './recordOf.ts';
-import { RecordSender } from './recordSender.ts';
 
 /** State of one failover or rejoin as this owner knows it, shared by everything that works on it. */
 export interface RoundState {

@@ -1,8 +1,8 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostLoss } from '../../../contract/host-api/survey.ts';
+import { hasCrashed, nextRestartAt, recentCrashes } from '../../recovery/crashes.ts';
 import type { BoardVm } from '../model/board.ts';
 import { bringsHostsDown, deathsOf, diedOf } from '../model/deaths.ts';
-import { hasCrashed, nextRestartAt, recentCrashes } from '../model/ends.ts';
 import { setPhase } from '../model/phase.ts';
 import { vmBringsHostsDown, vmCrashesRepeatedly } from '../model/problems.ts';
 import { explain, type RoundState, report } from '../model/roundState.ts';

@@ -1,6 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
 import { waitsMessage } from '../../notify/message.ts';
-import { raiseAlarm } from '../alarm.ts';
+import { raiseAlarm } from '../../recovery/alarm.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
 /** What the cluster engine or a booting host will soon resolve by itself is not worth waking an admin. */

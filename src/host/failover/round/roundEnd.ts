@@ -1,7 +1,8 @@
 import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
 import { endDrill } from '../../history/drillMark.ts';
 import { endedMessage, runAgainMessage, staysDownMessage } from '../../notify/message.ts';
-import { endAlarm, raiseAlarm } from '../alarm.ts';
+import { endAlarm, raiseAlarm } from '../../recovery/alarm.ts';
+import { outcomeMessage } from '../../recovery/report.ts';
 import { isWaiting } from '../model/again.ts';
 import { type BoardVm, homesToHandOver, isSettled } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
@@ -119,18 +120,19 @@ class EndNotifier {
     const isNews = (vm: BoardVm): boolean =>
       !this.#told.has(vm.uuid) && (!isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
     const down = vms.filter((vm) => isDown(state, vm));
-    const ended = first && record.kind === 'failover' && state.byAdmin !== true;
-    if (ended) world.notify(endedMessage(record));
-    const news = !ended && down.some(isNews);
-    if (news) world.notify(staysDownMessage(record));
+    const message = outcomeMessage(record, {
+      isFirstEnd: first && state.byAdmin !== true,
+      hasNewlyDown: down.some(isNews),
+    });
+    if (message !== undefined) world.notify(message);
     if (down.length > 0) {
-      if (!ended && !news) return;
+      if (message === undefined) return;
       this.#told = new Set(down.map(({ uuid }) => uuid));
       for (const home of record.failed) await raiseAlarm(world, home);
       return;
     }
     this.#told = new Set();
     const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
-    if (!ended && over.includes(true)) world.notify(runAgainMessage(record));
+    if (message === undefined && over.includes(true)) world.notify(runAgainMessage(record));
   }
 }

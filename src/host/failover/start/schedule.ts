@@ -1,4 +1,5 @@
 import type { Policy, ReadinessCondition } from '../../../contract/cluster/policy.ts';
+import { lastOpenTier, type TierMember, withinStartLimit } from '../../recovery/tiers.ts';
 import { type BoardVm, hasHung, isSettled, runsSomewhere, waitsForLock } from '../model/board.ts';
 
 /** What is known about the readiness of a tier. */
@@ -22,32 +23,18 @@ export function openTiers(
   readiness: TierReadiness,
   now: number,
 ): ReadonlySet<number> {
-  const open = new Set<number>();
-  for (const [tier, { readiness: condition }] of policy.tiers.entries()) {
-    open.add(tier);
-    const mine = vms.filter((vm) => vm.tier === tier && vm.phase !== 'not-wanted');
-    if (mine.some(holdsBack) || !isReady(mine, condition, readiness, now)) break;
-  }
-  return open;
-}
-
-function isReady(
-  vms: readonly BoardVm[],
-  condition: ReadinessCondition,
-  { answered }: TierReadiness,
-  now: number,
-): boolean {
-  // VMs that a previous owner started were ready then, or have been waited for long enough.
-  const running = vms.filter(runsSomewhere);
-  const last = Math.max(0, ...running.map(({ upSince }) => upSince ?? 0));
-  switch (condition.kind) {
-    case 'started':
-      return true;
-    case 'guest-agent':
-      return running.every(({ uuid }) => answered.has(uuid)) || now - last >= condition.timeoutS * 1000;
-    case 'delay':
-      return running.length === 0 || now - last >= condition.seconds * 1000;
-  }
+  const members = vms.map(
+    (vm): TierMember => ({
+      tier: vm.tier,
+      holdsBack: holdsBack(vm),
+      // VMs that a previous owner started were ready then, or have been waited for long enough.
+      up: runsSomewhere(vm)
+        ? { since: vm.upSince ?? 0, hasAnswered: readiness.answered.has(vm.uuid) }
+        : undefined,
+    }),
+  );
+  const last = lastOpenTier(members, policy, now);
+  return new Set([...policy.tiers.keys()].filter((tier) => tier <= last));
 }
 
 /** VMs of open tiers whose guest agents the next tier waits for. */
@@ -77,17 +64,9 @@ export function nextStarts(
   open: ReadonlySet<number>,
   startsPerHost: number,
 ): BoardVm[] {
-  const busy = new Map<string, number>();
-  const count = (host: string): number => busy.get(host) ?? 0;
-  for (const { phase, host } of vms) {
-    if (phase === 'starting' && host !== undefined) busy.set(host, count(host) + 1);
-  }
+  const starting = vms.filter(({ phase }) => phase === 'starting');
   const due = vms
     .filter((vm) => vm.phase === 'planned' && open.has(vm.tier) && !waitsForLock(vm))
     .sort((a, b) => a.tier - b.tier || (a.position ?? 0) - (b.position ?? 0));
-  return due.filter(({ host }) => {
-    if (host === undefined || count(host) >= startsPerHost) return false;
-    busy.set(host, count(host) + 1);
-    return true;
-  });
+  return withinStartLimit(due, starting, ({ host }) => host, startsPerHost);
 }

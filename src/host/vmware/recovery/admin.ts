@@ -15,7 +15,7 @@ import { findingOf } from '../../util/findingOf.ts';
 import { keptVms } from '../hosts/keptVms.ts';
 import { withHost } from '../hosts/reach.ts';
 import { changeHost, knownHost, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
-import { boardOf, keepBoards } from './boards.ts';
+import { boardOf, keepBoards } from './bmc.ts';
 import { giveOrder } from './orders.ts';
 import { minuteText } from './toKvm.ts';
 
@@ -50,7 +50,11 @@ export async function testBoard(
 }
 
 const shown = ({ agent, address, port, user, options }: Board): KnownVmwareHost['board'] => ({
-  ...{ agent, address, port, user, options: options && Object.keys(options) },
+  agent,
+  address,
+  port,
+  user,
+  options: options && Object.keys(options),
 });
 
 export async function protect(
@@ -209,7 +213,12 @@ export async function rehearseEsxi(host: Host, target: string): Promise<Rehearsa
   const off =
     keeper?.hosts.find(({ name }) => name === target)?.state?.vms.filter(({ power }) => power !== 'on') ?? [];
   return {
-    ...{ target, by: await nodeNameOf(host), at: host.clock.now(), vms, notWanted: off.length, plan: made },
+    target,
+    by: await nodeNameOf(host),
+    at: host.clock.now(),
+    vms,
+    notWanted: off.length,
+    plan: made,
     took: { survey: 0, disk: 0, checks: Math.round(host.clock.elapsed() - began) },
     findings: [
       ...board,

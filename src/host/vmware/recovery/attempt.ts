@@ -4,8 +4,8 @@ import { datastoreOf, type VmwareVm } from '../../../contract/vmware/vmwareState
 import { isOn, parseVmx } from '../../../vmware/vmx.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { hasNoLocks } from '../keptFiles.ts';
-import type { Down, Facts, Stale } from './ledger.ts';
-import { entryIn, hasLostLock, runsWell } from './scene.ts';
+import { entryIn, hasLostLock, runsWell } from './observation.ts';
+import type { Facts, PendingVm, Stale } from './state.ts';
 
 /**
  * `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks.
@@ -32,7 +32,7 @@ export interface Gate {
 }
 
 /** Registers and starts a VM. Can be repeated from any point, and never rejects. */
-export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<Result> {
+export async function attempt(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<Result> {
   const { vmware } = watch.reached;
   let wasAsked = !gate.isFirst;
   try {
@@ -68,7 +68,7 @@ export async function attempt(watch: HostWatch, vm: Down, gate: Gate): Promise<R
 }
 
 /** A host may be unable to read a `.vmx` until the lock of its dead holder has lapsed. */
-async function validEntry(watch: HostWatch, vm: Down, gate: Gate): Promise<VmwareVm> {
+async function validEntry(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<VmwareVm> {
   const { vmware, host } = watch.reached;
   const began = host.clock.elapsed();
   for (;;) {

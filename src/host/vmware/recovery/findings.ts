@@ -2,8 +2,8 @@ import { causeText } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
 import type { KvmOutlook } from './kvmOutlook.ts';
-import { type Ledger, lineOf } from './ledger.ts';
-import { hostsRunning, type Scene } from './scene.ts';
+import { hostsRunning, type Observation } from './observation.ts';
+import { type FailoverState, recordEntryOf } from './state.ts';
 
 interface Keeper {
   /** The Linux hosts. */
@@ -15,30 +15,30 @@ interface Keeper {
 
 /** What an admin must know about the failover of ESXi hosts. Pure. */
 export function failoverFindings(
-  ledger: Ledger,
-  scene: Scene,
+  failover: FailoverState,
+  observation: Observation,
   { members, runsOn, kvm: { points, noRoom } }: Keeper,
 ): Finding[] {
-  const { self, settings, sights, moves, policy } = scene;
+  const { self, settings, statuses, moves, policy } = observation;
   const found: Finding[] = [];
   const warn = (id: Finding['id'], host: string, title: string, remedy: string, subject?: string): void =>
     void found.push({ id, severity: 'warning', host, subject, title, remedy });
-  if (members.length < 2 && ledger.hosts.length > 0)
+  if (members.length < 2 && failover.hosts.length > 0)
     warn(
       'vmware-keeper-alone',
       self,
       `${self} is a single point of failure: while it is down, no VMware host fails over.`,
       'Add a second Linux host.',
     );
-  if (runsOn !== undefined && sights.get(runsOn)?.known.protected === true)
+  if (runsOn !== undefined && statuses.get(runsOn)?.known.protected === true)
     warn(
       'vmware-keeper-inside',
       runsOn,
       `${self} is a VM on ${runsOn}, so it cannot restart the VMs of that host.`,
       'Run a Linux host of the cluster on another machine.',
     );
-  for (const { name: host, wanted } of ledger.hosts) {
-    if (sights.get(host)?.known.stopped !== undefined)
+  for (const { name: host, wanted } of failover.hosts) {
+    if (statuses.get(host)?.known.stopped !== undefined)
       warn(
         'vmware-stop-planned',
         host,
@@ -57,7 +57,10 @@ export function failoverFindings(
     for (const { uuid, name } of wanted)
       if (settings.toKvm?.[uuid] !== undefined && noRoom.has(uuid))
         found.push({
-          ...{ id: 'vmware-no-room', severity: 'warning', host, subject: name },
+          id: 'vmware-no-room',
+          severity: 'warning',
+          host,
+          subject: name,
           title: `${name} cannot fail over to KVM: no Linux host can take it.`,
           cause: noRoom.get(uuid),
           remedy: 'Make room on a Linux host that can read its repository, or lower the memory threshold.',
@@ -73,15 +76,19 @@ export function failoverFindings(
         remedy: `Bring the storage back. Or cut the power of ${host}: its VMs then fail over.`,
       });
     }
-    const down = ledger.down.filter((vm) => vm.from === host && lineOf(ledger, vm).outcome === 'stays-down');
+    const down = failover.down.filter(
+      (vm) => vm.from === host && recordEntryOf(failover, vm).outcome === 'stays-down',
+    );
     if (down[0] === undefined) continue;
     found.push({
-      ...{ id: 'vmware-vms-down', severity: 'error', host },
+      id: 'vmware-vms-down',
+      severity: 'error',
+      host,
       title: `VMs of ${host} are not known to run: ${firstOf(
         down.map(({ name }) => name),
         10,
       )}.`,
-      cause: causeText(lineOf(ledger, down[0])),
+      cause: causeText(recordEntryOf(failover, down[0])),
       down: down.map(({ uuid, name }) => ({ uuid, name })),
     });
   }
@@ -97,8 +104,8 @@ export function failoverFindings(
         'Change its allowed hosts under Priorities.',
         name,
       );
-  for (const { host, vm } of ledger.stale) {
-    const hosts = hostsRunning(scene, vm.vmx);
+  for (const { host, vm } of failover.stale) {
+    const hosts = hostsRunning(observation, vm.vmx);
     if (hosts.length < 2) continue;
     const title = `${vm.name} runs on both ${hosts.join(' and ')}.`;
     found.push({

@@ -5,14 +5,14 @@ import type { Host } from '../../host.ts';
 import { makeFolder } from '../../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../quorum-disk/signedFile.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { emptyLedger, type Ledger, ledgerSchema } from './ledger.ts';
+import { emptyState, type FailoverState, storedStateSchema } from './state.ts';
 
 /** No host's folder can have this name. */
 const file = '_failover.json';
 
-/** The ledger on the quorum disk. */
+/** The state on the quorum disk. */
 export class Journal {
-  readonly ledger: Ledger;
+  readonly failover: FailoverState;
   problem: Finding | undefined;
   readonly #host: Host;
   readonly #disk: DiskKey;
@@ -21,26 +21,28 @@ export class Journal {
   #next: Promise<boolean> | undefined;
   #isClosed = false;
 
-  private constructor(host: Host, disk: DiskKey, ledger: Ledger) {
+  private constructor(host: Host, disk: DiskKey, failover: FailoverState) {
     this.#host = host;
     this.#disk = disk;
-    this.ledger = ledger;
-    this.#saved = JSON.stringify(ledger);
+    this.failover = failover;
+    this.#saved = JSON.stringify(failover);
   }
 
   /** One that is not trusted begins anew, from the hosts' last states. */
-  static async open(host: Host, disk: DiskKey): Promise<Journal> {
-    const found = await readSigned(disk, file, 'vmware', ledgerSchema);
+  static async open(host: Host, disk: DiskKey, names: string[]): Promise<Journal> {
+    const found = await readSigned(disk, file, 'vmware', storedStateSchema);
     if ('cause' in found) host.log.error({ cause: found.cause }, 'cannot use the journal of the ESXi hosts');
     // What was read may be shared with a cache.
     return new Journal(
       host,
       disk,
-      found.state === 'good' ? (JSON.parse(JSON.stringify(found.value)) as Ledger) : emptyLedger(),
+      found.state === 'good'
+        ? (JSON.parse(JSON.stringify(found.value)) as FailoverState)
+        : { ...emptyState(), unheard: found.state === 'missing' ? undefined : names },
     );
   }
 
-  /** False if the ledger as it is now did not get there in time. Never rejects. */
+  /** False if the state as it is now did not get there in time. Never rejects. */
   save(): Promise<boolean> {
     this.#next ??= withTimeout(
       this.#inTurn(() => this.#write()),
@@ -74,10 +76,10 @@ export class Journal {
     // Those who ask in the same moment share one write.
     await Promise.resolve();
     this.#next = undefined;
-    const text = JSON.stringify(this.ledger);
+    const text = JSON.stringify(this.failover);
     if (text === this.#saved || this.#isClosed) return;
     await makeFolder(this.#disk.folder);
-    await writeSigned(this.#disk, file, 'vmware', ledgerSchema, JSON.parse(text) as Ledger);
+    await writeSigned(this.#disk, file, 'vmware', storedStateSchema, JSON.parse(text) as FailoverState);
     this.#saved = text;
   }
 }

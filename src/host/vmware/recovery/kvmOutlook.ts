@@ -1,8 +1,8 @@
 import { minuteMs } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
 import { placeOnKvm, surveyLinux } from './kvmRoom.ts';
-import type { Ledger } from './ledger.ts';
-import type { Scene } from './scene.ts';
+import type { Observation } from './observation.ts';
+import type { FailoverState } from './state.ts';
 import { lastPoints } from './toKvm.ts';
 
 /** What the VMs that may fail over to KVM would find there. Read now and then, in the background. */
@@ -11,7 +11,7 @@ export class KvmOutlook {
   points: Record<string, number> | undefined;
   /** By UUID: why no Linux host would take it if its ESXi host failed. */
   noRoom: ReadonlyMap<string, string> = new Map();
-  /** See `Scene`. */
+  /** See `Observation`. */
   running: ReadonlyMap<string, string> = new Map();
   readonly #host: Host;
   #read = { at: Number.NEGATIVE_INFINITY, choices: '', vms: '' };
@@ -20,16 +20,16 @@ export class KvmOutlook {
     this.#host = host;
   }
 
-  look(ledger: Ledger, scene: Scene): void {
+  reconcile(failover: FailoverState, observation: Observation): void {
     const host = this.#host;
-    const { toKvm = {} } = scene.settings;
-    const groups = ledger.hosts.map(({ wanted }) => wanted.filter(({ uuid }) => toKvm[uuid] !== undefined));
+    const { toKvm = {} } = observation.settings;
+    const groups = failover.hosts.map(({ wanted }) => wanted.filter(({ uuid }) => toKvm[uuid] !== undefined));
     const vms = groups
       .flat()
       .map(({ uuid, memory }) => `${uuid} ${memory}`)
       .join();
     const [last, read] = [this.#read, { at: host.clock.elapsed(), choices: JSON.stringify(toKvm), vms }];
-    const isAwaited = ledger.down.some((vm) => vm.toKvm === true);
+    const isAwaited = failover.down.some((vm) => vm.toKvm === true);
     if (read.choices !== last.choices) this.points = undefined;
     else if (read.vms === last.vms && read.at - last.at < (isAwaited ? 20_000 : 2 * minuteMs)) return;
     this.#read = read;
@@ -50,7 +50,7 @@ export class KvmOutlook {
           linux.flatMap(({ name, survey }) => survey?.running.map(({ uuid }) => [uuid, name] as const) ?? []),
         );
         const places = groups.flatMap((group) =>
-          group.length === 0 ? [] : [...placeOnKvm(linux, scene, group)],
+          group.length === 0 ? [] : [...placeOnKvm(linux, observation, group)],
         );
         this.noRoom = new Map(
           places.flatMap(([uuid, place]) => ('whyNot' in place ? [[uuid, place.whyNot]] : [])),

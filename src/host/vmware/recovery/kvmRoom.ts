@@ -4,8 +4,8 @@ import { fromSurveys } from '../../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../../planner/input.ts';
 import { plan } from '../../../planner/plan.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
-import type { Down, Facts } from './ledger.ts';
-import type { Scene } from './scene.ts';
+import type { Observation } from './observation.ts';
+import type { Facts, PendingVm } from './state.ts';
 
 export interface LinuxHost {
   name: string;
@@ -48,8 +48,8 @@ export async function surveyLinux(host: Host): Promise<LinuxHost[]> {
  */
 export function placeOnKvm(
   linux: readonly LinuxHost[],
-  { policy, settings, now }: Pick<Scene, 'policy' | 'settings' | 'now'>,
-  vms: readonly (Facts & Partial<Pick<Down, 'failedOn'>>)[],
+  { policy, settings, now }: Pick<Observation, 'policy' | 'settings' | 'now'>,
+  vms: readonly (Facts & Partial<Pick<PendingVm, 'failedOn'>>)[],
   arriving: readonly Arriving[] = [],
 ): Map<string, { host: string } | { whyNot: string }> {
   const input = fromSurveys(

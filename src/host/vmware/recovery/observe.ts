@@ -6,101 +6,114 @@ import { minuteMs } from '../../../util/units.ts';
 import { isProbeVm } from '../hosts/ownThings.ts';
 import { afterEnd } from './crashes.ts';
 import {
-  close,
-  type Down,
-  endAttempt,
-  entryOf,
-  type Facts,
-  factsOf,
-  type HostEntry,
-  type Ledger,
-  lineOf,
-  markStale,
-  noteFailure,
-} from './ledger.ts';
-import {
   entryIn,
+  type HostStatus,
   hasLostLock,
   hasStorage,
   hostsRunning,
   isMoving,
   kvmTurn,
+  type Observation,
   runsWell,
-  type Scene,
-  type Sight,
-} from './scene.ts';
+} from './observation.ts';
+import {
+  close,
+  endAttempt,
+  entryOf,
+  type Facts,
+  type FailoverState,
+  factsOf,
+  type HostEntry,
+  markStale,
+  noteFailure,
+  type PendingVm,
+  recordEntryOf,
+} from './state.ts';
 
-type Fallen = Facts & Pick<Down, 'ignoresMark' | 'held' | 'crashed' | 'nextTry'>;
+type LostVm = Facts & Pick<PendingVm, 'ignoresMark' | 'held' | 'crashed' | 'nextTry'>;
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;
 
-/** Brings the ledger up to date with what the hosts say, or no longer say. Changes nothing else. */
-export function observe(ledger: Ledger, scene: Scene): void {
-  const { sights, now } = scene;
-  const isProtected = (name: string): boolean => sights.get(name)?.known.protected === true;
-  for (const vm of ledger.down)
+/** Brings the state up to date with what the hosts say, or no longer say. Changes nothing else. */
+export function observe(failover: FailoverState, observation: Observation): void {
+  const { statuses, now } = observation;
+  const isProtected = (name: string): boolean => statuses.get(name)?.known.protected === true;
+  for (const vm of failover.down)
     if (!isProtected(vm.from))
-      close(ledger, vm, now, {
+      close(failover, vm, now, {
         outcome: 'stays-down',
         reasons: [`Failover was switched off for ${vm.from}.`],
       });
-  ledger.hosts = ledger.hosts.filter(({ name }) => isProtected(name));
-  ledger.stale = ledger.stale.filter(({ host }) => sights.has(host));
-  ledger.stopping = ledger.stopping.filter(({ until }) => until > now);
-  for (const vm of ledger.down) settle(ledger, scene, vm);
-  for (const [name, sight] of sights) if (isProtected(name)) follow(ledger, scene, sight);
-  settleEnded(ledger, scene);
+  failover.hosts = failover.hosts.filter(({ name }) => isProtected(name));
+  failover.unheard &&= failover.unheard.filter(
+    (name) => isProtected(name) && statuses.get(name)?.live === undefined,
+  );
+  failover.stale = failover.stale.filter(({ host }) => statuses.has(host));
+  failover.stopping = failover.stopping.filter(({ until }) => until > now);
+  for (const vm of failover.down) settle(failover, observation, vm);
+  for (const [name, status] of statuses) if (isProtected(name)) follow(failover, observation, status);
+  settleEnded(failover, observation);
 }
 
-function settleEnded(ledger: Ledger, scene: Scene): void {
-  for (const ended of ledger.ended.splice(0)) {
+function settleEnded(failover: FailoverState, observation: Observation): void {
+  for (const ended of failover.ended.splice(0)) {
     const { host, vm, mark } = ended;
-    const entry = entryOf(ledger, host);
-    if (entry === undefined || !isFree(ledger, scene, vm) || isWanted(ledger, vm.vmx)) continue;
-    if (mark === undefined) ledger.ended.push(ended);
-    else open(ledger, scene, entry, 'end', [{ ...vm, ...afterEnd(ledger, scene, ended) }]);
+    const entry = entryOf(failover, host);
+    if (entry === undefined || !isFree(failover, observation, vm) || isWanted(failover, vm.vmx)) continue;
+    if (mark === undefined) failover.ended.push(ended);
+    else open(failover, observation, entry, 'end', [{ ...vm, ...afterEnd(failover, observation, ended) }]);
   }
 }
 
-const isWanted = ({ hosts }: Ledger, vmx: string): boolean =>
+const isWanted = ({ hosts }: FailoverState, vmx: string): boolean =>
   hosts.some(({ wanted }) => wanted.some((vm) => vm.vmx === vmx));
 
-function follow(ledger: Ledger, scene: Scene, sight: Sight): void {
-  const { known, state, live } = sight;
+function follow(failover: FailoverState, observation: Observation, status: HostStatus): void {
+  const { known, state, live } = status;
   if (state === undefined) return;
-  let entry = entryOf(ledger, known.name);
+  let entry = entryOf(failover, known.name);
   if (entry === undefined) {
     entry = { name: known.name, bootedAt: state.bootedAt, wanted: [] };
-    ledger.hosts.push(entry);
+    failover.hosts.push(entry);
     // Without a run record, the last state counts.
-    if (live === undefined) noteRunning(ledger, scene, sight, entry, state);
+    if (live === undefined) noteRunning(failover, observation, status, entry, state);
   }
-  if (live !== undefined || sight.showsLife) entry.off = undefined;
+  if (live !== undefined || status.showsLife) entry.off = undefined;
   if (live !== undefined) {
     entry.lostAt = undefined;
-    noteRunning(ledger, scene, sight, entry, live);
-  } else if (sight.isQuiet && (known.stopped === undefined || entry.off !== undefined)) {
-    entry.lostAt ??= scene.now;
-    const fallen = entry.wanted.splice(0).filter((vm) => isFree(ledger, scene, vm));
-    open(ledger, scene, entry, 'failover', fallen);
+    noteRunning(failover, observation, status, entry, live);
+  } else if (status.isQuiet && (known.stopped === undefined || entry.off !== undefined)) {
+    entry.lostAt ??= observation.now;
+    const lost = entry.wanted.splice(0).filter((vm) => isFree(failover, observation, vm));
+    open(failover, observation, entry, 'failover', lost);
   }
 }
 
-const isFree = (ledger: Ledger, scene: Scene, vm: Pick<Facts, 'uuid' | 'vmx'>): boolean =>
-  !isMoving(scene, vm) &&
-  !ledger.stopping.some(({ uuid }) => uuid === vm.uuid) &&
-  !ledger.down.some(({ vmx }) => vmx === vm.vmx);
+const isFree = (
+  failover: FailoverState,
+  observation: Observation,
+  vm: Pick<Facts, 'uuid' | 'vmx'>,
+): boolean =>
+  !isMoving(observation, vm) &&
+  !failover.stopping.some(({ uuid }) => uuid === vm.uuid) &&
+  !failover.down.some(({ vmx }) => vmx === vm.vmx);
 
-function noteRunning(ledger: Ledger, scene: Scene, sight: Sight, entry: HostEntry, state: VmwareState): void {
+function noteRunning(
+  failover: FailoverState,
+  observation: Observation,
+  status: HostStatus,
+  entry: HostEntry,
+  state: VmwareState,
+): void {
   const hasBooted = Math.abs(state.bootedAt - entry.bootedAt) > sameBootMs;
   if (hasBooted) entry.bootedAt = state.bootedAt;
   const before = new Map(entry.wanted.map((vm) => [vm.vmx, vm]));
-  const fallen: Fallen[] = [];
+  const lost: LostVm[] = [];
   const facts = (vm: VmwareVm): Facts => {
     const isUnlocked =
-      sight.unlocked.get(vm.vmx) ??
-      (before.get(vm.vmx) ?? ledger.stale.find((each) => each.vm.vmx === vm.vmx)?.vm)?.needs?.unlocked;
+      status.unlocked.get(vm.vmx) ??
+      (before.get(vm.vmx) ?? failover.stale.find((each) => each.vm.vmx === vm.vmx)?.vm)?.needs?.unlocked;
     const needs = needsOf(state, vm);
     if (isUnlocked === true) needs.unlocked = true;
     return Object.assign(factsOf(vm), { needs });
@@ -108,55 +121,59 @@ function noteRunning(ledger: Ledger, scene: Scene, sight: Sight, entry: HostEntr
   entry.wanted = [];
   for (const vm of state.vms) {
     const was = before.get(vm.vmx);
-    const isOurs = !isProbeVm(vm) && isFree(ledger, scene, was ?? vm);
+    const isOurs = !isProbeVm(vm) && isFree(failover, observation, was ?? vm);
     if (vm.valid && vm.power === 'off')
-      ledger.stopping = ledger.stopping.filter(({ uuid }) => uuid !== vm.uuid);
+      failover.stopping = failover.stopping.filter(({ uuid }) => uuid !== vm.uuid);
     if (!isOurs) continue;
     if (runsWell(state, vm)) entry.wanted.push(facts(vm));
     else if (was === undefined) {
-      if (hasBooted && startsAtBoot(ledger, entry, state, vm))
-        fallen.push({ ...facts(vm), ignoresMark: true });
-    } else if (hasBooted) fallen.push(was);
-    else if (hasLostLock(vm)) fallen.push({ ...was, ignoresMark: true });
+      if (hasBooted && startsAtBoot(failover, entry, state, vm))
+        lost.push({ ...facts(vm), ignoresMark: true });
+    } else if (hasBooted) lost.push(was);
+    else if (hasLostLock(vm)) lost.push({ ...was, ignoresMark: true });
     else if (!hasStorage(state, vm)) {
-      if (hostsRunning(scene, vm.vmx).length > 0) fallen.push(was);
+      if (hostsRunning(observation, vm.vmx).length > 0) lost.push(was);
       else entry.wanted.push({ ...was, cutOff: true });
     } else if (vm.valid && (vm.power === 'on' || vm.question !== undefined)) entry.wanted.push(was);
-    else if (!vm.valid || was.cutOff === true) fallen.push(was);
-    else if (vm.power === 'off') ledger.ended.push({ host: entry.name, vm: factsOf(was), at: scene.now });
+    else if (!vm.valid || was.cutOff === true) lost.push(was);
+    else if (vm.power === 'off')
+      failover.ended.push({ host: entry.name, vm: factsOf(was), at: observation.now });
   }
-  open(ledger, scene, entry, 'rejoin', fallen);
+  open(failover, observation, entry, 'rejoin', lost);
 }
 
 /** In place of ESXi's autostart. */
 const startsAtBoot = (
-  ledger: Ledger,
+  failover: FailoverState,
   { name }: HostEntry,
   state: VmwareState,
   { vmx, valid }: VmwareVm,
 ): boolean =>
   valid &&
   !state.maintenance &&
-  ledger.autostart.includes(vmx) &&
-  !ledger.stale.some(({ host, vm }) => host === name && vm.vmx === vmx) &&
-  !isWanted(ledger, vmx);
+  failover.autostart.includes(vmx) &&
+  !failover.stale.some(({ host, vm }) => host === name && vm.vmx === vmx) &&
+  !isWanted(failover, vmx);
 
 function open(
-  ledger: Ledger,
-  scene: Scene,
+  failover: FailoverState,
+  observation: Observation,
   entry: HostEntry,
   cause: 'failover' | 'rejoin' | 'end',
-  fallen: readonly Fallen[],
+  lost: readonly LostVm[],
 ): void {
-  if (fallen.length === 0) return;
-  const { now, policy, self, clusterId } = scene;
-  const [incident, from] = [scene.newId(), entry.name];
-  const vms = restartOrder(policy, fallen).map(({ vm, tier }) => {
-    const id = ledger.down.some((each) => each.id === vm.uuid) ? `${vm.uuid} ${vm.vmx}` : vm.uuid;
+  if (lost.length === 0) return;
+  const { now, policy, self, clusterId } = observation;
+  const [incident, from] = [observation.newId(), entry.name];
+  const vms = restartOrder(policy, lost).map(({ vm, tier }) => {
+    const id = failover.down.some((each) => each.id === vm.uuid) ? `${vm.uuid} ${vm.vmx}` : vm.uuid;
     const { ignoresMark, held, crashed, nextTry } = vm;
-    ledger.down.push({
+    failover.down.push({
       ...factsOf(vm),
-      ...{ ignoresMark, held, crashed, nextTry },
+      ignoresMark,
+      held,
+      crashed,
+      nextTry,
       id,
       from,
       incident,
@@ -187,7 +204,7 @@ function open(
   const how = kind === 'rejoin' ? 'it is back' : "not responding; VMware's locks guard its disks";
   const fencing = cause === 'end' ? {} : { [from]: how };
   const owners = [{ host: self, from: now }];
-  ledger.incidents.push({
+  failover.incidents.push({
     record: {
       format: 1,
       id: incident,
@@ -206,20 +223,20 @@ function open(
 }
 
 /** Only what a host shows ends a failover of a VM: the result of a call may be lost. */
-function settle(ledger: Ledger, scene: Scene, vm: Down): void {
-  const { now, sights } = scene;
-  const move = scene.moves.find(({ uuid }) => uuid === vm.uuid);
-  if (move?.failover === true && isMoving(scene, vm)) vm.toKvm = true;
-  if (vm.toKvm === true) return settleOnKvm(ledger, scene, vm, move);
-  if (move !== undefined && isMoving(scene, vm)) {
+function settle(failover: FailoverState, observation: Observation, vm: PendingVm): void {
+  const { now, statuses } = observation;
+  const move = observation.moves.find(({ uuid }) => uuid === vm.uuid);
+  if (move?.failover === true && isMoving(observation, vm)) vm.toKvm = true;
+  if (vm.toKvm === true) return settleOnKvm(failover, observation, vm, move);
+  if (move !== undefined && isMoving(observation, vm)) {
     if (move.phase === 'starting') return;
     const isThere = move.phase === 'moved' && move.error === undefined;
     const reasons = [
-      ...lineOf(ledger, vm).reasons,
+      ...recordEntryOf(failover, vm).reasons,
       move.error?.message ?? 'It is in the list of moves to KVM.',
     ];
     close(
-      ledger,
+      failover,
       vm,
       now,
       isThere ? { outcome: 'running', host: move.to, reasons } : { outcome: 'stays-down', reasons },
@@ -227,35 +244,45 @@ function settle(ledger: Ledger, scene: Scene, vm: Down): void {
     return;
   }
   // A VM may count as on while its start still waits for locks.
-  const host = hostsRunning(scene, vm.vmx).find((name) => name !== vm.target || !scene.busy.has(vm.vmx));
+  const host = hostsRunning(observation, vm.vmx).find(
+    (name) => name !== vm.target || !observation.busy.has(vm.vmx),
+  );
   if (host !== undefined) {
-    close(ledger, vm, now, {
+    close(failover, vm, now, {
       outcome: host === vm.target ? 'running' : 'running-elsewhere',
       host,
       reasons: vm.crashed === true ? ['It had crashed.'] : [],
     });
     if (host === vm.from) return;
-    markStale(ledger, vm.from, vm);
-    if (entryIn(sights.get(vm.from)?.state, vm.vmx)?.autostart === true && !ledger.autostart.includes(vm.vmx))
-      ledger.autostart.push(vm.vmx);
-  } else if (vm.target !== undefined && sights.get(vm.target)?.isQuiet !== false) {
+    markStale(failover, vm.from, vm);
+    if (
+      entryIn(statuses.get(vm.from)?.state, vm.vmx)?.autostart === true &&
+      !failover.autostart.includes(vm.vmx)
+    )
+      failover.autostart.push(vm.vmx);
+  } else if (vm.target !== undefined && statuses.get(vm.target)?.isQuiet !== false) {
     // It may run there, so that host counts like the one that failed.
-    endAttempt(lineOf(ledger, vm), 'unknown', now, `${vm.target} has fallen silent.`);
-    if (vm.target !== vm.from) markStale(ledger, vm.target, vm);
+    endAttempt(recordEntryOf(failover, vm), 'unknown', now, `${vm.target} has lost silent.`);
+    if (vm.target !== vm.from) markStale(failover, vm.target, vm);
     [vm.target, vm.nextTry] = [undefined, undefined];
   } else if (vm.held !== undefined) {
-    const live = sights.get(vm.from)?.live;
+    const live = statuses.get(vm.from)?.live;
     if (live !== undefined && entryIn(live, vm.vmx) === undefined)
-      close(ledger, vm, now, { outcome: 'not-wanted', reasons: [`It was removed from ${vm.from}.`] });
+      close(failover, vm, now, { outcome: 'not-wanted', reasons: [`It was removed from ${vm.from}.`] });
   }
 }
 
 /** It stays among the VMs that are down until it runs on KVM. After a start that has failed there, any host may get it. */
-function settleOnKvm(ledger: Ledger, scene: Scene, vm: Down, move: KvmMove | undefined): void {
-  const { now, busy, runningOnKvm } = scene;
-  const line = lineOf(ledger, vm);
+function settleOnKvm(
+  failover: FailoverState,
+  observation: Observation,
+  vm: PendingVm,
+  move: KvmMove | undefined,
+): void {
+  const { now, busy, runningOnKvm } = observation;
+  const recorded = recordEntryOf(failover, vm);
   const staysDown = (cause: string, remedy?: string): void =>
-    void Object.assign(line, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
+    void Object.assign(recorded, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
   if (move?.failover !== true) {
     // The list of moves may be older than its entry.
     if (!busy.has(kvmTurn) && (vm.nextTry ?? 0) <= now) vm.toKvm = undefined;
@@ -264,16 +291,16 @@ function settleOnKvm(ledger: Ledger, scene: Scene, vm: Down, move: KvmMove | und
   const { to, phase, error, stuck, notes = [] } = move;
   const reason = `${error?.message ?? ''} ${error?.cause ?? ''}`.trim();
   if (phase === 'moved') {
-    markStale(ledger, vm.from, vm, true);
+    markStale(failover, vm.from, vm, true);
     const host = error === undefined ? to : runningOnKvm.get(vm.uuid);
-    if (host !== undefined) close(ledger, vm, now, { outcome: 'running', host, reasons: notes });
+    if (host !== undefined) close(failover, vm, now, { outcome: 'running', host, reasons: notes });
     else staysDown(`It is on ${to}, but has not started. ${reason}`, 'Start it there.');
   } else if (phase === 'failed') {
-    endAttempt(line, 'failed', now, reason);
+    endAttempt(recorded, 'failed', now, reason);
     noteFailure(vm, to, reason, now);
     staysDown(`It has not started on ${to}. ${reason}`, error?.remedy);
     [vm.toKvm, vm.nextTry] = [undefined, undefined];
   } else if (phase !== 'starting' && error === undefined)
-    close(ledger, vm, now, { outcome: 'stays-down', reasons: ['An admin has sent it back from KVM.'] });
+    close(failover, vm, now, { outcome: 'stays-down', reasons: ['An admin has sent it back from KVM.'] });
   else if (stuck !== undefined) staysDown(stuck.message, stuck.remedy);
 }

@@ -1,6 +1,5 @@
 import { type FailoverRecord, nextStamp, summaryOf } from '../../../contract/cluster/failover.ts';
 import type { Plan } from '../../../contract/cluster/plan.ts';
-import { RecordSender } from '../../failover/model/recordSender.ts';
 import { getRecord, storeRecord } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
 import {
@@ -11,8 +10,9 @@ import {
   staysDownMessage,
 } from '../../notify/message.ts';
 import { notify } from '../../notify/send.ts';
-import { entryOf, type Incident, type Ledger } from './ledger.ts';
-import type { Scene } from './scene.ts';
+import { RecordSender } from '../../recovery/recordSender.ts';
+import type { Observation } from './observation.ts';
+import { entryOf, type FailoverState, type Incident } from './state.ts';
 
 interface Report {
   sender: RecordSender;
@@ -30,13 +30,18 @@ export class Reports {
     this.#host = host;
   }
 
-  look(ledger: Ledger, scene: Scene, members: readonly string[], made: Plan | undefined): void {
-    const { now, self } = scene;
-    for (const incident of ledger.incidents) {
+  reconcile(
+    failover: FailoverState,
+    observation: Observation,
+    members: readonly string[],
+    made: Plan | undefined,
+  ): void {
+    const { now, self } = observation;
+    for (const incident of failover.incidents) {
       const { record } = incident;
       const report = this.#reportOf(record, self, members);
       const [failed = ''] = record.failed;
-      const off = entryOf(ledger, failed)?.off;
+      const off = entryOf(failover, failed)?.off;
       if (record.owners.at(-1)?.host !== self) record.owners.push({ host: self, from: now });
       if (off !== undefined && record.kind === 'failover')
         [record.times.fenced, record.fencing[failed]] = [off.at, off.how];
@@ -54,15 +59,15 @@ export class Reports {
         const copy = JSON.parse(report.text) as FailoverRecord;
         void report.plan.then((plan) => report.sender.update({ ...copy, plan }));
       }
-      const isOpen = ledger.down.some((vm) => vm.incident === record.id);
+      const isOpen = failover.down.some((vm) => vm.incident === record.id);
       if (!report.isTelling) this.#tell(incident, report, isOpen);
       // Lower tiers of other failovers may still wait for its VMs to be ready.
       if (
         incident.told !== 'over' ||
-        ledger.down.some(({ nextTry, target }) => target !== undefined && nextTry === undefined)
+        failover.down.some(({ nextTry, target }) => target !== undefined && nextTry === undefined)
       )
         continue;
-      ledger.incidents = ledger.incidents.filter((each) => each !== incident);
+      failover.incidents = failover.incidents.filter((each) => each !== incident);
       this.#reports.delete(record.id);
       void report.plan.then(() => report.sender.close());
     }
@@ -86,7 +91,8 @@ export class Reports {
         ({ plan }) => plan,
         () => undefined,
       ),
-      ...{ text: '', isTelling: false },
+      text: '',
+      isTelling: false,
     };
     this.#reports.set(id, report);
     return report;

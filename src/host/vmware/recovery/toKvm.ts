@@ -5,8 +5,8 @@ import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import type { Host } from '../../host.ts';
 import { kvmMoves } from '../hosts/settings.ts';
 import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
-import type { Down } from './ledger.ts';
-import type { Scene } from './scene.ts';
+import type { Observation } from './observation.ts';
+import type { PendingVm } from './state.ts';
 
 /** The keeper does not know the admin's time zone. */
 export const minuteText = (at: number): string =>
@@ -30,8 +30,12 @@ export async function lastPoints(
 /** Enters the VM in the list of moves, from which a Linux host starts it. Resolves with a sentence about its loss. */
 export async function handToKvm(
   host: Host,
-  vm: Down,
-  { target, scene, arriving }: { target: KvmFallback; scene: Scene; arriving: readonly Arriving[] },
+  vm: PendingVm,
+  {
+    target,
+    observation,
+    arriving,
+  }: { target: KvmFallback; observation: Observation; arriving: readonly Arriving[] },
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
   const { uuid, name, from, vmx } = vm;
@@ -53,7 +57,7 @@ export async function handToKvm(
       message: `${target.repository} has no whole restore point of it to start on KVM.`,
       remedy: `Bring ${from} back.`,
     });
-  const place = placeOnKvm(linux, scene, [vm], arriving).get(uuid) ?? { whyNot: '' };
+  const place = placeOnKvm(linux, observation, [vm], arriving).get(uuid) ?? { whyNot: '' };
   if ('whyNot' in place)
     throw new MinimeError({
       kind: 'conflict',

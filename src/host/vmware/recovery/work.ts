@@ -9,21 +9,21 @@ import { notifyInBackground } from '../../notify/send.ts';
 import { type OnKvm, vmsOnKvm } from '../hosts/onKvm.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { attempt, clean, markOf, type Result } from './attempt.ts';
-import { boardOf } from './boards.ts';
+import { boardOf } from './bmc.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
 import type { Journal } from './journal.ts';
+import { entryIn, hasStorage, hostsRunning, isMoving, kvmTurn, type Observation } from './observation.ts';
 import {
   close,
-  type Down,
   endAttempt,
   entryOf,
   type HostEntry,
-  lineOf,
   markStale,
   noteFailure,
+  type PendingVm,
+  recordEntryOf,
   type Stale,
-} from './ledger.ts';
-import { entryIn, hasStorage, hostsRunning, isMoving, kvmTurn, type Scene } from './scene.ts';
+} from './state.ts';
 import { handToKvm } from './toKvm.ts';
 
 /** A start that takes longer waits for locks, and leaves its turn to the next. */
@@ -37,7 +37,7 @@ const markMs = 30_000;
 
 /** All that the failover changes on hosts and boards. Each piece runs by itself, and may be cut off and repeated. */
 export class Work {
-  /** See `Scene`. */
+  /** See `Observation`. */
   readonly busy = new Map<string, number>();
   readonly #host: Host;
   readonly #journal: Journal;
@@ -46,7 +46,7 @@ export class Work {
   readonly #notBefore = new Map<string, number>();
   readonly #notFenced = new Set<string>();
   /** VMs that can be powered on, since when they can, and `at` what time they were let. */
-  readonly #turns = new Map<Down, { since: number; at?: number; go: () => void }>();
+  readonly #turns = new Map<PendingVm, { since: number; at?: number; go: () => void }>();
   /** Since when the host of each has been answering without it. */
   readonly #absentSince = new WeakMap<Stale, number>();
   #kvm: { at: number; found: Promise<OnKvm> } | undefined;
@@ -62,54 +62,62 @@ export class Work {
     for (const { go } of this.#turns.values()) go();
   }
 
-  carryOut(scene: Scene, vm: Down, verdict: Verdict, watchOf: (name: string) => HostWatch | undefined): void {
-    const { ledger } = this.#journal;
-    const line = lineOf(ledger, vm);
+  carryOut(
+    observation: Observation,
+    vm: PendingVm,
+    verdict: Verdict,
+    watchOf: (name: string) => HostWatch | undefined,
+  ): void {
+    const { failover } = this.#journal;
+    const recorded = recordEntryOf(failover, vm);
     if (verdict.kind === 'down' || verdict.kind === 'fence') {
       // The board gets a minute, after the locks have had their say.
       const mayBeFenced =
         verdict.kind === 'fence' &&
-        verdict.hosts.every((name) => scene.sights.get(name)?.known.board !== undefined);
-      if (!mayBeFenced || scene.now - vm.since > minuteMs) line.outcome = 'stays-down';
-      line.why = verdict.why;
-      line.reasons = (verdict.kind === 'down' ? verdict.reasons : undefined) ?? [verdict.why.cause];
+        verdict.hosts.every((name) => observation.statuses.get(name)?.known.board !== undefined);
+      if (!mayBeFenced || observation.now - vm.since > minuteMs) recorded.outcome = 'stays-down';
+      recorded.why = verdict.why;
+      recorded.reasons = (verdict.kind === 'down' ? verdict.reasons : undefined) ?? [verdict.why.cause];
       return;
     }
-    if (line.outcome === 'pending' && scene.now - vm.since > overdueMinutes * minuteMs) {
+    if (recorded.outcome === 'pending' && observation.now - vm.since > overdueMinutes * minuteMs) {
       const cause = `It has not started on ${verdict.kind === 'kvm' ? 'KVM' : verdict.host} within ${overdueMinutes} minutes.`;
       const remedy = 'Minime keeps trying. Look at that host, and at the tiers above this VM.';
-      Object.assign(line, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
+      Object.assign(recorded, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
     }
-    if (this.busy.has(vm.vmx) || (vm.nextTry ?? 0) > scene.now) return;
-    if (verdict.kind === 'kvm') return this.#toKvm(scene, vm);
+    if (this.busy.has(vm.vmx) || (vm.nextTry ?? 0) > observation.now) return;
+    if (verdict.kind === 'kvm') return this.#toKvm(observation, vm);
     const watch = watchOf(verdict.host);
     if (watch === undefined) return;
     const isFirst = vm.target === undefined;
     if (isFirst) {
-      line.attempts = [...line.attempts.slice(-19), { host: verdict.host, startedAt: scene.now }];
-      line.planned ??= { host: verdict.host, position: ledger.down.indexOf(vm) + 1 };
-      ledger.stale = ledger.stale.filter((each) => each.host !== verdict.host || each.vm.vmx !== vm.vmx);
+      recorded.attempts = [
+        ...recorded.attempts.slice(-19),
+        { host: verdict.host, startedAt: observation.now },
+      ];
+      recorded.planned ??= { host: verdict.host, position: failover.down.indexOf(vm) + 1 };
+      failover.stale = failover.stale.filter((each) => each.host !== verdict.host || each.vm.vmx !== vm.vmx);
       vm.target = verdict.host;
     }
     this.#run(vm.vmx, 0, () => this.#start(watch, vm, isFirst));
   }
 
   /** Lets VMs be powered on, tier by tier, and some at a time on each host. */
-  giveTurns(scene: Scene, inOrder: Iterable<Down>): void {
+  giveTurns(observation: Observation, inOrder: Iterable<PendingVm>): void {
     for (const [vm, { go }] of this.#turns) if (vm.target === undefined) go();
     for (const vm of inOrder) {
       const turn = this.#turns.get(vm);
       if (
         turn === undefined ||
         turn.at !== undefined ||
-        waitsForTier(this.#journal.ledger, scene, vm, this.#turns)
+        waitsForTier(this.#journal.failover, observation, vm, this.#turns)
       )
         continue;
       const starting = [...this.#turns].filter(
-        ([{ target }, { at = 0 }]) => target === vm.target && scene.now - at < turnMs,
+        ([{ target }, { at = 0 }]) => target === vm.target && observation.now - at < turnMs,
       );
-      if (starting.length >= scene.policy.failover.startsPerHost) continue;
-      turn.at = scene.now;
+      if (starting.length >= observation.policy.failover.startsPerHost) continue;
+      turn.at = observation.now;
       turn.go();
     }
   }
@@ -137,7 +145,7 @@ export class Work {
         });
       } catch (error) {
         const isNews = cut && toErrorInfo(error).kind !== 'cancelled' && !this.#notFenced.has(name);
-        if (isNews && this.#journal.ledger.down.some(({ from }) => from === name)) {
+        if (isNews && this.#journal.failover.down.some(({ from }) => from === name)) {
           this.#notFenced.add(name);
           notifyInBackground(host, fencingFailedMessage(name));
         }
@@ -148,8 +156,8 @@ export class Work {
 
   /** Finds out whether the VMs that went off were shut down. */
   readMarks(watchOf: (name: string) => HostWatch | undefined): void {
-    const { ledger } = this.#journal;
-    for (const ended of ledger.ended) {
+    const { failover } = this.#journal;
+    for (const ended of failover.ended) {
       const watch = watchOf(ended.host);
       if (watch === undefined) continue;
       this.#run(`mark ${ended.vm.vmx}`, 0, async () => {
@@ -158,7 +166,7 @@ export class Work {
           // A VM that an admin has started again has no such mark either.
           if (mark !== 'clean' && entryIn(await watch.refresh(), ended.vm.vmx)?.power === 'off')
             ended.mark = mark;
-          else ledger.ended = ledger.ended.filter((each) => each !== ended);
+          else failover.ended = failover.ended.filter((each) => each !== ended);
         } catch {
           if (this.#host.clock.now() - ended.at > markMs) ended.mark = 'unread';
           else await pause(this.#host.clock, 5000, { signal: this.#end.signal });
@@ -168,33 +176,33 @@ export class Work {
   }
 
   /** Removes stale entries from the hosts that answer. */
-  cleanUp(scene: Scene, watchOf: (name: string) => HostWatch | undefined): void {
-    const { ledger } = this.#journal;
-    for (const stale of ledger.stale) {
+  cleanUp(observation: Observation, watchOf: (name: string) => HostWatch | undefined): void {
+    const { failover } = this.#journal;
+    for (const stale of failover.stale) {
       const { host, vm } = stale;
-      const [live, watch] = [scene.sights.get(host)?.live, watchOf(host)];
-      const phase = scene.moves.find(({ uuid }) => uuid === vm.uuid)?.phase;
+      const [live, watch] = [observation.statuses.get(host)?.live, watchOf(host)];
+      const phase = observation.moves.find(({ uuid }) => uuid === vm.uuid)?.phase;
       const isBack =
         stale.isOnKvm === true && phase !== 'moved' && phase !== 'starting' && phase !== 'stopping';
       const isAbsent = live !== undefined && entryIn(live, vm.vmx) === undefined;
-      const absentSince = this.#absentSince.get(stale) ?? scene.now;
+      const absentSince = this.#absentSince.get(stale) ?? observation.now;
       if (isAbsent) this.#absentSince.set(stale, absentSince);
       else this.#absentSince.delete(stale);
       if (!isBack && (live === undefined || watch === undefined || this.busy.has(vm.vmx))) continue;
-      const running = hostsRunning(scene, vm.vmx);
+      const running = hostsRunning(observation, vm.vmx);
       // The only copy that runs is not stale, whoever has started it. The others are.
       const isTheOne = !isBack && running.length === 1 && running[0] === host;
       if (isTheOne)
-        for (const [other, { state }] of scene.sights)
-          if (other !== host && entryIn(state, vm.vmx) !== undefined) markStale(ledger, other, vm);
-      if (isBack || isTheOne || (isAbsent && scene.now - absentSince >= lateMs))
-        ledger.stale = ledger.stale.filter((each) => each !== stale);
+        for (const [other, { state }] of observation.statuses)
+          if (other !== host && entryIn(state, vm.vmx) !== undefined) markStale(failover, other, vm);
+      if (isBack || isTheOne || (isAbsent && observation.now - absentSince >= lateMs))
+        failover.stale = failover.stale.filter((each) => each !== stale);
       else if (watch !== undefined && !isAbsent && !running.includes(host))
         this.#run(
           vm.vmx,
           10_000,
           async () => {
-            await clean(watch, stale, () => this.#check(() => ledger.stale.includes(stale)));
+            await clean(watch, stale, () => this.#check(() => failover.stale.includes(stale)));
             this.#absentSince.set(stale, Number.NEGATIVE_INFINITY);
           },
           `clean ${host} ${vm.vmx}`,
@@ -203,23 +211,24 @@ export class Work {
   }
 
   /** ESXi must not start a VM by itself that may have started elsewhere without a lock. The keeper does so in its place. */
-  keepAutostart(scene: Scene, watch: HostWatch): void {
-    const { ledger } = this.#journal;
+  keepAutostart(observation: Observation, watch: HostWatch): void {
+    const { failover } = this.#journal;
     const { known, vmware } = watch.reached;
-    const sight = scene.sights.get(known.name);
-    for (const vm of sight?.live?.vms ?? []) {
-      const isHeld = ledger.autostart.includes(vm.vmx);
-      if (!vm.valid || (!vm.autostart && !isHeld) || isMoving(scene, vm)) continue;
+    const status = observation.statuses.get(known.name);
+    for (const vm of status?.live?.vms ?? []) {
+      const isHeld = failover.autostart.includes(vm.vmx);
+      if (!vm.valid || (!vm.autostart && !isHeld) || isMoving(observation, vm)) continue;
       if (
-        ledger.stale.some((each) => each.host === known.name && each.vm.vmx === vm.vmx) ||
-        ledger.down.some(({ vmx }) => vmx === vm.vmx)
+        failover.stale.some((each) => each.host === known.name && each.vm.vmx === vm.vmx) ||
+        failover.down.some(({ vmx }) => vmx === vm.vmx)
       )
         continue;
-      const isUnlocked = vm.disks.some(({ shared }) => shared) || sight?.unlocked.get(vm.vmx);
+      const isUnlocked = vm.disks.some(({ shared }) => shared) || status?.unlocked.get(vm.vmx);
       const mustHold =
-        known.protected === true && (scene.settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true);
+        known.protected === true &&
+        (observation.settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true);
       if (mustHold ? !vm.autostart : !isHeld || isUnlocked === undefined) continue;
-      if (!isHeld) ledger.autostart.push(vm.vmx);
+      if (!isHeld) failover.autostart.push(vm.vmx);
       this.#run(
         vm.vmx,
         minuteMs,
@@ -228,14 +237,14 @@ export class Work {
           await this.#check(() => true);
           await vmware.setAutostart(vm.id, !mustHold);
           await watch.refresh();
-          if (!mustHold) ledger.autostart = ledger.autostart.filter((vmx) => vmx !== vm.vmx);
+          if (!mustHold) failover.autostart = failover.autostart.filter((vmx) => vmx !== vm.vmx);
         },
         `autostart ${vm.vmx} ${mustHold}`,
       );
     }
   }
 
-  async #start(watch: HostWatch, vm: Down, isFirst: boolean): Promise<void> {
+  async #start(watch: HostWatch, vm: PendingVm, isFirst: boolean): Promise<void> {
     const { target } = vm;
     const isSaved = await this.#journal.save();
     // With locks, the next keeper does no harm without the journal.
@@ -243,7 +252,7 @@ export class Work {
       this.#check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true));
     const result = await attempt(watch, vm, {
       isFirst,
-      fenced: () => this.#journal.ledger.hosts.flatMap(({ name, off }) => (off === undefined ? [] : name)),
+      fenced: () => this.#journal.failover.hosts.flatMap(({ name, off }) => (off === undefined ? [] : name)),
       check,
       turn: () =>
         new Promise<void>((go) => {
@@ -262,18 +271,18 @@ export class Work {
     if (target !== undefined && vm.target === target) this.#note(vm, watch, result);
   }
 
-  #note(vm: Down, watch: HostWatch, result: Result): void {
+  #note(vm: PendingVm, watch: HostWatch, result: Result): void {
     const target = watch.reached.known.name;
-    const { ledger } = this.#journal;
+    const { failover } = this.#journal;
     const now = Math.floor(this.#host.clock.now());
     vm.damaged = result.kind === 'damaged' || undefined;
     if (result.kind === 'shut-down')
-      return close(ledger, vm, now, {
+      return close(failover, vm, now, {
         outcome: 'not-wanted',
         reasons: ['Its .vmx says that it was shut down, so it stays off.'],
       });
     if (result.kind === 'on-kvm')
-      return close(ledger, vm, now, { outcome: 'running-elsewhere', host: result.host, reasons: [] });
+      return close(failover, vm, now, { outcome: 'running-elsewhere', host: result.host, reasons: [] });
     if (result.kind === 'started') {
       const [{ state }, entry] = [watch, entryIn(watch.state, vm.vmx)];
       const isCutOff = state !== undefined && entry !== undefined && !hasStorage(state, entry);
@@ -290,8 +299,8 @@ export class Work {
       const remedy = `Look at it in VMware on ${target}. If that host hangs, cut its power.`;
       return this.#later(vm, 15_000, { cause: `Its start on ${target} has not ended. ${reason}`, remedy });
     }
-    endAttempt(lineOf(ledger, vm), 'failed', now, reason);
-    if (target !== vm.from) markStale(ledger, target, vm);
+    endAttempt(recordEntryOf(failover, vm), 'failed', now, reason);
+    if (target !== vm.from) markStale(failover, target, vm);
     [vm.target, vm.locked] = [undefined, ['locked', 'invalid'].includes(result.kind) || undefined];
     if (result.kind === 'unlocked') return;
     if (result.kind === 'invalid' || result.kind === 'damaged')
@@ -304,7 +313,7 @@ export class Work {
         cause: `${reason} Minime removes only the locks of hosts that are proved to be off.`,
         remedy: 'Find out where it runs or is open. If nowhere, remove the folders *.lck beside it.',
       });
-    if (result.kind === 'locked' && entryOf(ledger, vm.from)?.off !== undefined)
+    if (result.kind === 'locked' && entryOf(failover, vm.from)?.off !== undefined)
       return this.#later(vm, 30_000, {
         cause: `Its files are still locked, although ${vm.from} is off. Minime never breaks a lock.`,
         remedy: 'Wait: on NFS, locks can take many minutes to lapse.',
@@ -320,10 +329,10 @@ export class Work {
     noteFailure(vm, target, reason, now);
   }
 
-  #later(vm: Down, ms: number, why: Why | undefined): void {
+  #later(vm: PendingVm, ms: number, why: Why | undefined): void {
     vm.nextTry = Math.floor(this.#host.clock.now()) + ms;
     if (why !== undefined)
-      Object.assign(lineOf(this.#journal.ledger, vm), {
+      Object.assign(recordEntryOf(this.#journal.failover, vm), {
         outcome: 'stays-down',
         why,
         reasons: [why.cause],
@@ -331,39 +340,41 @@ export class Work {
       });
   }
 
-  #toKvm(scene: Scene, vm: Down): void {
-    const { settings, moves, now } = scene;
-    const { ledger } = this.#journal;
+  #toKvm(observation: Observation, vm: PendingVm): void {
+    const { settings, moves, now } = observation;
+    const { failover } = this.#journal;
     const target = settings.toKvm?.[vm.uuid];
     // The entry of its last try must be gone, or that would count as the failure of this one.
     if (target === undefined || moves.some(({ uuid, failover }) => uuid === vm.uuid && failover)) return;
     // One at a time, so that they are listed in restart order.
     this.#run(kvmTurn, 0, async () => {
       try {
-        const arriving = ledger.down.flatMap((other) =>
-          other.toKvm === true ? { ...other, to: lineOf(ledger, other).attempts.at(-1)?.host ?? '' } : [],
+        const arriving = failover.down.flatMap((other) =>
+          other.toKvm === true
+            ? { ...other, to: recordEntryOf(failover, other).attempts.at(-1)?.host ?? '' }
+            : [],
         );
         vm.toKvm = true;
         const isSaved = await this.#journal.save();
         const mayGo = (): boolean =>
           isSaved &&
           vm.target === undefined &&
-          ledger.down.includes(vm) &&
-          ledger.hosts.some(({ name, off }) => name === vm.from && off !== undefined);
-        const { to, loss } = await handToKvm(this.#host, vm, { target, scene, arriving }, () =>
+          failover.down.includes(vm) &&
+          failover.hosts.some(({ name, off }) => name === vm.from && off !== undefined);
+        const { to, loss } = await handToKvm(this.#host, vm, { target, observation, arriving }, () =>
           this.#check(mayGo),
         );
-        const line = lineOf(ledger, vm);
-        Object.assign(line, {
+        const recorded = recordEntryOf(failover, vm);
+        Object.assign(recorded, {
           reasons: [loss],
           why: undefined,
-          attempts: [...line.attempts.slice(-19), { host: to, startedAt: now }],
+          attempts: [...recorded.attempts.slice(-19), { host: to, startedAt: now }],
         });
         this.#later(vm, 15_000, undefined);
       } catch (error) {
         const { message: cause, remedy } = toErrorInfo(error);
         vm.toKvm = undefined;
-        if (ledger.down.includes(vm)) this.#later(vm, minuteMs, { cause, remedy });
+        if (failover.down.includes(vm)) this.#later(vm, minuteMs, { cause, remedy });
       }
     });
   }

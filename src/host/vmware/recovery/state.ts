@@ -6,7 +6,13 @@ import { minuteMs } from '../../../util/units.ts';
 
 /** What is needed to start a VM whose host cannot tell any more. VMs go by their `.vmx`: UUIDs can be shared. */
 const factsSchema = vmwareVmViewSchema.pick({
-  ...{ uuid: true, name: true, vmx: true, memory: true, vcpus: true, networks: true, needs: true },
+  uuid: true,
+  name: true,
+  vmx: true,
+  memory: true,
+  vcpus: true,
+  networks: true,
+  needs: true,
 });
 export type Facts = z.infer<typeof factsSchema>;
 
@@ -24,7 +30,7 @@ const hostSchema = z.object({
 export type HostEntry = z.infer<typeof hostSchema>;
 
 /** A VM that should run, and is not known to. */
-const downSchema = factsSchema.extend({
+const pendingSchema = factsSchema.extend({
   /** Its ID in plans and in the record: its UUID, unless a twin has that. */
   id: z.string(),
   /** Where it ran. */
@@ -49,7 +55,7 @@ const downSchema = factsSchema.extend({
   failedOn: z.array(z.object({ host: z.string(), reason: z.string(), until: z.number() })),
   nextTry: z.number().optional(),
 });
-export type Down = z.infer<typeof downSchema>;
+export type PendingVm = z.infer<typeof pendingSchema>;
 
 /** A VM that went off on a host that is well. Its `.vmx` may tell whether somebody wanted that. */
 const endedSchema = z.object({
@@ -70,10 +76,10 @@ const incidentSchema = z.object({
 export type Incident = z.infer<typeof incidentSchema>;
 
 /** Run records and journal in one file, so that a VM is never in neither. Times are Unix milliseconds. */
-export const ledgerSchema = z.object({
+export const storedStateSchema = z.object({
   format: z.literal(1),
   hosts: z.array(hostSchema),
-  down: z.array(downSchema),
+  down: z.array(pendingSchema),
   ended: z.array(endedSchema).default([]),
   /** Those of the last hour. */
   crashes: z.array(z.object({ vmx: z.string(), at: z.number() })).default([]),
@@ -84,40 +90,56 @@ export const ledgerSchema = z.object({
   /** VMs that an admin is shutting down. */
   stopping: z.array(z.object({ uuid: z.string(), until: z.number() })),
   incidents: z.array(incidentSchema),
+  /** Hosts that have not answered since this state was lost, or taken from a copy. Any VM may have started there. */
+  unheard: z.array(z.string()).optional(),
   /** IDs of admins' orders that are carried out, but still listed. */
   obeyed: z.array(z.string()),
 });
-export type Ledger = z.infer<typeof ledgerSchema>;
-export type Stale = Ledger['stale'][number];
+export type FailoverState = z.infer<typeof storedStateSchema>;
+export type Stale = FailoverState['stale'][number];
 
-export const emptyLedger = (): Ledger => ({
-  ...{ format: 1, hosts: [], down: [], stale: [], autostart: [], stopping: [], incidents: [], obeyed: [] },
-  ...{ ended: [], crashes: [] },
+export const emptyState = (): FailoverState => ({
+  format: 1,
+  hosts: [],
+  down: [],
+  stale: [],
+  autostart: [],
+  stopping: [],
+  incidents: [],
+  obeyed: [],
+  ended: [],
+  crashes: [],
 });
 
 export const factsOf = ({ uuid, name, vmx, memory, vcpus, networks, needs }: Facts): Facts => ({
-  ...{ uuid, name, vmx, memory, vcpus, networks, needs },
+  uuid,
+  name,
+  vmx,
+  memory,
+  vcpus,
+  networks,
+  needs,
 });
 
-export const entryOf = ({ hosts }: Ledger, name: string): HostEntry | undefined =>
+export const entryOf = ({ hosts }: FailoverState, name: string): HostEntry | undefined =>
   hosts.find((host) => host.name === name);
 
-/** The line of a VM in the record of its failover. */
-export function lineOf({ incidents }: Ledger, { incident, id, name }: Down): FailoverVm {
-  const line = incidents
+/** The entry of a VM in the record of its failover. */
+export function recordEntryOf({ incidents }: FailoverState, { incident, id, name }: PendingVm): FailoverVm {
+  const recorded = incidents
     .find(({ record }) => record.id === incident)
     ?.record.vms.find(({ uuid }) => uuid === id);
-  if (line === undefined) throw new RangeError(`${name} is in no record.`);
-  return line;
+  if (recorded === undefined) throw new RangeError(`${name} is in no record.`);
+  return recorded;
 }
 
-export function markStale(ledger: Ledger, host: string, vm: Facts, isOnKvm?: true): void {
-  if (!ledger.stale.some((each) => each.host === host && each.vm.vmx === vm.vmx))
-    ledger.stale.push({ host, vm: factsOf(vm), isOnKvm });
+export function markStale(failover: FailoverState, host: string, vm: Facts, isOnKvm?: true): void {
+  if (!failover.stale.some((each) => each.host === host && each.vm.vmx === vm.vmx))
+    failover.stale.push({ host, vm: factsOf(vm), isOnKvm });
 }
 
 /** That host is passed over for a while: the longer the VM has been down, the longer. */
-export function noteFailure(vm: Down, host: string, reason: string, now: number): void {
+export function noteFailure(vm: PendingVm, host: string, reason: string, now: number): void {
   const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
   vm.failedOn = [
     ...vm.failedOn.filter((each) => each.host !== host),
@@ -127,27 +149,27 @@ export function noteFailure(vm: Down, host: string, reason: string, now: number)
 
 /** Ends the start that is open. */
 export function endAttempt(
-  line: FailoverVm,
+  recorded: FailoverVm,
   outcome: 'running' | 'failed' | 'unknown',
   now: number,
   reason?: string,
 ): void {
-  const last = line.attempts.at(-1);
+  const last = recorded.attempts.at(-1);
   if (last !== undefined && last.outcome === undefined)
     Object.assign(last, { outcome, endedAt: now, reason });
 }
 
 /** The failover has nothing more to do for this VM. `result.host`: where it runs. */
 export function close(
-  ledger: Ledger,
-  vm: Down,
+  failover: FailoverState,
+  vm: PendingVm,
   now: number,
   result: Pick<FailoverVm, 'outcome' | 'host' | 'reasons'>,
 ): void {
-  const line = lineOf(ledger, vm);
-  endAttempt(line, result.outcome === 'running' ? 'running' : 'unknown', now);
+  const recorded = recordEntryOf(failover, vm);
+  endAttempt(recorded, result.outcome === 'running' ? 'running' : 'unknown', now);
   const runningAt = result.host === undefined ? undefined : now;
-  Object.assign(line, {
+  Object.assign(recorded, {
     ...result,
     runningAt,
     why: undefined,
@@ -155,7 +177,7 @@ export function close(
     handedOver: result.host !== undefined,
   });
   if (vm.target !== undefined && vm.target !== result.host && vm.target !== vm.from)
-    markStale(ledger, vm.target, vm);
+    markStale(failover, vm.target, vm);
   vm.target = undefined;
-  ledger.down = ledger.down.filter((each) => each !== vm);
+  failover.down = failover.down.filter((each) => each !== vm);
 }

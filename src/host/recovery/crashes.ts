@@ -1,4 +1,4 @@
-import type { StartAttempt } from '../../../contract/cluster/failover.ts';
+import type { StartAttempt } from '../../contract/cluster/failover.ts';
 
 /** Only crashes within this time count. */
 const rememberedMs = 3600_000;

@@ -1,8 +1,8 @@
-import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
-import { pause, withTimeout } from '../../../util/time.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Peers } from '../../ports/peers.ts';
-import { Wakeup } from '../../util/wakeup.ts';
+import type { FailoverRecord } from '../../contract/cluster/failover.ts';
+import { pause, withTimeout } from '../../util/time.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Peers } from '../ports/peers.ts';
+import { Wakeup } from '../util/wakeup.ts';
 
 const leastMs = 1000;
 const timeoutMs = 5000;

@@ -1,12 +1,12 @@
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import type { HostWatch } from '../hostWatch.ts';
-import type { Sight } from './scene.ts';
+import type { HostStatus } from './observation.ts';
 
 const suspicionMs = 20_000;
 const freshMs = 12_000;
 
 /** Tells a dead host from one whose API hangs, and from one that only this keeper cannot reach. */
-export class Lookout {
+export class FailureDetector {
   readonly #host: Host;
   readonly #wake: () => void;
   /** By `clock.elapsed`. `doubtAt`: the last reason not to suspect it. */
@@ -20,7 +20,7 @@ export class Lookout {
     this.#wake = wake;
   }
 
-  sight(watch: HostWatch, all: readonly HostWatch[]): Sight {
+  status(watch: HostWatch, all: readonly HostWatch[]): HostStatus {
     const now = this.#host.clock.elapsed();
     const { state, answeredAt, unlocked, reached } = watch;
     const seen = this.#seen.get(watch) ?? { doubtAt: now, checkedAt: now, lives: false, isBusy: false };

@@ -1,7 +1,10 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
-import type { FailoverWorld } from './model/deps.ts';
+import type { Host } from '../host.ts';
 
-type World = Pick<FailoverWorld, 'engine' | 'log'>;
+interface World {
+  engine: Pick<Host['engine'], 'createDocument' | 'documents' | 'removeDocument'>;
+  log: Host['log'];
+}
 
 const nameOf = hostDocuments.alarm;
 
@@ -31,4 +34,10 @@ export async function endAlarm({ engine, log }: World, home: string): Promise<bo
     log.warn({ error, home }, 'cannot read which notifications were sent');
     return false;
   }
+}
+
+/** The Linux and VMware hosts that have an alarm. */
+export async function alarmedHosts({ engine }: Pick<World, 'engine'>): Promise<Set<string>> {
+  const prefix = nameOf('');
+  return new Set([...(await engine.documents(prefix)).keys()].map((name) => name.slice(prefix.length)));
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextRestartAt, recentCrashes } from './ends.ts';
+import { nextRestartAt, recentCrashes } from './crashes.ts';
 
 const now = 10_000_000;
 

@@ -2,10 +2,10 @@ import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
-import type { Facts } from './ledger.ts';
+import type { Facts } from './state.ts';
 
 /** What the keeper knows of a host at one moment. */
-export interface Sight {
+export interface HostStatus {
   known: KnownVmwareHost;
   /** What it last said. */
   state: VmwareState | undefined;
@@ -19,15 +19,15 @@ export interface Sight {
   unlocked: ReadonlyMap<string, boolean>;
 }
 
-/** All that the decisions rest on, besides the ledger. */
-export interface Scene {
+/** All that the decisions rest on, besides the state. */
+export interface Observation {
   now: number;
   self: string;
   clusterId: string;
   settings: VmwareSettings;
   policy: Policy;
   moves: readonly KvmMove[];
-  sights: ReadonlyMap<string, Sight>;
+  statuses: ReadonlyMap<string, HostStatus>;
   /** By `.vmx`: since when a call about that VM is under way. */
   busy: ReadonlyMap<string, number>;
   /** By UUID: the Linux host that ran it a short while ago. */
@@ -50,13 +50,13 @@ export const hasStorage = (state: VmwareState, { vmx, disks }: VmwareVm): boolea
 export const runsWell = (state: VmwareState, vm: VmwareVm | undefined): boolean =>
   vm?.valid === true && vm.power === 'on' && vm.question === undefined && hasStorage(state, vm);
 
-export const hostsRunning = ({ sights }: Scene, vmx: string): string[] =>
-  [...sights].flatMap(([name, { live }]) =>
+export const hostsRunning = ({ statuses }: Observation, vmx: string): string[] =>
+  [...statuses].flatMap(([name, { live }]) =>
     live !== undefined && runsWell(live, entryIn(live, vmx)) ? name : [],
   );
 
 /** From the shutdown of its switch on, a move decides where the VM runs, and reports if it is down. */
-export const isMoving = ({ moves }: Scene, { uuid }: Pick<Facts, 'uuid'>): boolean =>
+export const isMoving = ({ moves }: Observation, { uuid }: Pick<Facts, 'uuid'>): boolean =>
   moves.some(
     (move) =>
       move.uuid === uuid && move.was !== undefined && !['failed', 'ready', 'copying'].includes(move.phase),
