@@ -157,7 +157,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['system', 'lab', 'pyvmomi'],
     runs: [lab('esxi/alone', 'esxi/adapter', 'esxi/inLab')],
     minutes: 5,
-    guards: ['src/host/adapters/vmware/esxi', 'test/lab/esxi', 'test/lab/real-guest'],
+    guards: [
+      'src/host/adapters/vmware/esxi',
+      'src/host/adapters/vmware/ssh',
+      'src/host/adapters/vmware/wire',
+      'test/lab/esxi',
+      'test/lab/real-guest',
+    ],
   },
   {
     name: 'demo',

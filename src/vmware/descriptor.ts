@@ -40,7 +40,8 @@ const mostSectors = 2 ** 37;
 function extentIn(line: string): Extent {
   const [, access = '', sectors, type, file, offset = '0'] =
     /^(\w+)\s+(\d+)\s+(\w+)(?:\s+"([^"]+)"(?:\s+(\d+))?)?(?:\s|$)/.exec(line) ?? [];
-  const [count, start] = [wholeNumber(sectors), wholeNumber(offset)];
+  const count = wholeNumber(sectors);
+  const start = wholeNumber(offset);
   if (count === undefined || start === undefined || type === undefined || (!file && !/^zero$/i.test(type)))
     throw unreadable(what, `This is not an extent: ${line.slice(0, 200)}`);
   return { access: access.toUpperCase(), sectors: count, type: type.toUpperCase(), file, offset: start };

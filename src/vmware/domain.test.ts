@@ -19,7 +19,8 @@ function translated(changes: Parameters<typeof sampleMachine>[0], options: Parti
 
 it('keeps the order and the names of disks, whichever controllers the host has', () => {
   const more = disksAt('sata0:0', 'scsi0:10', 'scsi0:2');
-  const [all, few] = [translated(more), translated(more, { devices: new Set(['e1000e']) })];
+  const all = translated(more);
+  const few = translated(more, { devices: new Set(['e1000e']) });
   expect([...all.targets].join(' ')).toBe('scsi0:0,sda scsi0:2,sdb scsi0:10,sdc sata0:0,sdd');
   expect(few.targets).toEqual(all.targets);
   expect([all.buses, all.ids]).toEqual([['scsi', 'scsi', 'scsi', 'sata'], []]);

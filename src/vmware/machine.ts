@@ -72,7 +72,8 @@ export const controllerOf = (slot: string): string => slot.replace(/:.*/, '');
 
 function kindOfDrive(vmx: Vmx, slot: string): 'disk' | 'cd' | 'other' | undefined {
   if (!isOn(vmx, `${slot}.present`) || !isOn(vmx, `${controllerOf(slot)}.present`, true)) return undefined;
-  const [type = 'disk', file = ''] = [small(vmx, `${slot}.deviceType`), small(vmx, `${slot}.fileName`)];
+  const type = small(vmx, `${slot}.deviceType`) ?? 'disk';
+  const file = small(vmx, `${slot}.fileName`) ?? '';
   if (type.includes('cdrom') || file.endsWith('.iso')) return 'cd';
   return type.endsWith('disk') && file !== '' ? 'disk' : 'other';
 }

@@ -153,7 +153,8 @@ function drivesIn(items: readonly XmlElement[]): Map<string, { item: XmlElement;
 
 function settingsOf(system: XmlElement, hardware: XmlElement | undefined, items: XmlElement[]): Setting[] {
   const ofType = (type: string): XmlElement[] => items.filter((item) => field(item, 'ResourceType') === type);
-  const [cpu, memory] = [ofType(types.cpu).at(-1), ofType(types.memory).at(-1)];
+  const cpu = ofType(types.cpu).at(-1);
+  const memory = ofType(types.memory).at(-1);
   const memoryBytes =
     Number(field(memory, 'VirtualQuantity')) * bytesIn(field(memory, 'AllocationUnits'), MiB);
   const os = child(system, 'OperatingSystemSection');

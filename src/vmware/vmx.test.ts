@@ -49,10 +49,8 @@ it('refuses what is no .vmx, or too large', () => {
 });
 
 it('converts between the UUID of VMware and that of the guest', () => {
-  const [bios, guest] = [
-    '56 4d 01 02 03 04 05 06-07 08 09 0a 0b 0c 0d 0e',
-    '02014d56-0403-0605-0708-090a0b0c0d0e',
-  ];
+  const bios = '56 4d 01 02 03 04 05 06-07 08 09 0a 0b 0c 0d 0e';
+  const guest = '02014d56-0403-0605-0708-090a0b0c0d0e';
   expect([bios, '564D0102-0304-0506-0708-090A0B0C0D0E'].map(guestUuid)).toEqual([guest, guest]);
   expect(biosUuid(guest)).toBe(bios);
   expect(['', '56 4d', '0'.repeat(32)].map(guestUuid)).toEqual([undefined, undefined, undefined]);

@@ -11,8 +11,8 @@ import { LoginGuard } from '../../src/host/adapters/vmware/esxi/api/loginGuard.t
 import { Api, managerOf } from '../../src/host/adapters/vmware/esxi/api/session.ts';
 import { field, valueOf } from '../../src/host/adapters/vmware/esxi/api/soap.ts';
 import { recentTasks, taskOf } from '../../src/host/adapters/vmware/esxi/api/tasks.ts';
-import { accountOf } from '../../src/host/adapters/vmware/esxi/credentials.ts';
 import { esxiHosts } from '../../src/host/adapters/vmware/esxi/esxiHosts.ts';
+import { accountOf } from '../../src/host/adapters/vmware/ssh/credentials.ts';
 import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
 import type { VmwareHost } from '../../src/host/ports/vmware.ts';
 import { children, type XmlElement } from '../../src/util/xml.ts';

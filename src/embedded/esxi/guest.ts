@@ -23,7 +23,8 @@ export function catchUp({ clock }: Esxi, run: Run | undefined): void {
   if (counts === 0) return;
   run.wroteUntil += counts * everyMs;
   const { name, host } = run.vm;
-  const [at, step] = [run.wroteUntil, link.disk.lies ? 0 : link.disk.step];
+  const at = run.wroteUntil;
+  const step = link.disk.lies ? 0 : link.disk.step;
   if (run.probeCount !== undefined) {
     const { offset, bytes } = probeRecord(++run.probeCount);
     link.write(offset, bytes, step);

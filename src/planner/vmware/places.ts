@@ -70,7 +70,8 @@ function lackOf({ needs, networks }: Needing, home: SiteHost, host: SiteHost): s
   const { state } = host;
   if (state === undefined) return 'it has never answered';
   for (const id of needs?.datastores ?? []) {
-    const [ours, theirs] = [storeOn(home, id), storeOn(host, id)];
+    const ours = storeOn(home, id);
+    const theirs = storeOn(host, id);
     const name = ours?.name ?? id;
     if (theirs === undefined) return `it does not have the datastore ${name}`;
     if (ours !== undefined && ours.type !== theirs.type)

@@ -30,7 +30,12 @@ function planVm(vm: VmwareVmView, home: SiteHost, all: readonly SiteHost[]): Pla
   const { unprotected, hosts } = placesOf(vm, home, all);
   const { mhz = 0, cores = 0 } = home.state?.cpu ?? {};
   return {
-    ...{ uuid, name, memory, vcpus, unprotected, host: home.name },
+    uuid,
+    name,
+    memory,
+    vcpus,
+    unprotected,
+    host: home.name,
     cpuPercent: mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz,
     excludedHosts: hosts.flatMap(({ host, whyNot }) =>
       whyNot === undefined ? [] : { host, reason: whyNot },

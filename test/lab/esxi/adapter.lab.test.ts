@@ -10,10 +10,10 @@ import type { ErrorKind } from '../../../src/contract/errors.ts';
 import { ownPrefix, type VmwareAddress } from '../../../src/contract/vmware/vmwareAddress.ts';
 import type { VmwareDisk, VmwareVm } from '../../../src/contract/vmware/vmwareState.ts';
 import { hostsCommand } from '../../../src/host/adapters/vmware/esxi/calls.ts';
-import { accountOf } from '../../../src/host/adapters/vmware/esxi/credentials.ts';
 import type { EsxiOptions } from '../../../src/host/adapters/vmware/esxi/esxiHost.ts';
 import { esxiHosts } from '../../../src/host/adapters/vmware/esxi/esxiHosts.ts';
 import { HostsProcess } from '../../../src/host/adapters/vmware/esxi/hostsProcess.ts';
+import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts';
 import { ChildRunner } from '../../../src/host/linux/runner/childRunner.ts';
 import type { Area, VmwareHost } from '../../../src/host/ports/vmware.ts';
 import { editVmx } from '../../../src/vmware/vmx.ts';
@@ -37,7 +37,11 @@ let [e1, e2] = [] as unknown as [EsxiHost, EsxiHost];
 let [one, two] = [] as unknown as [VmwareHost, VmwareHost];
 
 const addressOf = ({ name, address, sshPort, apiPort, hostKey, certificate }: EsxiHost): VmwareAddress => ({
-  ...{ name, address, sshPort, apiPort, hostKey },
+  name,
+  address,
+  sshPort,
+  apiPort,
+  hostKey,
   certificate: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
 });
 
@@ -114,8 +118,15 @@ describe.each([
     });
     const twin = await addVm({ name: 'twin', vmx, encrypted: true, start: false, datastore: 'vsan [1]' });
     expect(odd).toMatchObject({
-      ...{ name: `${oddName} "a/b"`, uuid: '1bbe4d56-5245-bcd6-1b4d-4b5f56534db6', power: 'on', valid: true },
-      ...{ memory: 32 * MiB, vcpus: 2, hasTools: true, tracksChanges: true, networks: ['VM Network'] },
+      name: `${oddName} "a/b"`,
+      uuid: '1bbe4d56-5245-bcd6-1b4d-4b5f56534db6',
+      power: 'on',
+      valid: true,
+      memory: 32 * MiB,
+      vcpus: 2,
+      hasTools: true,
+      tracksChanges: true,
+      networks: ['VM Network'],
       disks: [
         { slot: 'scsi0:0', size: 64 * MiB, kind: 'file', independent: false, shared: false },
         ...[{ independent: true }, { shared: true }, { kind: 'virtual-rdm' }, { kind: 'physical-rdm' }],
@@ -139,7 +150,8 @@ describe.each([
 
   test('keeps the names of files as text, and removes only its own folders', async () => {
     const store = e1.datastorePath('vmfs [1]');
-    const [path, renamed] = [`${store}/${own}${oddName}\n"*`, `${store}/-${oddName}`];
+    const path = `${store}/${own}${oddName}\n"*`;
+    const renamed = `${store}/-${oddName}`;
     const bytes = randomBytes(300_000);
     await one.makeFolder(path);
     expect(await one.list(path)).toEqual([]);
@@ -254,7 +266,9 @@ describe.each([
     const target = `${e1.datastorePath('vmfs [1]')}/${own}${oddName}`;
     const clone = (name: string, signal: AbortSignal, onShare: (share: number) => void = () => undefined) =>
       one.cloneDisk(disk.file, `${target}/${name}.vmdk`, { signal, onShare });
-    const [stop, { signal }, shares] = [new AbortController(), new AbortController(), [] as number[]];
+    const stop = new AbortController();
+    const { signal } = new AbortController();
+    const shares = [] as number[];
     await one.makeFolder(target);
     await clone('a', signal, (share) => shares.push(share));
     expect(shares.at(-1)).toBe(1);

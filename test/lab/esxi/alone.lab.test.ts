@@ -104,7 +104,8 @@ test.for([{ ...likely }, { ...unlikely, snapshotCommandsWait: true, areasAreAlig
       host.address,
       String(host.apiPort),
     ];
-    const [flat, raw] = ['VirtualDiskFlatVer2BackingInfo', 'VirtualDiskRawDiskMappingVer1BackingInfo'];
+    const flat = 'VirtualDiskFlatVer2BackingInfo';
+    const raw = 'VirtualDiskRawDiskMappingVer1BackingInfo';
     expect(JSON.parse(await must(judge, { stdin: host.password }))).toEqual({
       product: 'VMware ESXi 8.0.3 build-24677879',
       licence: 'esx.enterprisePlus.cpuPackageCoreLimited',
@@ -235,10 +236,8 @@ test('qemu-img finds in snapshots, clones and consolidated disks what the guest 
   const frozen: Buffer[] = [];
   for (const round of [1, 2, 3]) {
     for (let step = 0; step < 12; step++) {
-      const [offset, bytes] = [
-        (round * 70_001 + step * 1_300_021) % (7 * MiB),
-        randomBytes(1 + step * 80_000),
-      ];
+      const offset = (round * 70_001 + step * 1_300_021) % (7 * MiB);
+      const bytes = randomBytes(1 + step * 80_000);
       bytes.copy(model, offset);
       await host.write('web', slot, offset, bytes);
     }
@@ -246,7 +245,8 @@ test('qemu-img finds in snapshots, clones and consolidated disks what the guest 
     await vimCmd(host, 'vmsvc/snapshot.create', id, `s${round}`);
   }
   const [first = model, second = model] = frozen;
-  const [middle, clone] = [base.replace('.vmdk', '-000001.vmdk'), '/vmfs/volumes/nfs/clone.vmdk'];
+  const middle = base.replace('.vmdk', '-000001.vmdk');
+  const clone = '/vmfs/volumes/nfs/clone.vmdk';
   await expectContent(middle, second);
   expect((await host.read('web', slot, { snapshot: 's1' })).equals(first)).toBe(true);
   await host.exec(['vmkfstools', '-i', middle, clone, '-d', 'thin']);

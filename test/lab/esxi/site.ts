@@ -144,15 +144,23 @@ export class EsxiSite {
           place === undefined
             ? { ssh: await freePort(), api: await freePort(), nfc: await freePort() }
             : { ssh: 22, api: 443, nfc: 902 },
-        ...{ memoryMiB: 16_384, cores: 4, networks: ['VM Network'], ...options.hardware?.[name] },
+        memoryMiB: 16_384,
+        cores: 4,
+        networks: ['VM Network'],
+        ...options.hardware?.[name],
         datastores: [
           ...shared.filter(({ only }) => only?.includes(name) ?? true).map(({ datastore }) => datastore),
           makeDatastore(folder, { name: 'datastore1', type: 'vmfs' }, false),
         ],
         switches: { ...defaultSwitches, ...options.switches },
         accounts: { root: { password: labPassword, description: 'Administrator', role: 'Admin' } },
-        ...{ roles: {}, vms: [], nextVmId: 1, autostart: { enabled: false, entries: [] } },
-        ...{ maintenance: false, isolated: false, storageLost: false },
+        roles: {},
+        vms: [],
+        nextVmId: 1,
+        autostart: { enabled: false, entries: [] },
+        maintenance: false,
+        isolated: false,
+        storageLost: false,
       });
       hosts.push(new EsxiHost(folder, name, place));
     }

@@ -41,14 +41,12 @@ export interface VmFacts {
 }
 
 const factsOf = (vm: Vm): VmFacts => ({
-  ...{
-    id: vm.id,
-    name: vm.name,
-    vmx: vm.path,
-    on: vm.isOn,
-    valid: vm.config !== undefined,
-    hasTools: vm.hasTools,
-  },
+  id: vm.id,
+  name: vm.name,
+  vmx: vm.path,
+  on: vm.isOn,
+  valid: vm.config !== undefined,
+  hasTools: vm.hasTools,
   question: vm.question?.kind,
   snapshots: vm.snapshots.map(({ name }) => name),
   disks: Object.fromEntries(vm.config?.disks.map(({ slot, file }) => [slot, file]) ?? []),

@@ -44,7 +44,8 @@ function signalSshds(signal: NodeJS.Signals): void {
 /** Opens and closes the ports as the switches say. */
 export async function applyNetwork(): Promise<void> {
   for (const name of ['ssh', 'api', 'nfc'] as const) {
-    const [server, isWanted] = [servers[name], name === 'api' || switches[name]];
+    const server = servers[name];
+    const isWanted = name === 'api' || switches[name];
     if (isWanted && !server.listening)
       await once(server.listen(record.ports[name], record.address), 'listening');
     if (!isWanted && server.listening) server.close();

@@ -30,7 +30,9 @@ async function cached(name: string, make: (folder: string) => Promise<unknown>):
 
 /** The folder with `relay`, `vmkernel.so` and `records.bin`. */
 export async function compiledParts(): Promise<string> {
-  const [relay, kernel, guest] = [here('relay.c'), here('vmkernel.c'), here('../../image/guest.asm')];
+  const relay = here('relay.c');
+  const kernel = here('vmkernel.c');
+  const guest = here('../../image/guest.asm');
   const hash = createHash('sha256');
   for (const source of [relay, kernel, guest]) hash.update(await readFile(source));
   return await cached(hash.digest('hex').slice(0, 12), async (folder) => {

@@ -4,10 +4,8 @@ import { fence, powerStatus } from './board.ts';
 
 const board = { agent: 'fence_ipmilan', address: '192.0.2.7', port: 6230, user: 'admin', password: ' "x" ' };
 const { signal } = new AbortController();
-const [on, off] = [
-  { code: 0, stdout: 'Status: ON\n' },
-  { code: 2, stdout: 'Status: OFF\n' },
-];
+const on = { code: 0, stdout: 'Status: ON\n' };
+const off = { code: 2, stdout: 'Status: OFF\n' };
 
 function agentThatSays(...results: Partial<RunResult>[]) {
   const calls: unknown[] = [];

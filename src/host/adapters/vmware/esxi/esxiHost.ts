@@ -4,20 +4,21 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { ownPrefix, type VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { DiskReader, VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
+import { accountOf, privateKeyOf, publicKeyOf } from '../ssh/credentials.ts';
+import { Shell } from '../ssh/shell.ts';
+import { addAgain, closed, failure } from '../wire/failures.ts';
 import { changedAreas } from './api/changedAreas.ts';
 import { Inventory } from './api/inventory.ts';
 import { LoginGuard } from './api/loginGuard.ts';
 import { Api } from './api/session.ts';
 import { datastorePath } from './api/stateOf.ts';
 import { ticketFor } from './api/ticket.ts';
-import { accountOf, privateKeyOf, publicKeyOf } from './credentials.ts';
 import { connectNfc } from './nfc/connect.ts';
 import { openNfcReader } from './nfc/nfcReader.ts';
 import { certificateOf, removeAccount, renewAccount } from './shell/account.ts';
 import { filesOf } from './shell/files.ts';
 import { FlatDisks } from './shell/flatDisks.ts';
 import { SettingsSaver } from './shell/settingsSaver.ts';
-import { Shell } from './shell/shell.ts';
 import { Jobs } from './shell/tools.ts';
 import { setAutostart } from './vms/autostart.ts';
 import { cloneDisk } from './vms/clone.ts';
@@ -25,7 +26,6 @@ import type { Context } from './vms/context.ts';
 import { answer, powerOff, shutdown, start } from './vms/power.ts';
 import { enableTracking, register, reload, unregister } from './vms/registry.ts';
 import { removeSnapshot, snapshot } from './vms/snapshots.ts';
-import { addAgain, closed, failure } from './wire/failures.ts';
 
 /** Milliseconds. */
 const defaultTimes = {
@@ -121,8 +121,10 @@ class Connections implements Context {
     if (path === undefined)
       throw failure('not-found', `${file} is on no datastore of ${this.name}.`, 'Check its datastores.');
     const endpoint = {
-      ...{ service: `NFC on ${this.name}`, timeoutMs: this.times.disk },
-      ...{ address: this.#address.address, certificate: this.#mustBePinned().certificate },
+      service: `NFC on ${this.name}`,
+      timeoutMs: this.times.disk,
+      address: this.#address.address,
+      certificate: this.#mustBePinned().certificate,
     };
     const connect = async (): ReturnType<typeof connectNfc> =>
       connectNfc(endpoint, await this.api.use((session) => ticketFor(session, vm)));

@@ -1,8 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareHost, VmwareHosts, VmwareLogin } from '../../../ports/vmware.ts';
-import { callOn, forwarding, hostsCommand, plainCalls } from './calls.ts';
-import { publicKeyOf } from './credentials.ts';
+import { publicKeyOf } from '../ssh/credentials.ts';
+import { callOn, forwarding, plainCalls } from '../wire/forwarding.ts';
+import { hostsCommand } from './calls.ts';
 import type { Esxi, EsxiOptions } from './esxiHost.ts';
 import { HostsProcess } from './hostsProcess.ts';
 
@@ -42,7 +43,8 @@ export function esxiHosts(options: EsxiOptions, start?: () => ChildProcess): Vmw
   const other = start === undefined ? undefined : new HostsProcess(start, folder);
   return {
     open: (address, login): VmwareHost => {
-      const [here, there] = [inThisProcess(address, login, options), other?.open(address, login)];
+      const here = inThisProcess(address, login, options);
+      const there = other?.open(address, login);
       return {
         ...here,
         ...there,

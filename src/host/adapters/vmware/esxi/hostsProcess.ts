@@ -4,14 +4,8 @@ import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts
 import type { VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { timeLimit } from '../../../../util/time.ts';
 import type { VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
-import {
-  type FromHosts,
-  forwarding,
-  type PlainCall,
-  plainCalls,
-  type Request,
-  type ToHosts,
-} from './calls.ts';
+import { forwarding, type PlainCall, plainCalls } from '../wire/forwarding.ts';
+import type { FromHosts, Request, ToHosts } from './calls.ts';
 
 const defaultTimes = {
   /** Without a call, the process ends. */

@@ -2,7 +2,8 @@ import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { settle } from '../../../../util/time.ts';
 import { ChildRunner } from '../../../linux/runner/childRunner.ts';
-import { callOn, type FromHosts, type Request, type ToHosts } from './calls.ts';
+import { callOn } from '../wire/forwarding.ts';
+import type { FromHosts, Request, ToHosts } from './calls.ts';
 import { type Esxi, esxiHost } from './esxiHost.ts';
 
 const aliveMs = 5000;

@@ -75,7 +75,8 @@ export async function descriptorOf(file: SourceFile): Promise<Descriptor> {
 
 /** Opens a disk with all its snapshots. Rejects if a file is missing or does not fit. Later runs hide earlier ones. */
 export async function openVmdk(top: SourceFile, open: OpenNamed): Promise<SourceDisk & { runsIn: RunsIn }> {
-  let [link, descriptor] = [top, await descriptorOf(top)];
+  let link = top;
+  let descriptor = await descriptorOf(top);
   const { size } = descriptor;
   // The oldest first.
   let extents = await extentsOf(link, descriptor, open);

@@ -82,7 +82,8 @@ export async function sparseExtent(file: SourceFile, size: number): Promise<Runs
 
   return async (from, to) =>
     (await grainsIn(from, to)).map(({ start: first, end: last, place }): Run => {
-      const [start, end] = [Math.max(first, from), Math.min(last, to)];
+      const start = Math.max(first, from);
+      const end = Math.min(last, to);
       if (place === 'zeros') return { start, end, kind: 'zeros' };
       if (!layout.isCompressed) return { start, end, kind: 'plain', file, offset: place + start - first };
       const unpack = async (): Promise<Buffer> => {

@@ -61,7 +61,8 @@ const vmfsSparse = (header: Buffer): SparseLayout => ({
 
 /** A snapshot on VMFS 6. The highest four bits of an entry tell its kind. */
 async function seSparse(file: SourceFile, header: Buffer): Promise<SparseLayout> {
-  const [grainBytes, tableBytes] = [sectorsAt(header, 24), sectorsAt(header, 32)];
+  const grainBytes = sectorsAt(header, 24);
+  const tableBytes = sectorsAt(header, 32);
   if (header.readBigUInt64LE(8) !== 0x2_0000_0001n || header.readBigUInt64LE(40) !== 0n)
     throw damagedFile(file.name, 'It has a version that is not known.');
   if ((await file.read(sectorsAt(header, 80), sector)).readBigUInt64LE(24) !== 0n) {
@@ -88,7 +89,8 @@ async function seSparse(file: SourceFile, header: Buffer): Promise<SparseLayout>
       return isTable ? sectorsAt(header, 144) + entry.readUInt32LE() * tableBytes : unknown();
     },
     grainAt: (entry) => {
-      const [kind, low] = [entry.readUInt16LE(6) >> 12, entry.readUInt16LE(6) & 0xfff];
+      const kind = entry.readUInt16LE(6) >> 12;
+      const low = entry.readUInt16LE(6) & 0xfff;
       if (kind === 1 || kind === 2) return 'zeros';
       if (kind === 3) return sectorsAt(header, 192) + (entry.readUIntLE(0, 6) * 4096 + low) * grainBytes;
       return entry.readBigUInt64LE() === 0n ? undefined : unknown();

@@ -32,7 +32,10 @@ async function diskOf(
 ): Promise<VmwareDisk> {
   const descriptor = await remoteFile(remote, file).then(descriptorOf).catch(ofOneFile);
   return {
-    ...{ key, slot, file, size: descriptor?.size ?? 0 },
+    key,
+    slot,
+    file,
+    size: descriptor?.size ?? 0,
     kind: /device/i.test(descriptor?.createType ?? '') ? 'other' : 'file',
     independent: /^independent/i.test(vmx.get(`${slot}.mode`) ?? ''),
     shared: /multi-writer/i.test(vmx.get(`${slot}.sharing`) ?? ''),
@@ -40,10 +43,26 @@ async function diskOf(
 }
 
 const invalid = (path: string, stamp: string): VmwareVm => ({
-  ...{ id: path, vmx: path, name: posix.basename(path).slice(0, -4), uuid: '', valid: false, power: 'off' },
-  ...{ memory: 0, vcpus: 0, cpuMhz: 0, hardwareVersion: 0, changeVersion: stamp },
-  ...{ hasTools: false, tracksChanges: false, encrypted: false, needsConsolidation: false, autostart: false },
-  ...{ snapshots: [], disks: [], networks: [], passedDevices: [] },
+  id: path,
+  vmx: path,
+  name: posix.basename(path).slice(0, -4),
+  uuid: '',
+  valid: false,
+  power: 'off',
+  memory: 0,
+  vcpus: 0,
+  cpuMhz: 0,
+  hardwareVersion: 0,
+  changeVersion: stamp,
+  hasTools: false,
+  tracksChanges: false,
+  encrypted: false,
+  needsConsolidation: false,
+  autostart: false,
+  snapshots: [],
+  disks: [],
+  networks: [],
+  passedDevices: [],
 });
 
 /** A VM as its files describe it, as if it did not run. `stamp`: changes with these files. */
@@ -60,7 +79,11 @@ export async function describe(remote: Remote, files: Files, path: string, stamp
     ]);
     return {
       ...invalid(path, stamp),
-      ...{ valid: true, name: short(name), memory, vcpus, disks: described },
+      valid: true,
+      name: short(name),
+      memory,
+      vcpus,
+      disks: described,
       // It gets its own at its first start.
       uuid: uuid ?? guestUuid(hashOf(path)) ?? '',
       power: vmx.get('checkpoint.vmState') ? 'suspended' : 'off',

@@ -4,11 +4,11 @@ import { z } from 'zod';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
 import type { Area, DiskReader, DiskWriter } from '../../../ports/vmware.ts';
-import { append, mustLieWithin } from '../esxi/wire/areas.ts';
-import { closed, failure, garbled } from '../esxi/wire/failures.ts';
 import { openVmdk } from '../vmdk/openVmdk.ts';
 import { SourceFile } from '../vmdk/sourceFile.ts';
 import type { RunsIn } from '../vmdk/sparseExtent.ts';
+import { append, mustLieWithin } from '../wire/areas.ts';
+import { closed, failure, garbled } from '../wire/failures.ts';
 import { type Files, transferMs } from './files.ts';
 import type { Remote } from './remote.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { limits } from '../../../../contract/limits.ts';
-import { failure } from '../esxi/wire/failures.ts';
+import { failure } from '../wire/failures.ts';
 import { type Files, unless } from './files.ts';
 import { entryOf, hostsWith, idMark, marksFolder, marksOf, vmMark } from './marks.ts';
 import type { Remote } from './remote.ts';

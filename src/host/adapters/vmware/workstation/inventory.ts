@@ -5,7 +5,7 @@ import {
   type VmwareVm,
   vmwareStateSchema,
 } from '../../../../contract/vmware/vmwareState.ts';
-import { garbled } from '../esxi/wire/failures.ts';
+import { garbled } from '../wire/failures.ts';
 import { describe } from './describe.ts';
 import type { Files } from './files.ts';
 import { type Folder, type Folders, folderOf, type Seen, seenSchema } from './folders.ts';
@@ -43,12 +43,21 @@ export class Inventory {
     const last = this.#last;
     const release = last?.facts.vmrun === facts.vmrun ? last.release : await releaseOf(remote);
     const state = {
-      ...{ product: 'VMware Workstation', ...release, freeLicence: false, maintenance: false },
-      ...{ bootedAt: facts.bootedAt * 1000, ...loadOf(facts, last?.facts) },
+      product: 'VMware Workstation',
+      ...release,
+      freeLicence: false,
+      maintenance: false,
+      bootedAt: facts.bootedAt * 1000,
+      ...loadOf(facts, last?.facts),
       // VMs go by their path, so a folder is the same only at the same place.
       datastores: folders.map(({ path, capacity, free, marks }) => ({
-        ...{ id: hashOf(`${idMark(marks, remote.name)} ${path}`), name: posix.basename(path) },
-        ...{ path, capacity, free, type: 'folder', accessible: true },
+        id: hashOf(`${idMark(marks, remote.name)} ${path}`),
+        name: posix.basename(path),
+        path,
+        capacity,
+        free,
+        type: 'folder',
+        accessible: true,
       })),
       networks: ['bridged', 'nat', 'hostonly', ...facts.networks.flatMap((name) => [name, `/dev/${name}`])],
       vms: await this.#vmsIn(folders, running),

@@ -28,7 +28,8 @@ function ticksIn(stat: string): { all: number; idle: number } {
 export function loadOf(now: MachineFacts, before?: MachineFacts): Pick<VmwareState, 'cpu' | 'memory'> {
   const bytes = (key: string): number =>
     1024 * Number(new RegExp(`^${key}: +(\\d{1,15})`, 'm').exec(now.meminfo)?.[1] ?? 0);
-  const [last, first] = [ticksIn(now.stat), ticksIn(before?.stat ?? '')];
+  const last = ticksIn(now.stat);
+  const first = ticksIn(before?.stat ?? '');
   const idle = last.all > first.all ? (last.idle - first.idle) / (last.all - first.all) : 1;
   const cores = now.stat.match(/^cpu\d/gm)?.length ?? 1;
   // Only shares of it are used, and the present clock rate would change at each look.

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { entryOf, isHeldBy, machineMark, marksOf, vmMark } from './marks.ts';
 
-const [web, db] = [vmMark('web/web.vmx'), vmMark('db/db.vmx')];
+const web = vmMark('web/web.vmx');
+const db = vmMark('db/db.vmx');
 const look = (marks: string[], sighting = {}) =>
   entryOf(marks, 'a', { vmx: 'web/web.vmx', runsHere: false, lockedBy: [], ...sighting }, 'minime-1-');
 

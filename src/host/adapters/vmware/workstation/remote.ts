@@ -3,10 +3,10 @@ import { type ErrorKind, type MinimeError, toErrorInfo } from '../../../../contr
 import { limits } from '../../../../contract/limits.ts';
 import { timeLimit } from '../../../../util/time.ts';
 import { parseJson } from '../../../util/json.ts';
-import { sshFailure } from '../esxi/shell/master.ts';
-import type { Shell } from '../esxi/shell/shell.ts';
-import { closed, failure, garbled, inTime, tooSlow, unreachable } from '../esxi/wire/failures.ts';
-import { Incoming } from '../esxi/wire/incoming.ts';
+import { sshFailure } from '../ssh/master.ts';
+import type { Shell } from '../ssh/shell.ts';
+import { closed, failure, garbled, inTime, tooSlow, unreachable } from '../wire/failures.ts';
+import { Incoming } from '../wire/incoming.ts';
 import { greeting, program } from './program.ts';
 
 const callMs = 60_000;
@@ -163,7 +163,8 @@ export class Remote {
   async #receive(incoming: Incoming, waiting: Map<number, Waiting>): Promise<never> {
     for (;;) {
       const header = await incoming.take(9);
-      const [id, length] = [header.readUInt32BE(0), header.readUInt32BE(4)];
+      const id = header.readUInt32BE(0);
+      const length = header.readUInt32BE(4);
       const request = waiting.get(id);
       if (request === undefined || length > request.most)
         throw garbled(this.name, 'An answer fits no request, or is too large.');

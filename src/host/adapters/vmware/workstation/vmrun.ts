@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { MinimeError } from '../../../../contract/errors.ts';
-import { failure, garbled, tooSlow } from '../esxi/wire/failures.ts';
+import { failure, garbled, tooSlow } from '../wire/failures.ts';
 import { unless } from './files.ts';
 import type { Remote } from './remote.ts';
 

@@ -1,5 +1,5 @@
 import type { VmwareHosts } from '../../../ports/vmware.ts';
-import { callOn, forwarding, plainCalls } from '../esxi/calls.ts';
+import { callOn, forwarding, plainCalls } from '../wire/forwarding.ts';
 import type { WorkstationHost } from './workstationHost.ts';
 
 /** Adds the hosts with Workstation. Their adapter is loaded when it is first used. `folder`: in memory, for SSH. */

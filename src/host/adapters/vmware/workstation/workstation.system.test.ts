@@ -17,7 +17,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newVm, vmrunSource } from '../../../../../test/lab/workstation/newVm.ts';
 import { waitUntil } from '../../../../../test/support/progress.ts';
 import { MiB } from '../../../../util/units.ts';
-import { publicKeyOf } from '../esxi/credentials.ts';
+import { publicKeyOf } from '../ssh/credentials.ts';
 import { workstationHost } from './workstationHost.ts';
 
 /** The adapter with Python, QEMU and the simulated vmrun. A local shell stands for SSH, which the lab has. */
@@ -95,7 +95,8 @@ it.each([
     const name = `büro 'db' $(x)`;
     const disk = Buffer.concat([Buffer.alloc(512), randomBytes(3 * MiB)], 64 * MiB);
     const uuid = await newVm(vms, name, { content: disk, subformat });
-    const [a, vmx] = [await added('a'), vmxOf(name)];
+    const a = await added('a');
+    const vmx = vmxOf(name);
     const write = (offset: number, byte: number): void => {
       a.vmrun('monitor', vmx, `qemu-io sata0-0 "write -P ${byte} ${offset} 4096"`);
       disk.fill(byte, offset, offset + 4096);
@@ -137,7 +138,8 @@ it.each([
 
 it('gives each VM of a shared folder to one host, and follows a start by hand', async () => {
   await newVm(vms, 'web', { content: Buffer.alloc(0) });
-  const [a, b] = [await added('a'), await added('b')];
+  const a = await added('a');
+  const b = await added('b');
   expect((await a.state()).datastores[0].id).toBe((await b.state()).datastores[0].id);
   expect([await a.names(), await b.names()]).toEqual([['web off'], []]);
   b.vmrun('start', vmxOf('web'), 'nogui');
@@ -150,7 +152,9 @@ it('gives each VM of a shared folder to one host, and follows a start by hand', 
 
 it('removes only the locks of hosts that are off, and the VM keeps its UUID', async () => {
   const uuid = await newVm(vms, 'web', { content: Buffer.alloc(0) });
-  const [a, b, vmx] = [await added('a'), await added('b'), vmxOf('web')];
+  const a = await added('a');
+  const b = await added('b');
+  const vmx = vmxOf('web');
   await a.start(vmx);
   a.cutPower();
   await b.register(vmx);
@@ -189,7 +193,9 @@ it('says which program is missing', async () => {
 it('writes a disk that QEMU reads, removes only its own folders, and leaves nothing behind', async () => {
   const keys = `${root}/.ssh/authorized_keys`;
   writeFileSync(keys, `ssh-ed25519 AAAA mine\n${publicKeyOf(login)}\n`);
-  const [a, own, data] = [await added('a'), `${vms}/minime-c0ffee-restore`, randomBytes(MiB)];
+  const a = await added('a');
+  const own = `${vms}/minime-c0ffee-restore`;
+  const data = randomBytes(MiB);
   await a.makeFolder(own);
   const writer = await a.createDisk(`${own}/new.vmdk`, 2 * MiB);
   await writer.write(MiB, data);

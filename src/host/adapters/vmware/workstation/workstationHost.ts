@@ -7,9 +7,9 @@ import {
   workstationKeysFile,
 } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
-import { privateKeyOf, publicKeyOf } from '../esxi/credentials.ts';
-import { Shell } from '../esxi/shell/shell.ts';
-import { failure } from '../esxi/wire/failures.ts';
+import { privateKeyOf, publicKeyOf } from '../ssh/credentials.ts';
+import { Shell } from '../ssh/shell.ts';
+import { failure } from '../wire/failures.ts';
 import { createDisk, openDisk } from './disks.ts';
 import { type Files, filesOf } from './files.ts';
 import { Folders } from './folders.ts';
@@ -52,7 +52,11 @@ export function workstationHost(
     );
   const { readFile, writeFile, list, makeFolder, renameFolder } = files;
   return {
-    ...{ readFile, writeFile, list, makeFolder, renameFolder },
+    readFile,
+    writeFile,
+    list,
+    makeFolder,
+    renameFolder,
     setUp: async () => {
       await folders.setUp();
       await inventory.state();

@@ -5,7 +5,8 @@ const mostAtOnce = 4096;
 
 /** Extents from `offset` on, in which the areas are wanted. `areas`: as `joined` returns them. */
 export function extentsOf(areas: readonly Area[], offset: number, length: number): Extent[] {
-  let [low, high] = [0, areas.length];
+  let low = 0;
+  let high = areas.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((areas[middle]?.start ?? 0) <= offset) low = middle + 1;

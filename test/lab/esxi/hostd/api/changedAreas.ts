@@ -18,7 +18,8 @@ export function queryChangedDiskAreas(vm: Vm, call: Element): Data {
   const link = (snapshot?.config ?? vm.config)?.disks.find(({ key }) => key === call.one('deviceKey').number)
     ?.chain[0];
   if (link === undefined) throw invalidArgument('deviceKey');
-  const [from, changeId] = [call.one('startOffset').number, call.one('changeId').text];
+  const from = call.one('startOffset').number;
+  const changeId = call.one('changeId').text;
   if (from < 0 || from >= link.size) throw invalidArgument('startOffset');
   const tracking = Tracking.load(link.tracking);
   const knowsAllocation =

@@ -63,7 +63,8 @@ function parseSpec(element: Element): Spec {
       const name = select.maybe('name')?.text;
       select.expect(select.type === 'TraversalSpec' ? 'name? type path skip? selectSet*' : 'name');
       if (select.type !== 'TraversalSpec') return { name, through: undefined };
-      const [type, path] = [select.one('type').text, select.one('path').text];
+      const type = select.one('type').text;
+      const path = select.one('path').text;
       const step = {
         name,
         through: { type, path, skip: select.maybe('skip')?.flag ?? false, next: steps(select) },
@@ -90,7 +91,8 @@ function collect(session: Session, { wanted, starts, named }: Spec): Found {
   const found: Found = new Map();
   const walked = new Map<Step, Set<string>>();
   const visit = (object: Ref, skip: boolean, next: readonly Step[]): void => {
-    const [key, properties] = [`${object.type}:${object.id}`, session.find(object)];
+    const key = `${object.type}:${object.id}`;
+    const properties = session.find(object);
     if (properties === undefined) return;
     const sets = skip ? [] : wanted.filter(({ type }) => isA(object, type));
     const paths = sets.flatMap(({ all, paths }) => (all ? Object.keys(properties) : paths));

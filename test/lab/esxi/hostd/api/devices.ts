@@ -29,7 +29,8 @@ const device = (type: string, key: number, label: string, fields: Fields): Data 
   derived(type, { key, deviceInfo: data('Description', { label, summary: label }), ...fields });
 
 function backing(vmx: Vmx, disk: ConfiguredDisk, depth: number, showsChangeId: boolean): Data {
-  const [link, base] = [disk.chain[depth], disk.chain.at(-1)];
+  const link = disk.chain[depth];
+  const base = disk.chain.at(-1);
   const file = {
     fileName: bracketed(link?.path ?? disk.file),
     datastore: link === undefined ? undefined : ref('Datastore', datastoreOf(link.path).id),
@@ -60,22 +61,24 @@ function backing(vmx: Vmx, disk: ConfiguredDisk, depth: number, showsChangeId: b
   const deltaDiskFormat =
     link?.extent.endsWith('-sesparse.vmdk') === true ? 'seSparseFormat' : 'redoLogFormat';
   return derived('VirtualDiskFlatVer2BackingInfo', {
-    ...{
-      ...file,
-      diskMode,
-      split: false,
-      writeThrough: false,
-      thinProvisioned: base?.ddb.thinProvisioned === '1',
-    },
-    ...{ ...identity, deltaDiskFormat: link?.parent === undefined ? undefined : deltaDiskFormat },
-    ...{ digestEnabled: false, sharing, keyId: keyIdOf(vmx) },
+    ...file,
+    diskMode,
+    split: false,
+    writeThrough: false,
+    thinProvisioned: base?.ddb.thinProvisioned === '1',
+    ...identity,
+    deltaDiskFormat: link?.parent === undefined ? undefined : deltaDiskFormat,
+    digestEnabled: false,
+    sharing,
+    keyId: keyIdOf(vmx),
   });
 }
 
 function controllers(vmx: Vmx, path: string): Data[] {
   const drives = vmx.drives(path);
   return ['ide0', 'ide1', ...vmx.devices('(?:scsi|sata|nvme)\\d')].map((name) => {
-    const [bus, busNumber] = [name.slice(0, -1) as keyof typeof controllerKeys, Number(name.slice(-1))];
+    const bus = name.slice(0, -1) as keyof typeof controllerKeys;
+    const busNumber = Number(name.slice(-1));
     const scsi = scsiTypes[vmx.get(`${name}.virtualDev`) ?? ''] ?? 'VirtualLsiLogicController';
     const type = {
       scsi,
@@ -86,7 +89,9 @@ function controllers(vmx: Vmx, path: string): Data[] {
     const sharing = (vmx.get(`${name}.sharedBus`) ?? 'none').replace('none', 'no');
     const keys = drives.filter(({ controller }) => controller === name).map(({ key }) => key);
     return device(type, controllerKeys[bus] + busNumber, `${bus.toUpperCase()} controller ${busNumber}`, {
-      ...{ controllerKey: bus === 'ide' ? undefined : 100, busNumber, device: list('int', keys) },
+      controllerKey: bus === 'ide' ? undefined : 100,
+      busNumber,
+      device: list('int', keys),
       ...(bus === 'scsi'
         ? {
             hotAddRemove: true,
@@ -116,7 +121,9 @@ function card(vmx: Vmx, name: string, isOn: boolean): Data {
         network,
       }),
       connectable: data('VirtualDeviceConnectInfo', { startConnected, allowGuestControl: true, connected }),
-      ...{ controllerKey: 100, unitNumber: 7 + number, addressType: isStatic ? 'manual' : 'generated' },
+      controllerKey: 100,
+      unitNumber: 7 + number,
+      addressType: isStatic ? 'manual' : 'generated',
       macAddress: vmx.get(`${name}.${isStatic ? 'address' : 'generatedAddress'}`),
     },
   );
@@ -150,12 +157,10 @@ export function devicesOf({ vmx, disks }: Config, path: string, isOn: boolean): 
     ...vmx.devices('pciPassthru\\d+').map((name, index) =>
       device('VirtualPCIPassthrough', 13_000 + index, `PCI device ${index}`, {
         backing: derived('VirtualPCIPassthroughDeviceBackingInfo', {
-          ...{
-            deviceName: '',
-            id: vmx.get(`${name}.id`) ?? '0000:03:00.0',
-            deviceId: '1eb8',
-            systemId: 'lab',
-          },
+          deviceName: '',
+          id: vmx.get(`${name}.id`) ?? '0000:03:00.0',
+          deviceId: '1eb8',
+          systemId: 'lab',
           vendorId: simple('xsd:short', 4318),
         }),
         controllerKey: 100,

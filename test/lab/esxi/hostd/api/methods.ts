@@ -78,22 +78,25 @@ function login(call: Element, session: Session): Value {
   requirePrivilege(userName, 'System.View');
   session.user = userName;
   session.info = data('UserSession', {
-    ...{ key: randomUUID(), userName, fullName: userName, loginTime: new Date(), lastActiveTime: new Date() },
-    ...{
-      locale: 'en',
-      messageLocale: 'en',
-      extensionSession: false,
-      ipAddress: '',
-      userAgent: '',
-      callCount: long(0),
-    },
+    key: randomUUID(),
+    userName,
+    fullName: userName,
+    loginTime: new Date(),
+    lastActiveTime: new Date(),
+    locale: 'en',
+    messageLocale: 'en',
+    extensionSession: false,
+    ipAddress: '',
+    userAgent: '',
+    callCount: long(0),
   });
   sessions.set(session.cookie, session);
   return session.info;
 }
 
 function createView(call: Element, session: Session): Ref {
-  const [container, recursive] = [call.one('container').ref, call.one('recursive').flag];
+  const container = call.one('container').ref;
+  const recursive = call.one('recursive').flag;
   session.require(container);
   const types = call.all('type').map(({ text }) => text);
   const below = (object: Ref): Ref[] =>
@@ -141,11 +144,15 @@ export const methods: Record<string, Method> = {
     run: (call, session, self) => session.require(self)[call.one('prop').text],
   },
   RetrieveProperties: {
-    ...{ on: 'PropertyCollector', takes: 'specSet+', needs: anonymous },
+    on: 'PropertyCollector',
+    takes: 'specSet+',
+    needs: anonymous,
     run: (call, session) => list('ObjectContent', retrieve(session, call)),
   },
   RetrievePropertiesEx: {
-    ...{ on: 'PropertyCollector', takes: 'specSet+ options', needs: anonymous },
+    on: 'PropertyCollector',
+    takes: 'specSet+ options',
+    needs: anonymous,
     run: (call, session) =>
       page(
         session,
@@ -154,7 +161,8 @@ export const methods: Record<string, Method> = {
       ),
   },
   ContinueRetrievePropertiesEx: {
-    ...{ on: 'PropertyCollector', takes: 'token' },
+    on: 'PropertyCollector',
+    takes: 'token',
     run: (call, session) => {
       const { objects, size } = takePage(call, session);
       return page(session, objects, size);
@@ -171,12 +179,14 @@ export const methods: Record<string, Method> = {
   },
   DestroyPropertyCollector: remover('PropertyCollector'),
   CreateFilter: {
-    ...{ on: 'PropertyCollector', takes: 'spec partialUpdates' },
+    on: 'PropertyCollector',
+    takes: 'spec partialUpdates',
     run: (call, session, self) => collectorOf(session, self).addFilter(call.one('spec')),
   },
   DestroyPropertyFilter: remover('PropertyFilter'),
   WaitForUpdatesEx: {
-    ...{ on: 'PropertyCollector', takes: 'version? options?' },
+    on: 'PropertyCollector',
+    takes: 'version? options?',
     run: (call, session, self) => {
       const options = call.maybe('options')?.expect('maxWaitSeconds? maxObjectUpdates?');
       const [seconds, most] = ['maxWaitSeconds', 'maxObjectUpdates'].map(
@@ -199,20 +209,21 @@ export const methods: Record<string, Method> = {
       );
       const descriptors = numbers.map((number) =>
         data('VirtualMachineConfigOptionDescriptor', {
-          ...{
-            key: `vmx-${String(number).padStart(2, '0')}`,
-            description: 'ESXi virtual machine',
-            host: refs([hostRef]),
-          },
-          ...{ createSupported: number > 3, defaultConfigOption: number === numbers.at(-1) },
-          ...{ runSupported: number > 3, upgradeSupported: true },
+          key: `vmx-${String(number).padStart(2, '0')}`,
+          description: 'ESXi virtual machine',
+          host: refs([hostRef]),
+          createSupported: number > 3,
+          defaultConfigOption: number === numbers.at(-1),
+          runSupported: number > 3,
+          upgradeSupported: true,
         }),
       );
       return list('VirtualMachineConfigOptionDescriptor', descriptors);
     },
   },
   QueryChangedDiskAreas: {
-    ...{ on: 'VirtualMachine', takes: 'snapshot? deviceKey startOffset changeId' },
+    on: 'VirtualMachine',
+    takes: 'snapshot? deviceKey startOffset changeId',
     needs: 'VirtualMachine.Provisioning.DiskRandomRead',
     run: (call, _, self) => {
       requireReadingLicence();
@@ -226,13 +237,18 @@ export const methods: Record<string, Method> = {
     run: reconfigure,
   },
   NfcGetVmFiles: {
-    ...{ on: 'NfcService', takes: 'vm', needs: 'VirtualMachine.Provisioning.GetVmFiles' },
+    on: 'NfcService',
+    takes: 'vm',
+    needs: 'VirtualMachine.Provisioning.GetVmFiles',
     run: (call, { user = '' }) => {
       requireReadingLicence();
       if (!switches.threePrivilegesSuffice)
         requirePrivilege(user, 'VirtualMachine.Provisioning.DiskRandomAccess');
       return data('HostServiceTicket', {
-        ...{ port: record.ports.nfc, sslThumbprint: thumbprint(), service: 'nfc', serviceVersion: '1.1' },
+        port: record.ports.nfc,
+        sslThumbprint: thumbprint(),
+        service: 'nfc',
+        serviceVersion: '1.1',
         sessionId: issueTicket(vmOf(call.one('vm').ref)),
       });
     },

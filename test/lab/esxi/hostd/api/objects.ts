@@ -46,15 +46,17 @@ export function childrenOf({ id }: Ref): Ref[] {
 function about(): Data {
   const { version, build, api } = product();
   return data('AboutInfo', {
-    ...{
-      name: 'VMware ESXi',
-      fullName: `VMware ESXi ${version} build-${build}`,
-      vendor: 'VMware, Inc.',
-      version,
-      build,
-    },
-    ...{ osType: 'vmnix-x86', productLineId: 'embeddedEsx', apiType: 'HostAgent', apiVersion: api },
-    ...{ licenseProductName: 'VMware ESX Server', licenseProductVersion: `${version[0]}.0` },
+    name: 'VMware ESXi',
+    fullName: `VMware ESXi ${version} build-${build}`,
+    vendor: 'VMware, Inc.',
+    version,
+    build,
+    osType: 'vmnix-x86',
+    productLineId: 'embeddedEsx',
+    apiType: 'HostAgent',
+    apiVersion: api,
+    licenseProductName: 'VMware ESX Server',
+    licenseProductVersion: `${version[0]}.0`,
   });
 }
 
@@ -73,13 +75,13 @@ export const autostartEntries = (): Data[] =>
   record.autostart.entries.map(
     ({ vm, startOrder, startDelay, waitForHeartbeat, startAction, stopDelay, stopAction }) =>
       data('AutoStartPowerInfo', {
-        ...{ key: ref('VirtualMachine', vm), startOrder, startDelay },
-        ...{
-          waitForHeartbeat: simple('AutoStartWaitHeartbeatSetting', waitForHeartbeat),
-          startAction,
-          stopDelay,
-          stopAction,
-        },
+        key: ref('VirtualMachine', vm),
+        startOrder,
+        startDelay,
+        waitForHeartbeat: simple('AutoStartWaitHeartbeatSetting', waitForHeartbeat),
+        startAction,
+        stopDelay,
+        stopAction,
       }),
   );
 
@@ -95,19 +97,26 @@ function hostProperties(): Fields {
   const summary = data('HostListSummary', {
     host: hostRef,
     hardware: data('HostHardwareSummary', {
-      ...{
-        vendor: 'Minime',
-        model: 'Lab',
-        uuid: dashed(hashOf(record.name)),
-        memorySize: long(record.memoryMiB * 2 ** 20),
-      },
-      ...{ cpuModel: 'Simulated CPU @ 2.00GHz         ', cpuMhz: 2000, numCpuPkgs: short(1) },
-      ...{ numCpuCores: short(record.cores), numCpuThreads: short(2 * record.cores), numNics: 1, numHBAs: 2 },
+      vendor: 'Minime',
+      model: 'Lab',
+      uuid: dashed(hashOf(record.name)),
+      memorySize: long(record.memoryMiB * 2 ** 20),
+      cpuModel: 'Simulated CPU @ 2.00GHz         ',
+      cpuMhz: 2000,
+      numCpuPkgs: short(1),
+      numCpuCores: short(record.cores),
+      numCpuThreads: short(2 * record.cores),
+      numNics: 1,
+      numHBAs: 2,
     }),
     runtime,
     config: data('HostConfigSummary', {
-      ...{ name: record.name, port: 443, sslThumbprint: thumbprint(), product: about() },
-      ...{ vmotionEnabled: false, faultToleranceEnabled: false },
+      name: record.name,
+      port: 443,
+      sslThumbprint: thumbprint(),
+      product: about(),
+      vmotionEnabled: false,
+      faultToleranceEnabled: false,
     }),
     quickStats: data('HostListSummaryQuickStats', {
       overallCpuUsage: all.reduce((sum, vm) => sum + usedMhz(vm), 60),
@@ -130,36 +139,36 @@ function hostProperties(): Fields {
     powerInfo: list('AutoStartPowerInfo', autostartEntries()),
   });
   return {
-    ...{
-      name: record.name,
-      parent: computeResource,
-      overallStatus: green,
-      recentTask: refs([]),
-      runtime,
-      summary,
-    },
+    name: record.name,
+    parent: computeResource,
+    overallStatus: green,
+    recentTask: refs([]),
+    runtime,
+    summary,
     config: data('HostConfigInfo', { host: hostRef, product: about(), autoStart }),
-    ...{ vm: refs(vmRefs()), datastore: refs(datastoreRefs()), network: refs(networkRefs()) },
+    vm: refs(vmRefs()),
+    datastore: refs(datastoreRefs()),
+    network: refs(networkRefs()),
   };
 }
 
 function datastoreProperties(datastore: Datastore): Fields {
   const { id, name, type, shared } = datastore;
-  const [accessible, path] = [isAccessible(datastore), pathOf(datastore)];
+  const accessible = isAccessible(datastore);
+  const path = pathOf(datastore);
   const { capacity, free } = accessible ? spaceOf(datastore) : { capacity: 0, free: 0 };
   const mountInfo = data('HostMountInfo', { path, accessMode: 'readWrite', mounted: true, accessible });
   return {
     name,
     summary: data('DatastoreSummary', {
-      ...{
-        datastore: ref('Datastore', id),
-        name,
-        url: path,
-        capacity: long(capacity),
-        freeSpace: long(free),
-        accessible,
-      },
-      ...{ multipleHostAccess: shared, type: type === 'vsan' ? type : type.toUpperCase() },
+      datastore: ref('Datastore', id),
+      name,
+      url: path,
+      capacity: long(capacity),
+      freeSpace: long(free),
+      accessible,
+      multipleHostAccess: shared,
+      type: type === 'vsan' ? type : type.toUpperCase(),
     }),
     info: data('DatastoreInfo', {
       name,
@@ -197,14 +206,22 @@ const fixed: Record<string, () => Fields> = {
   'TaskManager:ha-taskmgr': () => ({ recentTask: refs(recentTasks().map((task) => task.ref)) }),
   'HostSystem:ha-host': hostProperties,
   'Datacenter:ha-datacenter': () => ({
-    ...{ name: 'ha-datacenter', parent: rootFolder, vmFolder: folder('vm'), hostFolder: folder('host') },
-    ...{ datastoreFolder: folder('datastore'), networkFolder: folder('network') },
-    ...{ datastore: refs(datastoreRefs()), network: refs(networkRefs()) },
+    name: 'ha-datacenter',
+    parent: rootFolder,
+    vmFolder: folder('vm'),
+    hostFolder: folder('host'),
+    datastoreFolder: folder('datastore'),
+    networkFolder: folder('network'),
+    datastore: refs(datastoreRefs()),
+    network: refs(networkRefs()),
   }),
   'ComputeResource:ha-compute-res': () => ({
-    ...{ name: record.name, parent: folder('host'), host: refs([hostRef]) },
-    ...{ environmentBrowser: ref('EnvironmentBrowser', 'ha-env-browser') },
-    ...{ datastore: refs(datastoreRefs()), network: refs(networkRefs()) },
+    name: record.name,
+    parent: folder('host'),
+    host: refs([hostRef]),
+    environmentBrowser: ref('EnvironmentBrowser', 'ha-env-browser'),
+    datastore: refs(datastoreRefs()),
+    network: refs(networkRefs()),
   }),
 };
 

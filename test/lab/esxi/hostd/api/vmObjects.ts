@@ -31,27 +31,23 @@ export function configInfo(vm: Vm, config: Config, isOn: boolean): Data {
   const folder = bracketed(dirname(vm.path));
   const extra = vmx.entries().filter(([key]) => !modelled.test(key));
   return data('VirtualMachineConfigInfo', {
-    ...{
-      changeVersion: readAt.toISOString(),
-      modified: new Date(0),
-      name: vm.name,
-      guestFullName: guestIdOf(config),
-    },
+    changeVersion: readAt.toISOString(),
+    modified: new Date(0),
+    name: vm.name,
+    guestFullName: guestIdOf(config),
     version: `vmx-${(vmx.get('virtualHW.version') ?? '').padStart(2, '0')}`,
     uuid: dashed(vmx.get('uuid.bios') ?? `564d${hashOf(vm.path).slice(4)}`),
-    ...{
-      instanceUuid: dashed(vmx.get('vc.uuid')),
-      locationId: dashed(vmx.get('uuid.location')),
-      template: false,
-    },
-    ...{ guestId: guestIdOf(config), alternateGuestName: '', annotation: vmx.get('annotation') ?? '' },
+    instanceUuid: dashed(vmx.get('vc.uuid')),
+    locationId: dashed(vmx.get('uuid.location')),
+    template: false,
+    guestId: guestIdOf(config),
+    alternateGuestName: '',
+    annotation: vmx.get('annotation') ?? '',
     files: data('VirtualMachineFileInfo', {
-      ...{
-        vmPathName: bracketed(vm.path),
-        snapshotDirectory: folder,
-        suspendDirectory: folder,
-        logDirectory: folder,
-      },
+      vmPathName: bracketed(vm.path),
+      snapshotDirectory: folder,
+      suspendDirectory: folder,
+      logDirectory: folder,
     }),
     flags: data('VirtualMachineFlagInfo', {}),
     defaultPowerOps: data('VirtualMachineDefaultPowerOpInfo', {}),
@@ -76,11 +72,9 @@ function questionInfo({ id, kind, text, choices, defaultIndex }: Question): Data
     data('ElementDescription', { label, summary, key }),
   );
   return data('VirtualMachineQuestionInfo', {
-    ...{
-      id,
-      text,
-      choice: data('ChoiceOption', { choiceInfo: list('ElementDescription', choiceInfo), defaultIndex }),
-    },
+    id,
+    text,
+    choice: data('ChoiceOption', { choiceInfo: list('ElementDescription', choiceInfo), defaultIndex }),
     message: list('VirtualMachineMessage', [data('VirtualMachineMessage', { id: kind, text })]),
   });
 }
@@ -112,15 +106,14 @@ function snapshotInfo(vm: Vm): Data | undefined {
   const trees = vm.snapshots.reduceRight<Data[]>(
     (children, { uid, name, description, createdAt, quiesced }) => [
       data('VirtualMachineSnapshotTree', {
-        ...{
-          snapshot: snapshotRef(vm, uid),
-          vm: vmRef(vm),
-          name,
-          description,
-          id: uid,
-          createTime: new Date(createdAt),
-        },
-        ...{ state: simple('VirtualMachinePowerState', 'poweredOff'), quiesced },
+        snapshot: snapshotRef(vm, uid),
+        vm: vmRef(vm),
+        name,
+        description,
+        id: uid,
+        createTime: new Date(createdAt),
+        state: simple('VirtualMachinePowerState', 'poweredOff'),
+        quiesced,
         childSnapshotList: list('VirtualMachineSnapshotTree', children),
       }),
     ],
@@ -154,26 +147,27 @@ export function vmProperties(vm: Vm): Fields {
     config,
     runtime,
     guest: data('GuestInfo', {
-      ...{
-        toolsRunningStatus,
-        hostName: undefined,
-        ipAddress: undefined,
-        guestState: vm.hasTools ? 'running' : 'notRunning',
-      },
+      toolsRunningStatus,
+      hostName: undefined,
+      ipAddress: undefined,
+      guestState: vm.hasTools ? 'running' : 'notRunning',
     }),
     summary: data('VirtualMachineSummary', {
-      ...{ vm: vmRef(vm), runtime, guest: data('VirtualMachineGuestSummary', { toolsRunningStatus }) },
+      vm: vmRef(vm),
+      runtime,
+      guest: data('VirtualMachineGuestSummary', { toolsRunningStatus }),
       config: data('VirtualMachineConfigSummary', {
-        ...{ name: vm.name, template: false, vmPathName: bracketed(vm.path) },
-        ...{ memorySizeMB: known?.vmx.number('memSize', 32), numCpu: known?.vmx.number('numvcpus', 1) },
-        ...{
-          numEthernetCards: cards.length,
-          numVirtualDisks: known?.disks.length,
-          uuid,
-          instanceUuid,
-          guestId,
-          annotation,
-        },
+        name: vm.name,
+        template: false,
+        vmPathName: bracketed(vm.path),
+        memorySizeMB: known?.vmx.number('memSize', 32),
+        numCpu: known?.vmx.number('numvcpus', 1),
+        numEthernetCards: cards.length,
+        numVirtualDisks: known?.disks.length,
+        uuid,
+        instanceUuid,
+        guestId,
+        annotation,
       }),
       quickStats: data('VirtualMachineQuickStats', {
         overallCpuUsage: vm.isOn ? usedMhz(vm) : undefined,

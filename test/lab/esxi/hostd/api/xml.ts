@@ -60,8 +60,13 @@ export function invalidRequest(why: string): Fault {
 type Parsed = Record<string, unknown> & { ':@'?: Record<string, string>; '#text'?: string };
 
 const parser = new XMLParser({
-  ...{ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '', ignoreDeclaration: true },
-  ...{ parseTagValue: false, trimValues: false, htmlEntities: true },
+  preserveOrder: true,
+  ignoreAttributes: false,
+  attributeNamePrefix: '',
+  ignoreDeclaration: true,
+  parseTagValue: false,
+  trimValues: false,
+  htmlEntities: true,
 });
 
 const localName = (name: string): string => name.replace(/.*:/, '');

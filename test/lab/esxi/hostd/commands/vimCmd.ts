@@ -50,7 +50,8 @@ function allVms(): string {
 
 function snapshotTree({ snapshots }: Vm): string {
   const lines = snapshots.flatMap(({ uid, name, description, createdAt }, depth) => {
-    const [at, dashes] = [new Date(createdAt), '--'.repeat(depth)];
+    const at = new Date(createdAt);
+    const dashes = '--'.repeat(depth);
     const day = `${at.getUTCMonth() + 1}/${at.getUTCDate()}/${at.getUTCFullYear()}`;
     const time = `${at.getUTCHours()}:${at.getUTCMinutes()}:${at.getUTCSeconds()}`;
     const facts = [
@@ -203,7 +204,8 @@ const commands: Record<string, [least: number, most: number, run: Run]> = {
     2,
     5,
     ([id, name = '', description = '', memory, quiesce], call) => {
-      const [vm, quiesces] = [vmOf(id), flag(quiesce)];
+      const vm = vmOf(id);
+      const quiesces = flag(quiesce);
       if (flag(memory)) throw unknown('Snapshots with memory are not simulated.');
       call.print('Create Snapshot:\n');
       const task = new Task(vm, 'createSnapshot', () => createSnapshot(vm, name, description, quiesces));

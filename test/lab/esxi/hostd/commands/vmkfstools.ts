@@ -37,7 +37,9 @@ async function clone(source: string, target: string, thin: boolean, call: Call):
     writeDescriptor({ ...link, cid: switches.cloneKeepsCid ? disk.chain[0].cid : newCid() });
     const to = openFlat(link.extent);
     try {
-      const [pieces, began, zeros] = [inPieces(disk.written()), Date.now(), Buffer.alloc(2 ** 20)];
+      const pieces = inPieces(disk.written());
+      const began = Date.now();
+      const zeros = Buffer.alloc(2 ** 20);
       for (let percent = 1; percent <= 100 && !call.signal.aborted; percent++) {
         const share = (part: number): number => Math.floor((pieces.length * part) / 100);
         const step = pieces.slice(share(percent - 1), share(percent));

@@ -93,7 +93,8 @@ class Session {
   async run(): Promise<void> {
     for (let number = 0; ; number++) {
       const head = await this.#records.take(16, true);
-      const [type, size] = [head.readUInt32LE(4), head.readUInt32LE(8)];
+      const type = head.readUInt32LE(4);
+      const size = head.readUInt32LE(8);
       const isKnown = payloadSizes[type] === size && (type !== types.pool || product().nfc >= 9);
       if (head.readUInt32LE() !== magic || !isKnown || head.readUInt32LE(12) !== number) {
         throw violation(`unexpected header ${head.toString('hex')}`);
@@ -181,7 +182,9 @@ class Session {
 
   #allocation(payload: Buffer): Buffer {
     const disk = this.#disk(payload);
-    const [chunk, from, chunks] = [u64(payload, 16), u64(payload, 24), u64(payload, 32)];
+    const chunk = u64(payload, 16);
+    const from = u64(payload, 24);
+    const chunks = u64(payload, 32);
     const fits = chunks > 0 && chunks <= 524_288 && from + (chunks - 1) * chunk < disk.size;
     if (chunk === 0 || chunk % 512 !== 0 || from % chunk !== 0 || !fits) throw new Refusal();
     const bitmap = Buffer.alloc(4 * Math.ceil(chunks / 32));
@@ -197,7 +200,8 @@ class Session {
 
   #queueRead(number: number, payload: Buffer): void {
     const disk = this.#disk(payload);
-    const [offset, length] = [u64(payload, 16), payload.readUInt32LE(24)];
+    const offset = u64(payload, 16);
+    const length = payload.readUInt32LE(24);
     const expected = [
       [8, 1],
       [12, 0],
@@ -233,7 +237,9 @@ class Session {
 
   /** In one write, from a buffer that is used again: benchmarks are to measure the client. */
   #answerRead({ number, payload, disk }: Read): void {
-    const [offset, length, size] = [u64(payload, 16), payload.readUInt32LE(24), this.#bufferSize];
+    const offset = u64(payload, 16);
+    const length = payload.readUInt32LE(24);
+    const size = this.#bufferSize;
     const frames =
       this.#spare.pop() ?? Buffer.allocUnsafe(MiB + Math.ceil(MiB / size) * (16 + payload.length));
     let end = 0;

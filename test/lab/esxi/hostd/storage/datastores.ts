@@ -24,7 +24,8 @@ const mounted = new Set<string>();
 /** Mounts what the host reaches, and takes away the rest. */
 export function mountDatastores(): void {
   for (const datastore of record.datastores) {
-    const [path, link] = [at(pathOf(datastore)), at(`/vmfs/volumes/${datastore.name}`)];
+    const path = at(pathOf(datastore));
+    const link = at(`/vmfs/volumes/${datastore.name}`);
     if (!isAccessible(datastore)) {
       if (mounted.delete(datastore.id)) execFileSync('umount', ['--lazy', path]);
       if (existsSync(path)) rmdirSync(path);

@@ -38,7 +38,8 @@ export function readDescriptor(path: string): Descriptor {
   const value = (key: string): string | undefined =>
     new RegExp(`^${key}\\s*=\\s*"?(.*?)"?\\r?$`, 'm').exec(text)?.[1];
   const [, sectors, extent] = /^RW (\d+) VMFS(?:SPARSE|RDM)? "(.+)"\r?$/m.exec(text) ?? [];
-  const [cid, createType] = [value('CID'), value('createType')];
+  const cid = value('CID');
+  const createType = value('createType');
   if (extent === undefined || cid === undefined || createType?.startsWith('vmfs') !== true) {
     throw fileFault(path, 'The file specified is not a virtual disk');
   }

@@ -82,7 +82,8 @@ export class Delta implements Extent {
         return;
       }
       const first = (offset + from) / sector;
-      const [index, entry] = [Math.floor(first / perTable), first % perTable];
+      const index = Math.floor(first / perTable);
+      const entry = first % perTable;
       const table = this.#table(index) ?? this.#addTable(index);
       const start = this.#add(bytes.subarray(from, from + length));
       for (let count = 0; count < length / sector; count++) table[entry + count] = start + count;
@@ -109,7 +110,8 @@ export class Delta implements Extent {
   #runs(offset: number, length: number, visit: (place: number, from: number, length: number) => void): void {
     for (let from = 0; from < length; ) {
       const first = (offset + from) / sector;
-      const [table, entry] = [this.#table(Math.floor(first / perTable)), first % perTable];
+      const table = this.#table(Math.floor(first / perTable));
+      const entry = first % perTable;
       const most = Math.min(perTable - entry, (length - from) / sector);
       const place = table?.[entry] ?? 0;
       let count = table === undefined ? most : 1;

@@ -8,7 +8,10 @@ export interface Served {
 }
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
-const [optionGo, commandRead, commandWrite, commandEnd] = [7, 0, 1, 2];
+const optionGo = 7;
+const commandRead = 0;
+const commandWrite = 1;
+const commandEnd = 2;
 
 async function converse(socket: Socket, disk: Served): Promise<void> {
   const chunks = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
@@ -39,11 +42,9 @@ async function converse(socket: Socket, disk: Served): Promise<void> {
   }
   for (;;) {
     const head = await take(28);
-    const [command, offset, length] = [
-      head.readUInt16BE(6),
-      Number(head.readBigUInt64BE(16)),
-      head.readUInt32BE(24),
-    ];
+    const command = head.readUInt16BE(6);
+    const offset = Number(head.readBigUInt64BE(16));
+    const length = head.readUInt32BE(24);
     if (command === commandEnd) return;
     if (command === commandWrite) await disk.write(offset, await take(length));
     const bytes = command === commandRead ? [await disk.read(offset, length)] : [];

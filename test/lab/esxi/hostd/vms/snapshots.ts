@@ -97,7 +97,9 @@ function consolidate(vm: Vm): void {
     for (;;) {
       const chain = readChain(vm.vmx.disks(vm.path).find((disk) => disk.slot === slot)?.file ?? '');
       const index = spareLink(vm, slot, chain);
-      const [above, child, parent] = [chain[index - 1], chain[index], chain[index + 1]];
+      const above = chain[index - 1];
+      const child = chain[index];
+      const parent = chain[index + 1];
       if (child === undefined || parent === undefined || isBeingRead(parent.path)) break;
       merge(child, parent);
       if (above !== undefined) writeDescriptor({ ...above, parent: parent.path });

@@ -33,21 +33,24 @@ export class Task {
     this.ref = ref('Task', `haTask-${vm.id}-vim.${descriptionId}-${eventChainId}`);
     this.vm = vm.id;
     this.#info = data('TaskInfo', {
-      ...{
-        key: this.ref.id,
-        task: this.ref,
-        description: undefined,
-        name: simple('MethodName', methods[what]),
-      },
-      ...{ descriptionId, entity: ref('VirtualMachine', vm.id), entityName: vm.name },
-      ...{ state: simple('TaskInfoState', 'running'), cancelled: false, cancelable: false },
-      ...{
-        error: undefined,
-        result: undefined,
-        progress: 0,
-        reason: derived('TaskReasonUser', { userName: 'root' }),
-      },
-      ...{ queueTime: new Date(), startTime: new Date(), completeTime: undefined, eventChainId },
+      key: this.ref.id,
+      task: this.ref,
+      description: undefined,
+      name: simple('MethodName', methods[what]),
+      descriptionId,
+      entity: ref('VirtualMachine', vm.id),
+      entityName: vm.name,
+      state: simple('TaskInfoState', 'running'),
+      cancelled: false,
+      cancelable: false,
+      error: undefined,
+      result: undefined,
+      progress: 0,
+      reason: derived('TaskReasonUser', { userName: 'root' }),
+      queueTime: new Date(),
+      startTime: new Date(),
+      completeTime: undefined,
+      eventChainId,
     });
     tasks.set(this.ref.id, this);
     changed();

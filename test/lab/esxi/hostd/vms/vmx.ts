@@ -81,7 +81,12 @@ export class Vmx {
         (this.get(`${controller}.sharedBus`) ?? 'none') !== 'none' ||
         this.get('disk.locking')?.toLowerCase() === 'false';
       return {
-        ...{ slot, controller, bus, busNumber, unit: Number(unit), shared },
+        slot,
+        controller,
+        bus,
+        busNumber,
+        unit: Number(unit),
+        shared,
         key: keys[bus][0] + keys[bus][1] * busNumber + Number(unit),
         file: resolve(dirname(path), this.get(`${slot}.fileName`) ?? ''),
         mode: this.get(`${slot}.mode`) ?? 'persistent',

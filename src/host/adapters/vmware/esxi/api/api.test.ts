@@ -80,17 +80,21 @@ function stateFrom(updates: XmlElement | undefined) {
 test('reads names, paths, questions and every kind of disk', () => {
   const folder = '/vmfs/volumes/643475f9-d1354340';
   expect(stateFrom(xml(everything))).toMatchObject({
-    ...{ freeLicence: true, hardwareVersion: 19, cpu: { mhz: 8000 }, networks: ['10.0.0.0/24'] },
+    freeLicence: true,
+    hardwareVersion: 19,
+    cpu: { mhz: 8000 },
+    networks: ['10.0.0.0/24'],
     datastores: [{ id: '643475f9-d1354340', name: 'a] b', path: folder, type: 'nfs41', accessible: false }],
     vms: [
       {
-        ...{
-          id: '7',
-          name: ' a/b 100% & $(c)',
-          uuid: '1bbe4d56-5245-bcd6-1b4d-4b5f56534db6',
-          vmx: `${folder}/w/w.vmx`,
-        },
-        ...{ autostart: true, encrypted: true, networks: ['10.0.0.0/24'], passedDevices: ['PCI device 0'] },
+        id: '7',
+        name: ' a/b 100% & $(c)',
+        uuid: '1bbe4d56-5245-bcd6-1b4d-4b5f56534db6',
+        vmx: `${folder}/w/w.vmx`,
+        autostart: true,
+        encrypted: true,
+        networks: ['10.0.0.0/24'],
+        passedDevices: ['PCI device 0'],
         question: { id: '_vmx1', kind: 'msg.uuid.altered', choices: [{ id: '4', label: 'I Moved It' }] },
         disks: [
           { slot: 'sata0:0', shared: true, size: 2048, file: `${folder}/w/0.vmdk` },

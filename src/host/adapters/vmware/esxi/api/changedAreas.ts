@@ -3,8 +3,8 @@ import { limits } from '../../../../../contract/limits.ts';
 import type { VmwareDisk } from '../../../../../contract/vmware/vmwareState.ts';
 import { children } from '../../../../../util/xml.ts';
 import type { Area } from '../../../../ports/vmware.ts';
-import { append } from '../wire/areas.ts';
-import { failure } from '../wire/failures.ts';
+import { append } from '../../wire/areas.ts';
+import { failure } from '../../wire/failures.ts';
 import type { Session } from './session.ts';
 import { field, isFault, numberOf, refField } from './soap.ts';
 

@@ -1,6 +1,6 @@
 import { limits } from '../../../../../contract/limits.ts';
 import { child, children, type XmlElement } from '../../../../../util/xml.ts';
-import { garbled } from '../wire/failures.ts';
+import { garbled } from '../../wire/failures.ts';
 import { managerOf, type Session } from './session.ts';
 import { field, type Ref, refField, valueOf } from './soap.ts';
 

@@ -30,7 +30,8 @@ function kindOf(backing: XmlElement | undefined): VmwareDisk['kind'] {
 function diskOf(device: XmlElement, controller: XmlElement | undefined): VmwareDisk {
   const backing = child(device, 'backing');
   const bus = buses.find(([pattern]) => pattern.test(typeOf(controller)))?.[1] ?? 'scsi';
-  const [uuid, changeId] = [valueOf(backing, 'uuid'), valueOf(backing, 'changeId')];
+  const uuid = valueOf(backing, 'uuid');
+  const changeId = valueOf(backing, 'changeId');
   return {
     key: numberOf(device, 'key'),
     slot: `${bus}${numberOf(controller, 'busNumber')}:${numberOf(device, 'unitNumber')}`,

@@ -3,8 +3,8 @@ import type { Duplex } from 'node:stream';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits, shownLimit } from '../../../../../contract/limits.ts';
 import { timeLimit } from '../../../../../util/time.ts';
-import { garbled, tooSlow, unreachable } from '../wire/failures.ts';
-import { openTcp, pinnedTls } from '../wire/pinnedTls.ts';
+import { garbled, tooSlow, unreachable } from '../../wire/failures.ts';
+import { openTcp, pinnedTls } from '../../wire/pinnedTls.ts';
 
 export interface Endpoint {
   /** For messages. */

@@ -4,7 +4,7 @@ import type { VmwareState } from '../../../../../contract/vmware/vmwareState.ts'
 import { coalesce } from '../../../../../util/queue.ts';
 import { settle } from '../../../../../util/time.ts';
 import { child, children, element, type XmlElement } from '../../../../../util/xml.ts';
-import { garbled } from '../wire/failures.ts';
+import { garbled } from '../../wire/failures.ts';
 import { objectSpec, propertySpec, retrieve } from './collector.ts';
 import { assign, noObjects, type Objects, objectType, readers } from './properties.ts';
 import { type Api, managerOf, type Session } from './session.ts';

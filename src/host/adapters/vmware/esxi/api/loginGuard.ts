@@ -4,7 +4,7 @@ import type { Runner } from '../../../../ports/runner.ts';
 import { writeUntilReboot } from '../../../../util/atomicFile.ts';
 import { rm } from '../../../../util/files.ts';
 import { readIfExists } from '../../../../util/filesIfThere.ts';
-import { addAgain, failure, tooSlow } from '../wire/failures.ts';
+import { addAgain, failure, tooSlow } from '../../wire/failures.ts';
 import { isFault } from './soap.ts';
 
 const waitS = 100;

@@ -1,6 +1,6 @@
 import { settle } from '../../../../../util/time.ts';
 import { child, type XmlElement } from '../../../../../util/xml.ts';
-import { closed, failure, garbled } from '../wire/failures.ts';
+import { closed, failure, garbled } from '../../wire/failures.ts';
 import { type Endpoint, Https } from './https.ts';
 import type { LoginGuard } from './loginGuard.ts';
 import { envelope, field, isFault, type Ref, refOf, resultOf, valueOf } from './soap.ts';

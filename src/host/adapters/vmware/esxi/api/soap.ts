@@ -10,7 +10,7 @@ import {
   writeXml,
   type XmlElement,
 } from '../../../../../util/xml.ts';
-import { addAgain, garbled } from '../wire/failures.ts';
+import { addAgain, garbled } from '../../wire/failures.ts';
 
 /** An object on the host. */
 export interface Ref {

@@ -7,7 +7,7 @@ import {
 } from '../../../../../contract/vmware/vmwareState.ts';
 import { child } from '../../../../../util/xml.ts';
 import { guestUuid } from '../../../../../vmware/uuid.ts';
-import { garbled } from '../wire/failures.ts';
+import { garbled } from '../../wire/failures.ts';
 import type { Objects, Properties } from './properties.ts';
 import type { Session } from './session.ts';
 import { valueOf } from './soap.ts';

@@ -1,5 +1,5 @@
 import { child } from '../../../../../util/xml.ts';
-import { garbled } from '../wire/failures.ts';
+import { garbled } from '../../wire/failures.ts';
 import { type Session, serviceInstance } from './session.ts';
 import { isFault, numberOf, refField, valueOf } from './soap.ts';
 

@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
 
-import { failure, garbled, inTime, unreachable } from '../wire/failures.ts';
-import { Incoming } from '../wire/incoming.ts';
-import { openTcp, pinnedTls } from '../wire/pinnedTls.ts';
+import { failure, garbled, inTime, unreachable } from '../../wire/failures.ts';
+import { Incoming } from '../../wire/incoming.ts';
+import { openTcp, pinnedTls } from '../../wire/pinnedTls.ts';
 import { classic, classicSize, classicTypes, type Link } from './messages.ts';
 
 export interface NfcEndpoint {

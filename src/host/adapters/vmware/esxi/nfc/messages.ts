@@ -1,4 +1,4 @@
-import type { Incoming } from '../wire/incoming.ts';
+import type { Incoming } from '../../wire/incoming.ts';
 
 /** A connection. Nothing that is sent rejects: a loss shows in `incoming`. */
 export interface Link {
@@ -11,8 +11,14 @@ export interface Link {
 export const classicSize = 264;
 
 export const classicTypes = {
-  ...{ goodbye: 4, parameters: 33, parametersAnswer: 36, hello: 43 },
-  ...{ version: 51, requests: 52, names: 54, features: 55 },
+  goodbye: 4,
+  parameters: 33,
+  parametersAnswer: 36,
+  hello: 43,
+  version: 51,
+  requests: 52,
+  names: 54,
+  features: 55,
 } as const;
 
 /** Between them, each message has a header: this number, its type, the size of its payload, and its own number. */
@@ -20,8 +26,15 @@ export const magic = 0xa1_00_da_7a;
 export const headerSize = 16;
 
 export const types = {
-  ...{ error: 1, begin: 2, end: 3, open: 4, close: 5 },
-  ...{ read: 7, socketOptions: 9, allocation: 13, pool: 22 },
+  error: 1,
+  begin: 2,
+  end: 3,
+  open: 4,
+  close: 5,
+  read: 7,
+  socketOptions: 9,
+  allocation: 13,
+  pool: 22,
 } as const;
 
 /** Zeros, with numbers at these offsets: 64 bits for a bigint, otherwise 32. */

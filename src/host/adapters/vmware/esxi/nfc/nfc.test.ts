@@ -3,8 +3,8 @@ import { PassThrough } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MinimeError } from '../../../../../contract/errors.ts';
-import { unreachable } from '../wire/failures.ts';
-import { Incoming } from '../wire/incoming.ts';
+import { unreachable } from '../../wire/failures.ts';
+import { Incoming } from '../../wire/incoming.ts';
 import { shakeHands } from './connect.ts';
 import { classic, framed, type Link, magic, payload, types } from './messages.ts';
 import { openNfcReader } from './nfcReader.ts';
@@ -38,7 +38,8 @@ function honestAnswer(type: number, id: number, body: Buffer): Buffer {
   if (type === types.allocation)
     return Buffer.concat([framed(type, id, payload(48, { 32: 32n, 44: 1 })), Buffer.of(0b110, 0, 0, 0)]);
   if (type !== types.read) return framed(type, id, body);
-  const [offset, length] = [Number(body.readBigUInt64LE(16)), body.readUInt32LE(24)];
+  const offset = Number(body.readBigUInt64LE(16));
+  const length = body.readUInt32LE(24);
   const last = piece(id, offset, length, length - 512, length);
   return length === 512 ? last : Buffer.concat([last, piece(id, offset, length, 0, length - 512)]);
 }

@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { settle } from '../../../../../util/time.ts';
-import { garbled, tooSlow } from '../wire/failures.ts';
-import { Requests } from '../wire/requests.ts';
+import { garbled, tooSlow } from '../../wire/failures.ts';
+import { Requests } from '../../wire/requests.ts';
 import { classic, classicTypes, framed, headerSize, type Link, magic, payload, types } from './messages.ts';
 
 const largestPayload = 4096;
@@ -148,7 +148,9 @@ export class NfcDisk {
     const { incoming } = this.#link;
     for (;;) {
       const header = await incoming.take(headerSize);
-      const [type, size, id] = [header.readUInt32LE(4), header.readUInt32LE(8), header.readUInt32LE(12)];
+      const type = header.readUInt32LE(4);
+      const size = header.readUInt32LE(8);
+      const id = header.readUInt32LE(12);
       if (header.readUInt32LE(0) !== magic || size > largestPayload)
         throw garbled(this.#service, 'It sent something that is no message of NFC.');
       const answer = await incoming.take(size);

@@ -2,8 +2,8 @@ import pLimit from 'p-limit';
 import { limits } from '../../../../../contract/limits.ts';
 import { oneAtATime } from '../../../../../util/queue.ts';
 import type { Area, DiskReader } from '../../../../ports/vmware.ts';
-import { append, inParts, mustLieWithin } from '../wire/areas.ts';
-import { closed, failure } from '../wire/failures.ts';
+import { append, inParts, mustLieWithin } from '../../wire/areas.ts';
+import { closed, failure } from '../../wire/failures.ts';
 import { type Link, types } from './messages.ts';
 import { NfcDisk, Refusal } from './nfcDisk.ts';
 
@@ -55,7 +55,8 @@ async function allocatedOn(disk: NfcDisk): Promise<Area[]> {
 export async function openNfcReader(file: string, options: NfcOptions): Promise<DiskReader> {
   let disk = await openDisk(file, options);
   const { size, sector } = disk;
-  const [inFlight, inTurn] = [pLimit(readsInFlight), oneAtATime()];
+  const inFlight = pLimit(readsInFlight);
+  const inTurn = oneAtATime();
   let isClosed = false;
   const current = (): Promise<NfcDisk> =>
     inTurn(async () => {

@@ -1,17 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { garbled } from '../wire/failures.ts';
-import { fingerprintOf } from '../wire/pinnedTls.ts';
+import type { Account } from '../../ssh/credentials.ts';
+import { commandOf, quoted, type Shell } from '../../ssh/shell.ts';
+import { garbled } from '../../wire/failures.ts';
+import { fingerprintOf } from '../../wire/pinnedTls.ts';
 import { must, readFile } from './files.ts';
 import { cannot } from './output.ts';
 import { saveCommand } from './settingsSaver.ts';
-import { commandOf, quoted, type Shell } from './shell.ts';
 import { outcomeOf, vimCmd } from './tools.ts';
-
-export interface Account {
-  user: string;
-  role: string;
-  password: string;
-}
 
 const certificateFile = '/etc/vmware/ssl/rui.crt';
 const keysFile = '/etc/ssh/keys-root/authorized_keys';

@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { VmwareHost } from '../../../../ports/vmware.ts';
-import { failure } from '../wire/failures.ts';
+import { quoted, type RunOptions, type Shell } from '../../ssh/shell.ts';
+import { failure } from '../../wire/failures.ts';
 import { cannot } from './output.ts';
-import { quoted, type RunOptions, type Shell } from './shell.ts';
 import type { Jobs } from './tools.ts';
 
 const transferMs = 300_000;

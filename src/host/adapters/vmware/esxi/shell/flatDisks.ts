@@ -5,11 +5,11 @@ import { oneAtATime } from '../../../../../util/queue.ts';
 import { settle } from '../../../../../util/time.ts';
 import { parseDescriptor } from '../../../../../vmware/descriptor.ts';
 import type { DiskReader, DiskWriter } from '../../../../ports/vmware.ts';
-import { mustLieWithin } from '../wire/areas.ts';
-import { closed, failure } from '../wire/failures.ts';
+import type { Shell } from '../../ssh/shell.ts';
+import { mustLieWithin } from '../../wire/areas.ts';
+import { closed, failure } from '../../wire/failures.ts';
 import { must, mustBeNew, pathWord, readFile } from './files.ts';
 import { type RemoteFile, Sftp } from './sftp.ts';
-import type { Shell } from './shell.ts';
 
 const createMs = 300_000;
 const closeMs = 5000;

@@ -1,5 +1,5 @@
 import type { ErrorKind, MinimeError } from '../../../../../contract/errors.ts';
-import { failure } from '../wire/failures.ts';
+import { failure } from '../../wire/failures.ts';
 
 /** How a tool has ended. */
 export interface Outcome {

@@ -1,6 +1,6 @@
 import { coalesce } from '../../../../../util/queue.ts';
-import { failure } from '../wire/failures.ts';
-import type { Shell } from './shell.ts';
+import type { Shell } from '../../ssh/shell.ts';
+import { failure } from '../../wire/failures.ts';
 import { outcomeOf } from './tools.ts';
 
 export const saveCommand = '/sbin/auto-backup.sh';

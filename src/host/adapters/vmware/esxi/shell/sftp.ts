@@ -2,16 +2,24 @@ import type { Readable, Writable } from 'node:stream';
 import pLimit from 'p-limit';
 import type { MinimeError } from '../../../../../contract/errors.ts';
 
-import { inParts } from '../wire/areas.ts';
-import { closed, garbled, inTime, tooSlow, unreachable } from '../wire/failures.ts';
-import { Incoming } from '../wire/incoming.ts';
-import { Requests } from '../wire/requests.ts';
+import { inParts } from '../../wire/areas.ts';
+import { closed, garbled, inTime, tooSlow, unreachable } from '../../wire/failures.ts';
+import { Incoming } from '../../wire/incoming.ts';
+import { Requests } from '../../wire/requests.ts';
 import { cannot } from './output.ts';
 
 /** Of version 3, which OpenSSH speaks. */
 const types = {
-  ...{ init: 1, version: 2, open: 3, close: 4, read: 5, write: 6, extended: 200 },
-  ...{ status: 101, handle: 102, data: 103 },
+  init: 1,
+  version: 2,
+  open: 3,
+  close: 4,
+  read: 5,
+  write: 6,
+  extended: 200,
+  status: 101,
+  handle: 102,
+  data: 103,
 } as const;
 const statuses = { ok: 0, noSuchFile: 2, failure: 4 } as const;
 const openFlags = { read: 1, write: 2 } as const;
@@ -154,8 +162,10 @@ export class Sftp {
   async #receive(): Promise<void> {
     for (;;) {
       const header = await this.#incoming.take(13);
-      const [size, type] = [header.readUInt32BE(0) - 9, header.readUInt8(4)];
-      const [id, first] = [header.readUInt32BE(5), header.readUInt32BE(9)];
+      const size = header.readUInt32BE(0) - 9;
+      const type = header.readUInt8(4);
+      const id = header.readUInt32BE(5);
+      const first = header.readUInt32BE(9);
       const request = this.#requests.get(id);
       const isData = type === types.data;
       const fits = isData

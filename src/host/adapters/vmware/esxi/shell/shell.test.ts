@@ -5,9 +5,9 @@ import { PassThrough } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MinimeError } from '../../../../../contract/errors.ts';
+import { commandOf } from '../../ssh/shell.ts';
 import { cannot, clonedShare, faultIn, hasFailed, registeredId, troubleIn, worldsOf } from './output.ts';
 import { Sftp } from './sftp.ts';
-import { commandOf } from './shell.ts';
 
 test('any text stays one word of a command', () => {
   const part = fc.constantFrom("'", '"', '\\', '\n', ' ', '$(id)', '`id`', '*', ';', '-n', 'ü', '%s');
@@ -100,7 +100,8 @@ test('any answers of SFTP fill a read, or give a clear error', async () => {
   );
   await fc.assert(
     fc.asyncProperty(fc.array(answer, { maxLength: 3 }), async (answers) => {
-      const [input, output] = [new PassThrough(), new PassThrough()];
+      const input = new PassThrough();
+      const output = new PassThrough();
       const all = [Buffer.of(0, 0, 0, 5, 2, 0, 0, 0, 3), packet(102, 0, 1, Buffer.of(7)), ...answers];
       input.on('data', () => output.write(all.shift() ?? '', () => all.length === 0 && output.end()));
       const read = async (): Promise<void> => {

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { commandOf, type RunOptions, type Shell } from '../../ssh/shell.ts';
 import { cannot, type Outcome } from './output.ts';
-import { commandOf, type RunOptions, type Shell } from './shell.ts';
 
 /** All that Minime ever asks of `vim-cmd`. Nothing here deletes the files of a VM, or snapshots wholesale. */
 type Verb =
@@ -20,7 +20,7 @@ export async function outcomeOf(shell: Shell, script: string, options?: RunOptio
 /** A command that goes on without its caller, and takes up no channel meanwhile. */
 export interface Job {
   /** `code` is undefined while it runs. */
-  look(): Promise<{ code: number | undefined; said: string }>;
+  poll(): Promise<{ code: number | undefined; said: string }>;
   kill(): Promise<void>;
   /** Removes its output from the host. Never rejects. */
   forget(): Promise<void>;
@@ -48,7 +48,7 @@ export class Jobs {
     );
     if (code !== 0) throw cannot(this.#shell.name, 'write to its /tmp', said);
     return {
-      look: async () => {
+      poll: async () => {
         const { code: failed, stdout, stderr } = await this.#shell.run(`cat ${path}`);
         if (failed !== 0)
           throw cannot(

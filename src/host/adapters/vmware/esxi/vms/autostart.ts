@@ -1,8 +1,8 @@
 import type { AutostartEntry } from '../../../../../contract/vmware/vmwareState.ts';
 import { fittedEntry } from '../../../../../vmware/autostart.ts';
+import { failure } from '../../wire/failures.ts';
 import type { Properties } from '../api/properties.ts';
 import { vimCmd } from '../shell/tools.ts';
-import { failure } from '../wire/failures.ts';
 import { argument, type Context, change, vmOf } from './context.ts';
 
 async function autostartList({ inventory }: Context): Promise<Properties<'HostSystem'>['config.autoStart']> {

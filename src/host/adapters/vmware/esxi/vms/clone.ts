@@ -1,8 +1,9 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { VmwareHost } from '../../../../ports/vmware.ts';
+import { until } from '../../wire/until.ts';
 import { must, mustBeNew, pathWord, topFolderOf } from '../shell/files.ts';
 import { cannot, clonedShare } from '../shell/output.ts';
-import { type Context, notInTime, until } from './context.ts';
+import { type Context, notInTime } from './context.ts';
 
 /** For one per cent, which may be 600 GB. */
 const stallMs = 6 * 3_600_000;
@@ -26,7 +27,7 @@ export async function cloneDisk(
   let progress = { share: 0, at: performance.now() };
   const hasEnded = async (): Promise<boolean> => {
     mustGoOn();
-    const { code, said } = await job.look();
+    const { code, said } = await job.poll();
     // Its progress would hide the error.
     if (code !== undefined && code !== 0)
       throw cannot(context.name, what, said.replace(/Clone: \d+% done\./g, ''));

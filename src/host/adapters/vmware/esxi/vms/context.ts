@@ -1,14 +1,13 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
-import { pause } from '../../../../../util/time.ts';
-import { systemClock } from '../../../../ports/clock.ts';
+import type { Shell } from '../../ssh/shell.ts';
+import { failure } from '../../wire/failures.ts';
+import { until } from '../../wire/until.ts';
 import type { Inventory } from '../api/inventory.ts';
 import type { Api } from '../api/session.ts';
 import { cannot, hasFailed } from '../shell/output.ts';
-import { type SettingsSaver } from '../shell/settingsSaver.ts';
-import type { Shell } from '../shell/shell.ts';
+import type { SettingsSaver } from '../shell/settingsSaver.ts';
 import { type Jobs, outcomeOf } from '../shell/tools.ts';
-import { failure } from '../wire/failures.ts';
 
 /** The ways into one host. Changes go through the shell, and the API tells whether they took place. */
 export interface Context {
@@ -47,21 +46,6 @@ export function argument(text: string): string {
     kind: 'invalid-input',
     message: `ESXi cannot be given "${text}" as a name or an ID.`,
   });
-}
-
-/** Looks less often as time passes. False if the time is up. */
-export async function until(
-  ms: number,
-  isDone: () => Promise<boolean>,
-  signal?: AbortSignal,
-): Promise<boolean> {
-  const began = performance.now();
-  while (!(await isDone())) {
-    const waited = performance.now() - began;
-    if (waited >= ms) return false;
-    await pause(systemClock, Math.min(3000, 100 + waited / 5), signal === undefined ? {} : { signal });
-  }
-  return true;
 }
 
 export const notInTime = ({ name }: Context, what: string, ms: number): MinimeError =>

@@ -2,13 +2,14 @@ import { posix } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { datastoreOf, type VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
 import { systemClock } from '../../../../ports/clock.ts';
+import { commandOf } from '../../ssh/shell.ts';
+import { failure } from '../../wire/failures.ts';
+import { until } from '../../wire/until.ts';
 import { must, pathWord } from '../shell/files.ts';
 import { cannot, worldsOf } from '../shell/output.ts';
-import { commandOf } from '../shell/shell.ts';
 import { outcomeOf, vimCmd } from '../shell/tools.ts';
-import { failure } from '../wire/failures.ts';
-import { argument, type Context, change, findVm, notInTime, order, showsMs, until, vmOf } from './context.ts';
-import { carryOut } from './task.ts';
+import { argument, type Context, change, findVm, notInTime, order, showsMs, vmOf } from './context.ts';
+import { runTask } from './task.ts';
 
 const startMs = 300_000;
 const retryMs = 1000;
@@ -66,7 +67,7 @@ async function tryToStart(context: Context, id: string): Promise<void> {
   const runs = (vm: VmwareVm): boolean => vm.valid && vm.power === 'on' && vm.question === undefined;
   if (runs(before)) return;
   const log = pathWord(`${posix.dirname(before.vmx)}/vmware.log`);
-  await carryOut(context, id, {
+  await runTask(context, id, {
     what: `start ${before.name}`,
     command: vimCmd('vmsvc/power.on', argument(id)),
     kind: /powerOn/i,
@@ -139,7 +140,7 @@ export async function powerOff(context: Context, id: string): Promise<void> {
   const command = vimCmd('vmsvc/power.off', argument(id));
   try {
     if (!isOff(before))
-      await carryOut(context, id, { what, command, kind: /powerOff/i, limitMs: powerOffMs, isDone: isOff });
+      await runTask(context, id, { what, command, kind: /powerOff/i, limitMs: powerOffMs, isDone: isOff });
   } catch (error) {
     const isLost = error instanceof MinimeError && ['unreachable', 'not-found'].includes(error.kind);
     if (isLost || !(await kill(context, before))) throw error;

@@ -1,9 +1,10 @@
+import { until } from '../../wire/until.ts';
 import { Fault, field, valueOf } from '../api/soap.ts';
 import { taskOf } from '../api/tasks.ts';
 import { pathWord } from '../shell/files.ts';
 import { cannot, registeredId } from '../shell/output.ts';
 import { vimCmd } from '../shell/tools.ts';
-import { argument, type Context, change, findVm, notInTime, order, until, vmOf } from './context.ts';
+import { argument, type Context, change, findVm, notInTime, order, vmOf } from './context.ts';
 
 const reconfigureMs = 120_000;
 

@@ -1,12 +1,12 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { type VmwareDisk, vmwareDiskSchema } from '../../../../../contract/vmware/vmwareState.ts';
+import { failure, garbled } from '../../wire/failures.ts';
 import { propertyOf } from '../api/collector.ts';
 import { devicesOf } from '../api/devices.ts';
 import { absolutePath } from '../api/stateOf.ts';
 import { vimCmd } from '../shell/tools.ts';
-import { failure, garbled } from '../wire/failures.ts';
 import { argument, type Context, vmOf } from './context.ts';
-import { carryOut } from './task.ts';
+import { runTask } from './task.ts';
 
 /** Quiescing alone may take ten minutes. */
 const snapshotMs = 900_000;
@@ -21,7 +21,7 @@ export async function snapshot(
 ): Promise<{ id: string; disks: VmwareDisk[] }> {
   const before = await vmOf(context, id);
   let made = '';
-  await carryOut(context, id, {
+  await runTask(context, id, {
     what: `take a snapshot of ${before.name}`,
     command: vimCmd('vmsvc/snapshot.create', argument(id), argument(name), '', '0', quiesce ? '1' : '0'),
     kind: /createSnapshot/i,
@@ -61,15 +61,15 @@ export async function removeSnapshot(context: Context, id: string, snapshotId: s
       kind: 'not-permitted',
       message: `The snapshot ${found.name} of ${name} was not made by this cluster, so Minime does not remove it.`,
     });
-  let firstLook: number | undefined;
-  await carryOut(context, id, {
+  let firstPoll: number | undefined;
+  await runTask(context, id, {
     what: `remove the snapshot ${found.name} of ${name}`,
     command: vimCmd('vmsvc/snapshot.remove', argument(id), argument(found.number)),
     kind: /snapshot\.remove|removeSnapshot/i,
     limitMs: snapshotMs,
     isDone: ({ snapshots }) => {
-      firstLook ??= performance.now();
-      return !snapshots.some((one) => one.id === snapshotId) || performance.now() - firstLook > refusalMs;
+      firstPoll ??= performance.now();
+      return !snapshots.some((one) => one.id === snapshotId) || performance.now() - firstPoll > refusalMs;
     },
   });
 }

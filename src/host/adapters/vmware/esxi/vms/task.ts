@@ -1,8 +1,9 @@
 import type { MinimeError } from '../../../../../contract/errors.ts';
 import type { VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
+import { until } from '../../wire/until.ts';
 import { newFailure, recentTasks } from '../api/tasks.ts';
 import { cannot, faultIn, hasFailed, mentionsLock, type Outcome, troubleIn } from '../shell/output.ts';
-import { type Context, notInTime, until, vmOf } from './context.ts';
+import { type Context, notInTime, vmOf } from './context.ts';
 
 /** A command that may take minutes, and may return before or after the host has done the work. */
 export interface VmTask {
@@ -18,7 +19,7 @@ export interface VmTask {
   explain?(): Promise<string>;
 }
 
-export async function carryOut(context: Context, id: string, task: VmTask): Promise<void> {
+export async function runTask(context: Context, id: string, task: VmTask): Promise<void> {
   const { api, jobs, name } = context;
   const earlier = await api.use((session) => recentTasks(session, id));
   const failureAfter = async (outcome: Outcome): Promise<MinimeError | undefined> => {
@@ -35,7 +36,7 @@ export async function carryOut(context: Context, id: string, task: VmTask): Prom
   try {
     const isDone = await until(task.limitMs, async () => {
       if (outcome === undefined) {
-        const { code, said } = await job.look();
+        const { code, said } = await job.poll();
         if (code !== undefined) outcome = { code, said };
       }
       if (await task.isDone(await vmOf(context, id), outcome !== undefined)) return true;

@@ -1,5 +1,5 @@
-import { MinimeError } from '../../../../../contract/errors.ts';
-import type { Area } from '../../../../ports/vmware.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import type { Area } from '../../../ports/vmware.ts';
 
 /** Adds an area that starts no earlier than the last one, and joins the two if they touch. */
 export function append(areas: Area[], { start, length }: Area): void {

@@ -2,12 +2,12 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { MinimeError } from '../../../../../contract/errors.ts';
-import type { VmwareAddress } from '../../../../../contract/vmware/vmwareAddress.ts';
-import { timeLimit } from '../../../../../util/time.ts';
-import { toolEnvironment } from '../../../../linux/runner/startTool.ts';
-import { sshCommand } from '../../../../linux/ssh/ssh.ts';
-import { namesIn } from '../../../../util/filesIfThere.ts';
+import type { MinimeError } from '../../../../contract/errors.ts';
+import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
+import { timeLimit } from '../../../../util/time.ts';
+import { toolEnvironment } from '../../../linux/runner/startTool.ts';
+import { sshCommand } from '../../../linux/ssh/ssh.ts';
+import { namesIn } from '../../../util/filesIfThere.ts';
 import { addAgain, failure, tooSlow } from '../wire/failures.ts';
 
 const loginMs = 30_000;
@@ -97,9 +97,15 @@ export async function logIn({ address, privateKey, folder: all }: MasterOptions)
       { ControlPath: 'socket', ...options },
     );
   const argv = ssh({
-    ...{ ControlMaster: 'yes', IdentityFile: 'key', IdentityAgent: 'none' },
-    ...{ UserKnownHostsFile: 'known_hosts', HostKeyAlias: 'esxi', UpdateHostKeys: 'no' },
-    ...{ ConnectTimeout: '10', ServerAliveInterval: '5', ServerAliveCountMax: '4' },
+    ControlMaster: 'yes',
+    IdentityFile: 'key',
+    IdentityAgent: 'none',
+    UserKnownHostsFile: 'known_hosts',
+    HostKeyAlias: 'esxi',
+    UpdateHostKeys: 'no',
+    ConnectTimeout: '10',
+    ServerAliveInterval: '5',
+    ServerAliveCountMax: '4',
   });
   // It reads from this process, and so ends with it. Any shell understands it.
   const master = start([...argv, `echo ${greeting}; exec cat`], folder);

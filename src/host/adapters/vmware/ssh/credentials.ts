@@ -1,7 +1,12 @@
 import { createECDH, createHmac, createPrivateKey } from 'node:crypto';
 import { ownPrefix, type VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareLogin } from '../../../ports/vmware.ts';
-import type { Account } from './shell/account.ts';
+
+export interface Account {
+  user: string;
+  role: string;
+  password: string;
+}
 
 const derived = ({ clusterId, clusterKey }: VmwareLogin, use: string): Buffer =>
   createHmac('sha256', clusterKey).update(`minime vmware\n${clusterId}\n${use}`).digest();

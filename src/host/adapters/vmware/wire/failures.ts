@@ -1,5 +1,5 @@
-import { type ErrorKind, MinimeError } from '../../../../../contract/errors.ts';
-import { withTimeout } from '../../../../../util/time.ts';
+import { type ErrorKind, MinimeError } from '../../../../contract/errors.ts';
+import { withTimeout } from '../../../../util/time.ts';
 
 export const addAgain =
   'Add the host to Minime again, which renews its key, and on ESXi its password and certificate.';
