@@ -37,6 +37,8 @@ export interface Images {
    * cannot build on others here.
    */
   layer?(file: Omit<DiskImage, 'backing'> & { backing: ServedImage }, size: number): Promise<void>;
+  /** Only where VMs get restore points without NBD, as on embedded hosts. Rejects if a VM could not read this one. */
+  mustServe?(image: ServedImage): Promise<void>;
   /** Tells where an image may hold anything but zeros. Undefined if that cannot be told here. */
   allocation?(file: ImageFile): Promise<Allocation>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;

@@ -20,7 +20,7 @@ export async function onPoint(
   { instant = false, readOnly }: { instant?: boolean | undefined; readOnly: readonly string[] },
 ): Promise<readonly DiskFile[]> {
   const canWait = ({ format, disk }: DiskFile): boolean =>
-    instant && format === 'qcow2' && !readOnly.includes(disk.target);
+    instant && format === source.images.vmFormat && !readOnly.includes(disk.target);
   return await Promise.all(
     files.map(async (file) =>
       canWait(file) ? { ...file, below: await imageBelow(host, source, file.disk) } : file,

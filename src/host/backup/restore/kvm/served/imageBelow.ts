@@ -49,13 +49,17 @@ export async function imageBelow(
 
 /** Makes this host serve these disks to the VM with this definition, and reads from each as QEMU will. */
 export async function mustBeServed(
-  { forVms }: Images,
+  images: Images,
   xml: string,
   disks: readonly ServedImage[],
 ): Promise<void> {
   const [first] = disks;
   if (first === undefined) return;
-  await forVms?.serve(xml, first.socket);
+  if (images.mustServe !== undefined) {
+    for (const disk of disks) await images.mustServe(disk);
+    return;
+  }
+  await images.forVms?.serve(xml, first.socket);
   if (await isMissing(first.socket)) throw notServed(`${first.socket} is missing.`);
   for (const disk of disks) {
     try {
