@@ -69,17 +69,17 @@ export function setVmStorage(cluster: EmbeddedCluster, becomes: 'good' | 'full')
  * `bringBackVmDisk`.
  */
 export async function deleteVmDisk(cluster: EmbeddedCluster, vm: string): Promise<void> {
-  const { disk } = cluster.guests.named(vm);
+  const { disk, localTo } = cluster.guests.named(vm);
   if (cluster.guests.deleted.has(disk)) return;
   crashVm(cluster, vm);
   cluster.guests.deleted.add(disk);
-  await cluster.options.files.rename(cluster.at(disk), `${cluster.at(disk)}.deleted`);
+  await cluster.options.files.rename(cluster.at(disk, localTo), `${cluster.at(disk, localTo)}.deleted`);
 }
 
 export async function bringBackVmDisk(cluster: EmbeddedCluster, vm: string): Promise<void> {
-  const { disk } = cluster.guests.named(vm);
+  const { disk, localTo } = cluster.guests.named(vm);
   if (!cluster.guests.deleted.has(disk)) return;
-  await cluster.options.files.rename(`${cluster.at(disk)}.deleted`, cluster.at(disk));
+  await cluster.options.files.rename(`${cluster.at(disk, localTo)}.deleted`, cluster.at(disk, localTo));
   cluster.guests.deleted.delete(disk);
 }
 

@@ -34,8 +34,8 @@ export interface ClusterParts {
   program(boot: Boot): Program;
   powerOf(boot: Boot): Power;
   vmsChanged(boot: Boot): void;
-  adoptDisk(domain: Domain): void;
-  at(path: string): string;
+  adoptDisk(domain: Domain, host: string): void;
+  at(path: string, host?: string): string;
   reaches(from: Boot, to: string): boolean;
   tell(host: string, text: string): void;
 }

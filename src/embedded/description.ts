@@ -34,6 +34,8 @@ export const clusterDescriptionSchema = z.object({
       cpu: z.number().nonnegative().default(10),
       /** Seconds until the guest agent answers. Null if there is none. */
       agent: z.number().nonnegative().nullable().default(null),
+      /** Its disk is on its host, not on the shared storage. */
+      local: z.boolean().optional(),
       autostart: z.boolean().default(false),
       running: z.boolean().default(true),
     }),

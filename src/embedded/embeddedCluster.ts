@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join, posix } from 'node:path';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import { shutDownHost } from '../host/migration/shutdown.ts';
 import { routeFiles } from '../host/util/files.ts';
@@ -20,13 +22,14 @@ import { Boot } from './world/boot.ts';
 import { describedHost, describedVm } from './world/described.ts';
 import type { Domain } from './world/domains.ts';
 import type { EmbeddedHost } from './world/embeddedHost.ts';
+import { createDisks } from './world/guestDisks.ts';
 import { Guests } from './world/guests.ts';
 import { Heartbeats } from './world/heartbeats.ts';
 import type { Program } from './world/life.ts';
 import { MovingLoad } from './world/load.ts';
 import { linkCount, Network } from './world/network.ts';
 import { Power } from './world/power.ts';
-import { newDisk, type SharedDisk, sharedFolder } from './world/sharedStorage.ts';
+import { isShared, localFolder, newDisk, type SharedDisk, sharedFolder } from './world/sharedStorage.ts';
 
 /** For VMs restored as a copy, in percent of one core. */
 const restoredLoad = 20;
@@ -37,7 +40,7 @@ export class EmbeddedCluster {
   readonly hosts = new Map<string, EmbeddedHost>();
   readonly disks = new Map<string, SharedDisk>();
   readonly network = new Network();
-  readonly guests = new Guests();
+  readonly guests: Guests = new Guests((path, host) => this.#hasFile(path, host));
   readonly esxi: EsxiWorld;
   readonly engine: EmbeddedEngine;
   readonly heartbeats: Heartbeats;
@@ -68,6 +71,7 @@ export class EmbeddedCluster {
       this.host(described.host).domains.set(guest.uuid, domain);
     }
     this.esxi = new EsxiWorld({
+      diskBytes: options.diskBytes,
       clock,
       tell: (host, text) => this.tell(host, text),
       onChange: () => options.onChange?.(),
@@ -104,9 +108,15 @@ export class EmbeddedCluster {
     this.heartbeats = new Heartbeats({ clock, hosts: this.hosts, runsSbd });
   }
 
-  /** Creates its folders. Must be awaited once, before anything else. */
+  /** Creates its folders, and the disks of its VMs. Must be awaited once, before anything else. */
   async prepare(): Promise<void> {
     await this.folders.prepare(this.hosts.keys(), this.disks.values());
+    if (this.options.storage === undefined) return;
+    for (const name of this.hosts.keys()) await mkdir(this.at(localFolder, name), { recursive: true });
+    await createDisks(
+      { guests: this.guests, at: (path, host) => this.at(path, host) },
+      this.options.diskBytes,
+    );
   }
 
   /** Stops everything in the cluster. Its files stay. */
@@ -280,16 +290,26 @@ export class EmbeddedCluster {
   }
 
   /** The disk of a restored VM is not known to the guests yet. */
-  adoptDisk({ uuid, name, spec }: Domain): void {
+  adoptDisk({ uuid, name, spec }: Domain, host: string): void {
     const source = spec.disks[0]?.source;
     if (source?.kind !== 'file') return;
     const load = (): MovingLoad => new MovingLoad(this.options.description.seed, name, restoredLoad);
-    this.guests.adopt(source.path, { uuid, name }, load);
+    this.guests.adopt(source.path, host, { uuid, name }, load);
   }
 
-  /** Real path of a file on the hosts' shared storage. */
-  at(path: string): string {
-    return join(this.options.storage ?? '', path.slice(sharedFolder.length));
+  /** Real path of a file on the shared storage, or on the disk of this host. */
+  at(path: string, host = ''): string {
+    const { storage = '' } = this.options;
+    const plain = posix.resolve('/', path.replaceAll('\\', '/'));
+    return isShared(plain)
+      ? join(storage, plain.slice(sharedFolder.length))
+      : join(storage, '.hosts', host, plain);
+  }
+
+  #hasFile(path: string, host?: string): boolean {
+    if (this.guests.deleted.has(path)) return false;
+    if (this.options.storage !== undefined) return existsSync(this.at(path, host));
+    return isShared(path) || this.guests.all().some(({ disk, localTo }) => disk === path && localTo === host);
   }
 
   /** True if a message from one host can reach the other now. */

@@ -64,9 +64,10 @@ export function hostProgram(
         timing,
         host: embedded,
         boot,
+        guests: cluster.guests,
         power: cluster.powerOf(boot),
         migrate: (uuid, target, options) => migrate(cluster, boot, uuid, target, options),
-        onDefined: (domain) => cluster.adoptDisk(domain),
+        onDefined: (domain) => cluster.adoptDisk(domain, boot.host),
         onChange: () => cluster.vmsChanged(boot),
         tell: (text) => cluster.tell(boot.host, text),
       }),
@@ -114,12 +115,12 @@ export function hostProgram(
     heartbeats: portIn(life, { heard: async () => cluster.heartbeats.heardBy(boot.host) }),
     messenger: portIn(
       life,
-      embeddedMessenger((text) => cluster.tell(boot.host, text)),
+      embeddedMessenger(
+        (text) => cluster.tell(boot.host, text),
+        (mail) => cluster.options.onMail?.({ ...mail, host: boot.host }),
+      ),
     ),
-    backupWork: portIn(
-      life,
-      embeddedBackupWork(() => host, cluster),
-    ),
+    backupWork: portIn(life, embeddedBackupWork(cluster, boot, life)),
     // ESXi hosts and the gateway are on the side of a partition that was not split off.
     vmware: cluster.esxi.portFor({
       host: boot.host,

@@ -23,6 +23,8 @@ export const labTiming = {
   guestShutdownMs: 2_000,
   /** One quarter of a live migration. */
   migrationStepMs: 500,
+  /** Copying a whole disk of any size, in a backup, a restore, or while its VM runs from a restore point. */
+  diskCopyMs: 4_000,
   /** A call to another host, there and back. */
   messageMs: 5,
   /** The SSH client gives up if there is no answer. */

@@ -1,46 +1,52 @@
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
-import { withVmware } from '../../host/backup/sources/vmware/withVmware.ts';
 import { type WorkOptions, workers } from '../../host/backup/worker/work.ts';
-import type { Host } from '../../host/host.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
 import type { ClusterParts } from '../clusterParts.ts';
-import { sharedFolder } from '../world/sharedStorage.ts';
-import { guestBoots } from './guestBoots.ts';
-import { embeddedSource } from './guestViews.ts';
-import { plainImages } from './plainImages.ts';
+import type { Boot } from '../world/boot.ts';
+import type { Life } from '../world/life.ts';
+import { isBelow, isShared, localFolder, sharedFolder } from '../world/sharedStorage.ts';
+import { workerPlatform } from './workerPlatform.ts';
 
-/** Backs up embedded VMs, with the same program as on real hosts. */
-export function embeddedBackupWork(host: () => Host, cluster: ClusterParts): BackupWork {
-  const { guests } = cluster;
-  const at = (path: string): string => cluster.at(path);
+/**
+ * Backs up embedded VMs, with the same program as on real hosts. Each piece of work is a process of its own: it dies
+ * with its host, and is cancelled when its `caller` dies.
+ */
+export function embeddedBackupWork(cluster: ClusterParts, boot: Boot, caller: Life): BackupWork {
   return {
-    do: async (
-      name,
-      params,
-      { signal = new AbortController().signal, onProgress = () => undefined } = {},
-    ) => {
+    do: async (name, params, { signal, onProgress } = {}) => {
       const folder = 'folder' in params ? params.folder : sharedFolder;
       const { toFolder } = { toFolder: folder, ...params };
       const into =
         'to' in params && typeof params.to === 'object' && 'folder' in params.to
           ? (params.to.folder ?? folder)
           : folder;
-      for (const each of [folder, toFolder, into]) mustBeShared(cluster, each);
-      const platform = {
-        host: host(),
-        source: withVmware(host(), embeddedSource(host(), guests, at)),
-        images: plainImages(at),
-        boots: guestBoots(host(), guests),
+      for (const each of [folder, toFolder]) mustBeShared(cluster, each);
+      if (!isBelow(localFolder, into)) mustBeShared(cluster, into);
+      const worker = cluster.program(boot);
+      const stop = new AbortController();
+      const cancel = (): void => {
+        // A power cut leaves no time to clean up.
+        if (!boot.life.over) stop.abort(new MinimeError({ kind: 'cancelled', message: 'It was cancelled.' }));
       };
+      worker.life.onEnd(caller.onEnd(cancel));
+      signal?.addEventListener('abort', cancel);
+      if (signal?.aborted === true) cancel();
+      const platform = workerPlatform(cluster, boot, worker, stop.signal);
       // Each worker takes what the schema of the same name returns.
       const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<never>;
       const embedded = name === 'look' ? { onSystemDisk: true } : {};
       try {
-        const real = { ...params, ...embedded, folder: at(folder), toFolder: at(toFolder) };
-        return await work(real, { signal, onProgress });
+        const real = { ...params, ...embedded, folder: cluster.at(folder), toFolder: cluster.at(toFolder) };
+        return await work(real, {
+          signal: stop.signal,
+          onProgress: (progress) => (caller.over ? undefined : onProgress?.(progress)),
+        });
       } catch (error) {
         throw withHostPaths(cluster, error);
+      } finally {
+        signal?.removeEventListener('abort', cancel);
+        worker.life.end();
       }
     },
   };
@@ -48,13 +54,15 @@ export function embeddedBackupWork(host: () => Host, cluster: ClusterParts): Bac
 
 /** Throws `not-found` unless hosts can have backups in this folder. */
 export function mustBeShared({ options }: ClusterParts, folder: string): void {
-  if (options.storage === undefined || !`${folder}/`.startsWith(`${sharedFolder}/`)) throw noStorage(folder);
+  if (options.storage === undefined || !isShared(folder)) throw noStorage(folder);
 }
 
 /** Returns the error with folders named as the hosts see them. */
 export function withHostPaths(cluster: ClusterParts, error: unknown): MinimeError {
   const real = JSON.stringify(cluster.at(sharedFolder)).slice(1, -1);
-  const text = JSON.stringify(toErrorInfo(error)).replaceAll(real, sharedFolder);
+  const text = JSON.stringify(toErrorInfo(error))
+    .replaceAll(real, sharedFolder)
+    .replaceAll(/\/shared\/\.hosts\/[^/]+/g, '');
   return new MinimeError(JSON.parse(text) as ErrorInfo);
 }
 

@@ -1,4 +1,4 @@
-import { isServed } from '../../host/backup/images/image.ts';
+import { isServed, type ServedImage } from '../../host/backup/images/image.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import type { Boots } from '../../host/backup/restore/kvm/boot/boots.ts';
 import type { Host } from '../../host/host.ts';
@@ -9,12 +9,14 @@ import { dataOf } from './plainImages.ts';
 const withoutAgentMs = 60_000;
 
 /** Embedded guests boot from any disk that is not empty, and have no screen. */
-export const guestBoots = (host: Host, guests: Guests): Boots => ({
+export const guestBoots = (
+  host: Host,
+  guests: Guests,
+  fileOf: (image: ServedImage) => Promise<string>,
+): Boots => ({
   run: async ({ content, disks }, { signal }) => {
     for (const { below } of disks.values()) {
-      // Repositories of embedded hosts are folders.
-      if (isServed(below)) continue;
-      const file = await RawImage.open(below.path, 'r');
+      const file = await RawImage.open(isServed(below) ? await fileOf(below) : below.path, 'r');
       try {
         if ((await dataOf(file).next()).done === true)
           return { report: { outcome: 'failed', text: 'It stopped within 1 s: its disk is empty.' } };

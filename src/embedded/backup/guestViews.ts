@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { MinimeError } from '../../contract/errors.ts';
 import { blockBytes, blockCount } from '../../host/backup/images/blocks.ts';
-import type { Images } from '../../host/backup/images/images.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import { mustNotDelayFailover } from '../../host/backup/sources/guards.ts';
 import { excludedDisk, noDisks } from '../../host/backup/sources/leftOut.ts';
 import { hypervisorVms } from '../../host/backup/sources/libvirt/definition.ts';
 import type { BackupSource, DiskView } from '../../host/backup/sources/source.ts';
 import type { Host } from '../../host/host.ts';
-import type { Guests } from '../world/guests.ts';
+import type { ClusterParts } from '../clusterParts.ts';
+import type { Boot, Guest } from '../world/boot.ts';
 import { dataOf } from './plainImages.ts';
 
 const lookMs = 2000;
@@ -17,18 +17,24 @@ const lookMs = 2000;
  * The disks of embedded guests as they are at one moment, with their changes since the last one, like QEMU
  * tracks them.
  */
-export const embeddedSource = (host: Host, guests: Guests, at: Images['at']): BackupSource => ({
+export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): BackupSource => ({
   ...hypervisorVms(host.hypervisor),
   snapshot: async (vm, { last, excluded }) => {
     const disk = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid)?.spec.disks[0];
-    const guest = disk?.source?.kind === 'file' ? guests.on(disk.source.path) : undefined;
+    const guest = disk?.source?.kind === 'file' ? cluster.guests.on(disk.source.path, boot.host) : undefined;
     if (disk === undefined || guest === undefined)
       throw new MinimeError({ kind: 'storage', message: `The disk of ${vm.name} is not there.` });
     if (excluded.includes(disk.target)) throw noDisks([excludedDisk(disk.target)]);
+    if (!boot.instances.has(vm.uuid) && cluster.guests.isLocked(guest.disk, boot.host, host.clock.now()))
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `Another process has locked the disk of ${vm.name}.`,
+      });
+    const mustContinue = jobGuard(boot, guest);
     const checkpoint = `embedded-${randomBytes(4).toString('hex')}`;
     const changed = guest.changes?.since === last ? guest.changes.blocks : undefined;
     guest.changes = { since: checkpoint, blocks: new Set() };
-    const content = await contentOf(at(guest.disk));
+    const content = await contentOf(cluster.at(guest.disk, boot.host));
     return {
       disks: [{ target: disk.target }],
       leftOut: [],
@@ -44,15 +50,35 @@ export const embeddedSource = (host: Host, guests: Guests, at: Images['at']): Ba
       watch: async (_lastProgress, signal) => {
         for (;;) {
           await host.clock.sleep(lookMs, signal);
+          mustContinue();
           await mustNotDelayFailover(host);
         }
       },
       explain: (error) => Promise.reject(error as Error),
-      confirm: async () => undefined,
+      confirm: async () => mustContinue(),
       end: async () => undefined,
     };
   },
 });
+
+/** Returns a check that throws once the backup that begins now has been ended, as libvirt's would have been. */
+function jobGuard(boot: Boot, guest: Guest): () => void {
+  const instance = boot.instances.get(guest.uuid);
+  const migrations = instance?.migrations;
+  const runs = guest.runs.length;
+  const ended = (kind: 'busy' | 'conflict', what: string): MinimeError =>
+    new MinimeError({
+      kind,
+      message: `${guest.name} ${what} during its backup, so there is no new restore point.`,
+      remedy: 'Run the backup again, on the host where the VM is now.',
+    });
+  return () => {
+    if (instance === undefined) {
+      if (boot.instances.has(guest.uuid) || guest.runs.length > runs) throw ended('busy', 'was started');
+    } else if (instance.migrations !== migrations) throw ended('busy', 'began to migrate');
+    else if (boot.instances.get(guest.uuid) !== instance) throw ended('conflict', 'stopped');
+  };
+}
 
 interface Content {
   size: number;

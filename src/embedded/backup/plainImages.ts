@@ -37,7 +37,7 @@ const onlyRaw = (format: string): MinimeError =>
     remedy: 'Choose the format raw.',
   });
 
-async function copyData(from: string, to: RawImage): Promise<void> {
+export async function copyData(from: string, to: RawImage): Promise<void> {
   const source = await RawImage.open(from, 'r');
   try {
     for await (const { block, data } of dataOf(source)) await to.write(block * blockBytes, data);

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { z } from 'zod';
 import { bytesOf, uuidOf } from '../description.ts';
-import { diskBytes } from '../world/guestDisks.ts';
 import type { esxiDatastoreSchema, esxiHostSchema, VmDescription } from './description.ts';
 import { addLink, newLink } from './files.ts';
 import type { Esxi, EsxiHost, Store } from './model.ts';
@@ -71,7 +70,7 @@ export function createVm(esxi: Esxi, host: EsxiHost, store: Store, described: Vm
   store.folders.add(folder);
   const disks = Array.from({ length: described.disks }, (_, at) => `${name}${at === 0 ? '' : `_${at}`}.vmdk`);
   for (const disk of disks)
-    addLink(esxi, store, newLink(esxi, `${folder}/${disk}`, diskBytes), diskBytes, true);
+    addLink(esxi, store, newLink(esxi, `${folder}/${disk}`, esxi.diskBytes), esxi.diskBytes, true);
   store.files.set(`${folder}/${name}.nvram`, { bytes: hashOf(folder), room: 0, admins: true });
   store.files.set(`${folder}/${name}.vmx`, {
     bytes: newVmx(described, name, disks),

@@ -3,6 +3,7 @@ import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import type { VmwareHosts } from '../../host/ports/vmware.ts';
 import type { WorldClock } from '../time/worldClock.ts';
+import { diskBytes } from '../world/guestDisks.ts';
 import type { Caller } from './connection.ts';
 import { createVm, newHost, newStore } from './create.ts';
 import { type EsxiDescription, esxiDescriptionSchema } from './description.ts';
@@ -20,6 +21,7 @@ import { defaultSwitches, defaultTiming } from './switches.ts';
 
 interface EsxiWorldOptions {
   clock: WorldClock;
+  diskBytes?: number | undefined;
   tell?: (host: string, text: string) => void;
   onChange?: () => void;
 }
@@ -27,6 +29,7 @@ interface EsxiWorldOptions {
 /** ESXi hosts in memory, and all that an admin or a disaster does to them. Hosts, datastores and VMs go by name. */
 export class EsxiWorld implements Esxi {
   readonly clock: WorldClock;
+  readonly diskBytes: number;
   readonly timing = { ...defaultTiming };
   readonly switches = { ...defaultSwitches };
   readonly record: Esxi['record'] = { writers: [], twoWriters: [], starts: [], lost: [], outOfSpace: [] };
@@ -39,6 +42,7 @@ export class EsxiWorld implements Esxi {
 
   constructor(options: EsxiWorldOptions) {
     this.clock = options.clock;
+    this.diskBytes = options.diskBytes ?? diskBytes;
     this.#options = options;
   }
 

@@ -15,6 +15,8 @@ import type { VmConfig } from './vmxText.ts';
 /** What the parts of the model share. */
 export interface Esxi {
   readonly clock: WorldClock;
+  /** Size of the disks of described VMs. */
+  readonly diskBytes: number;
   readonly timing: EsxiTiming;
   readonly switches: EsxiSwitches;
   readonly record: EsxiRecord;

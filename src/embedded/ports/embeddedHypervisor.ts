@@ -7,6 +7,7 @@ import type {
   HypervisorEvent,
   HypervisorFacts,
   MigrationOptions,
+  PullOptions,
   VmContent,
   VmRecord,
   VmTrials,
@@ -16,17 +17,20 @@ import type { Watch } from '../../host/ports/watch.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
-import { type Domain, domainOf, embeddedPlatform } from '../world/domains.ts';
+import { type Domain, domainOf, embeddedPlatform, machineTypes, withoutAlias } from '../world/domains.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
+import type { Guests } from '../world/guests.ts';
 import { cpuTime, type Power } from '../world/power.ts';
 import { EmbeddedSnapshots } from './embeddedSnapshots.ts';
 import { bridgeProblem, EmbeddedTrials } from './embeddedTrials.ts';
+import { lostPoint, pull } from './pull.ts';
 
 export interface EmbeddedHypervisorOptions {
   clock: WorldClock;
   timing: Timing;
   host: EmbeddedHost;
   boot: Boot;
+  guests: Guests;
   power: Power;
   migrate: (uuid: string, target: string, options: MigrationOptions) => Promise<void>;
   onDefined: (domain: Domain) => void;
@@ -86,8 +90,8 @@ export class EmbeddedHypervisor implements Hypervisor {
 
   async facts(): Promise<HypervisorFacts> {
     this.#mustAnswer();
-    const { arch, machine } = embeddedPlatform;
-    return { arch, cpuModel: 'embedded', acceleration: true, machines: [machine], networks: [] };
+    const { arch } = embeddedPlatform;
+    return { arch, cpuModel: 'embedded', acceleration: true, machines: machineTypes(), networks: [] };
   }
 
   async hasHiddenDefinition(): Promise<boolean> {
@@ -99,7 +103,7 @@ export class EmbeddedHypervisor implements Hypervisor {
     return Promise.resolve();
   }
 
-  /** All embedded hosts have the same storage. */
+  /** Embedded hosts do not identify their disks. */
   checkDisks(): Promise<void> {
     return Promise.resolve();
   }
@@ -108,12 +112,18 @@ export class EmbeddedHypervisor implements Hypervisor {
     this.#mustAnswer();
     const { domains, name } = this.#options.host;
     const { snapshots: _, ...rest } = content;
-    const domain = domainOf(rest);
+    const domain = domainOf({ ...rest, xml: withoutAlias(rest.xml) });
     if (domain.uuid !== uuid) {
       throw new MinimeError({
         kind: 'invalid-input',
         message: `The definition is of another VM (${domain.uuid}).`,
         host: name,
+      });
+    }
+    if (this.#options.boot.instances.has(uuid)) {
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `The VM ${uuid} runs on this host and cannot be defined again.`,
       });
     }
     const rival = [...domains.values()].find((other) => other.name === domain.name && other.uuid !== uuid);
@@ -138,9 +148,8 @@ export class EmbeddedHypervisor implements Hypervisor {
     });
   }
 
-  /** Disks of embedded VMs have no backing files. */
-  async pull(): Promise<void> {
-    this.#mustAnswer();
+  async pull(uuid: string, options: PullOptions): Promise<void> {
+    await pull(this.#options, this.#domain(uuid), options);
   }
 
   async noteDamage(uuid: string, damage: string): Promise<void> {
@@ -161,7 +170,7 @@ export class EmbeddedHypervisor implements Hypervisor {
   async start(uuid: string, signal?: AbortSignal): Promise<void> {
     const domain = this.#domain(uuid);
     const { spec, name } = domain;
-    const missing = bridgeProblem(this.#options.host, domain);
+    const missing = bridgeProblem(this.#options.host, domain) ?? lostPoint(this.#options.guests, domain);
     if (missing !== undefined) throw this.#failed(missing);
     const disk = spec.disks[0]?.source;
     if (disk?.kind !== 'file') throw this.#failed(`${name} has no disk.`);

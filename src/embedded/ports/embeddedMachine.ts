@@ -8,7 +8,7 @@ import { embeddedPlatform } from '../world/domains.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import type { Guests } from '../world/guests.ts';
 import { cpuTime } from '../world/power.ts';
-import { sharedFolder } from '../world/sharedStorage.ts';
+import { isShared, sharedFolder } from '../world/sharedStorage.ts';
 
 const storageBytes = 2 * 1024 ** 4;
 const lockedFile = '.minime-lock';
@@ -70,19 +70,23 @@ export class EmbeddedMachine implements Machine {
   }
 
   async mounts(): Promise<Mount[]> {
-    return [{ folder: sharedFolder, fsType: 'nfs4', source: 'storage:/vms', readOnly: false }];
+    return [
+      { folder: '/', fsType: 'ext4', source: '/dev/vda1', readOnly: false },
+      { folder: sharedFolder, fsType: 'nfs4', source: 'storage:/vms', readOnly: false },
+    ];
   }
 
   async mountAt(path: string): Promise<Mount | undefined> {
     return mountOf(path, await this.mounts());
   }
 
-  /** Never needed: all embedded hosts have the same storage. */
+  /** Never needed: the mount tells whether a file is shared. */
   async withMark(): Promise<undefined> {}
 
   async hasMark(): Promise<undefined> {}
 
-  async nfsAt(): Promise<NfsMount> {
+  async nfsAt(path: string): Promise<NfsMount | undefined> {
+    if (!isShared(path)) return undefined;
     const { behaviour } = this.#guests.locks;
     const mount = { source: 'storage:/vms', folder: sharedFolder, options: 'rw,hard' };
     if (typeof behaviour !== 'number') return { ...mount, version: '3' };
@@ -95,7 +99,7 @@ export class EmbeddedMachine implements Machine {
 
   async isLocked(path: string): Promise<boolean> {
     if (path.endsWith(lockedFile)) return this.#guests.locks.behaviour !== 'none';
-    return this.#guests.isLocked(path, this.#clock.now());
+    return this.#guests.isLocked(path, this.#host.name, this.#clock.now());
   }
 
   async space(folder: string): Promise<{ size: number; free: number }> {

@@ -5,6 +5,7 @@ import type { ClusterParts } from '../clusterParts.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import type { Boot, Instance } from '../world/boot.ts';
 import { type Domain, domainOf } from '../world/domains.ts';
+import { lostPoint } from './pull.ts';
 
 const steps = 4;
 /** When libvirt notices that the sender of an arriving VM is dead. */
@@ -22,7 +23,8 @@ export async function migrate(
   options: MigrationOptions,
 ): Promise<void> {
   const migration = new Migration(cluster, source, uuid, target);
-  const { domain, to } = migration.parts();
+  const { vm, domain, to } = migration.parts();
+  vm.migrations++;
   if (!(await isExpected(cluster, to, source.host, uuid)))
     throw migration.failed(`${target} does not expect it`);
   to.arriving.set(uuid, domain);
@@ -70,6 +72,10 @@ class Migration {
     const { length } = domain.content.snapshots?.filter(({ kind }) => kind === 'snapshot') ?? [];
     if (length > 0) throw this.failed(`cannot migrate domain with ${length} snapshots`);
     if (!hypervisorAnswers) throw this.failed(`the hypervisor of ${this.#target} does not answer`);
+    if (vm.guest.localTo !== undefined) throw this.failed('Migration without shared storage is unsafe');
+    if (to.instances.has(this.#uuid)) throw this.failed(`domain '${domain.name}' is already active`);
+    const lost = lostPoint(this.#cluster.guests, domain);
+    if (lost !== undefined) throw this.failed(lost);
     return { vm, domain, to };
   }
 
@@ -109,7 +115,9 @@ class Migration {
     to.instances.set(vm.uuid, moved);
     to.off.delete(vm.uuid);
     const { snapshots: _, ...content } = domain.content;
-    this.#cluster.host(to.host).domains.set(vm.uuid, { ...domainOf(content), autostart: false });
+    const { domains } = this.#cluster.host(to.host);
+    // Autostart is a link on each host, and no part of the definition.
+    domains.set(vm.uuid, { ...domainOf(content), autostart: domains.get(vm.uuid)?.autostart ?? false });
     this.#cluster.tell(to.host, `${vm.guest.name} arrives from ${source.host}`);
     this.#cluster.vmsChanged(source);
     this.#cluster.vmsChanged(to);

@@ -15,7 +15,7 @@ export function faultsOf(cluster: EmbeddedCluster, tampered: readonly string[]):
     ...esxiFaults(cluster.esxi),
     // If a VM was restored from a backup, its deleted old disk no longer matters.
     ...cluster.guests
-      .all()
+      .vms()
       .filter(({ disk }) => cluster.guests.deleted.has(disk))
       .map(({ uuid: vm, name }) => ({
         id: `deleted-${vm}`,

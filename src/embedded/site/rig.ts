@@ -71,7 +71,7 @@ export class Rig {
     this.#disks = new GuestDisks({
       clock,
       guests: this.cluster.guests,
-      at: (path) => this.cluster.at(path),
+      at: (path, host) => this.cluster.at(path, host),
       onFailure: ({ name }, error) => log({ vm: name, error }, 'a guest cannot write to its disk'),
     });
   }
@@ -80,12 +80,11 @@ export class Rig {
   async start(): Promise<void> {
     const { cluster } = this;
     const kept = await this.#saved.read();
+    if (kept !== undefined) restoreWorld(cluster, kept);
     await cluster.prepare();
     for (const host of cluster.hosts.keys()) {
       await nodeFiles.rm(join(this.#options.folder, 'hosts', host, 'run'), { recursive: true, force: true });
     }
-    await this.#disks.prepare();
-    if (kept !== undefined) restoreWorld(cluster, kept);
     const systems = await this.#savedBare.read();
     if (systems !== undefined) cluster.bare?.restore(systems);
     await this.#startEsxi(kept === undefined);

@@ -224,7 +224,7 @@ function reportOf({ speed }: SiteDesign, rigs: readonly Rig[]): EmbeddedReport {
     }),
     vms: rigs.flatMap(({ cluster }) => {
       const clusterId = cluster.id;
-      return cluster.guests.all().map((guest) => ({
+      return cluster.guests.vms().map((guest) => ({
         uuid: guest.uuid,
         name: guest.name,
         clusterId,

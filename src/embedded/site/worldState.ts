@@ -94,7 +94,7 @@ export function restoreWorld(cluster: EmbeddedCluster, state: WorldState): void 
     for (const { xml, autostart } of kept.domains) {
       const domain = domainOf({ xml, tpm: [] });
       host.domains.set(domain.uuid, { ...domain, autostart });
-      cluster.adoptDisk(domain);
+      cluster.adoptDisk(domain, name);
     }
   }
   for (const disk of state.deletedDisks) cluster.guests.deleted.add(disk);

@@ -1,22 +1,36 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { z } from 'zod';
+import type { BackupTask } from '../../contract/backups/backup.ts';
+import type { BackupRequest } from '../../contract/backups/backupRequest.ts';
 import type {
   BackupWorkName,
   BackupWorkParams,
   BackupWorkResult,
 } from '../../contract/backups/backupWork.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { HostCallName, HostCallParams, HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../contract/host-api/vmwareSection.ts';
+import { vmUuidSchema } from '../../contract/vm/vm.ts';
+import { sectionReaders } from '../../host/api/sectionReaders.ts';
 import { readVmwareSection } from '../../host/api/sections/vmware.ts';
+import { problemsOf } from '../../host/api/status.ts';
 import { setBackupSettings } from '../../host/backup/schedule/settings.ts';
+import { makeRepository } from '../../host/backup/targets/repository/folder/place.ts';
 import type { Host } from '../../host/host.ts';
 import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
+import { routeFiles } from '../../host/util/files.ts';
+import { plainImages } from '../backup/plainImages.ts';
+import type { EmbeddedClusterOptions, WorldEvent } from '../clusterOptions.ts';
 import { clusterDescriptionSchema, uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { EsxiDescription } from '../esxi/description.ts';
-import { labTiming } from '../timing.ts';
+import { labTiming, type Timing } from '../timing.ts';
+import { consoleCall, onHost } from './consoleCall.ts';
+import { type Copy, copiesOf, pointsOf, writeData } from './copies.ts';
 import { addEsxi } from './esxi.ts';
 import { MemoryFiles } from './memoryFiles.ts';
 import { VirtualClock } from './virtualClock.ts';
@@ -27,43 +41,88 @@ export const vmFolder = '/shared/vms';
 const usesDisk = (): boolean =>
   process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq|FileHandle)/.test(kind));
 
+async function diskAtRest(): Promise<void> {
+  while (usesDisk()) await new Promise(setImmediate);
+}
+
+/** The ESXi hosts are e1 and e2 by default; with `hosts: []` there are none. */
+export interface SiteDescription
+  extends EsxiDescription,
+    Partial<Pick<EmbeddedClusterOptions, 'onEvent' | 'onLog' | 'diskBytes'>> {
+  linux?: {
+    /** Default: n1 to n3. */
+    hosts?: string[];
+    vms?: z.input<typeof clusterDescriptionSchema>['vms'];
+  };
+  timing?: Partial<Timing>;
+}
+
+/** A guest began to run, on either platform. `at`: by `clock.elapsed`. */
+interface Start extends Pick<Copy, 'platform' | 'disk' | 'data'> {
+  uuid: string;
+  name: string;
+  host: string;
+  at: number;
+  alsoRunsOn: string[];
+}
+
+/** Each backup and restore reads all of a KVM disk. */
+const smallDiskBytes = 256 * 1024;
+
+/** `vm`: a UUID, or the name of a described VM. */
+const idOf = (vm: string): string => vmUuidSchema.safeParse(vm).data ?? uuidOf(vm);
+
 /**
- * Linux hosts n1 to n3 that look after ESXi hosts, with the repository Main. Time is virtual. The repository is a real
- * folder, so the clock also stands still while that is read or written.
+ * Linux hosts with their VMs and the ESXi hosts that they look after, with the repository Main. Time is virtual. The
+ * repository and the disks of KVM are real files, so the clock also stands still while those are read or written.
  */
 export class VmwareSite {
   readonly clock = new VirtualClock();
   readonly cluster: EmbeddedCluster;
   /** The subjects of all e-mails. */
   readonly mails: string[] = [];
+  /** The same with their bodies. `at`: by `clock.elapsed`. */
+  readonly letters: { at: number; subject: string; text: string }[] = [];
+  readonly events: WorldEvent[] = [];
+  readonly starts: Start[] = [];
   readonly #storage: string;
+  #written = 0;
 
-  private constructor(storage: string) {
+  private constructor(storage: string, description: SiteDescription) {
+    const { hosts = ['n1', 'n2', 'n3'], vms = [] } = description.linux ?? {};
     this.#storage = storage;
     this.cluster = new EmbeddedCluster({
-      description: clusterDescriptionSchema.parse({
-        hosts: [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }],
-        vms: [],
-      }),
+      description: clusterDescriptionSchema.parse({ hosts: hosts.map((name) => ({ name })), vms }),
       clock: this.clock,
-      timing: labTiming,
+      timing: { ...labTiming, ...description.timing },
       files: new MemoryFiles(() => this.clock.now()),
       folder: '/embedded',
       storage,
+      diskBytes: description.diskBytes ?? (description.linux && smallDiskBytes),
       version: '0',
-      onEvent: ({ text }) =>
-        void (text.startsWith('e-mail to') && this.mails.push(text.replace(/^.*?: /, ''))),
-      onLog: () => undefined,
+      onEvent: (event) => {
+        this.events.push(event);
+        if (event.text.endsWith(' runs')) this.#noteStart(event.host, event.text.slice(0, -' runs'.length));
+        description.onEvent?.(event);
+      },
+      onMail: (mail) => {
+        this.mails.push(mail.subject);
+        this.letters.push({ at: this.clock.elapsed(), subject: mail.subject, text: mail.text });
+      },
+      onLog: (entry) => description.onLog?.(entry),
     });
   }
 
-  static async run(esxi: EsxiDescription, test: (site: VmwareSite) => Promise<void>): Promise<void> {
-    const site = new VmwareSite(await mkdtemp(join(tmpdir(), 'minime-vmware-')));
+  static async run(description: SiteDescription, test: (site: VmwareSite) => Promise<void>): Promise<void> {
+    const site = new VmwareSite(await mkdtemp(join(tmpdir(), 'minime-vmware-')), description);
+    const queue = await site.#keepQueueInMemory();
     try {
-      await site.#start(esxi);
+      await site.#start(description);
       await test(site);
     } finally {
       site.cluster.close();
+      await diskAtRest();
+      queue.stop();
       await rm(site.#storage, { recursive: true, force: true });
     }
   }
@@ -81,7 +140,7 @@ export class VmwareSite {
   async wait(seconds: number, stop: () => boolean = () => false): Promise<void> {
     const end = this.clock.elapsed() + seconds * 1000;
     do {
-      while (usesDisk()) await new Promise(setImmediate);
+      await diskAtRest();
       await this.clock.runUntil(end, () => stop() || usesDisk());
     } while (!stop() && (this.clock.elapsed() < end || usesDisk()));
   }
@@ -94,6 +153,61 @@ export class VmwareSite {
     await this.wait(900, () => isSettled);
     if (!isSettled) throw new Error('nothing came of it');
     return await promise;
+  }
+
+  /** A call of the console. It settles only while time passes. */
+  call<K extends HostCallName>(host: string, name: K, params: HostCallParams<K>): Promise<HostCallResult<K>> {
+    return consoleCall(this.cluster, host, name, params);
+  }
+
+  order<K extends HostCallName>(
+    host: string,
+    name: K,
+    params: HostCallParams<K>,
+  ): Promise<HostCallResult<K>> {
+    return this.outcome(this.call(host, name, params));
+  }
+
+  /** Resolves with the ID of the task. */
+  async ask(host: string, request: BackupRequest): Promise<string> {
+    return (await this.order(host, 'backup.ask', { request, by: 'admin' })).id;
+  }
+
+  /** Waits for the end of a task. */
+  async task(host: string, id: string): Promise<BackupTask> {
+    for (let seconds = 0; seconds < 1200; seconds++) {
+      const { tasks } = await this.outcome(onHost(this.cluster, host, (on) => sectionReaders(on).backups()));
+      const task = tasks.find((each) => each.id === id);
+      if (task?.endedAt !== undefined) return task;
+      await this.wait(1);
+    }
+    throw new Error(`the task ${id} of ${host} does not end`);
+  }
+
+  /** What the hosts that are up show to a console. */
+  async problems(): Promise<Finding[]> {
+    const up = [...this.cluster.hosts.values()].filter(({ boot }) => boot?.booted === true);
+    const all = await this.outcome(Promise.all(up.map(({ name }) => this.call(name, 'status', {}))));
+    return all.flatMap(problemsOf);
+  }
+
+  /** Each copy of the VM that executes now writes a new number to its disk. Returns those numbers. */
+  write(vm: string): number[] {
+    const before = this.#written;
+    writeData(this.cluster, idOf(vm), () => ++this.#written);
+    return Array.from({ length: this.#written - before }, (_, index) => before + index + 1);
+  }
+
+  copies(vm: string): Copy[] {
+    return copiesOf(this.cluster, idOf(vm));
+  }
+
+  runsOn(vm: string): string[] {
+    return this.copies(vm).flatMap(({ runsOn }) => runsOn);
+  }
+
+  points(vm: string): ReturnType<typeof pointsOf> {
+    return pointsOf(this.cluster, repository, idOf(vm));
   }
 
   work<K extends BackupWorkName>(
@@ -139,16 +253,50 @@ export class VmwareSite {
     return [...snapshots, ...paths].filter((name) => name.includes('minime-'));
   }
 
-  async #start(esxi: EsxiDescription): Promise<void> {
+  #noteStart(host: string, name: string): void {
+    const defined = [
+      ...(this.cluster.hosts.get(host)?.domains.values() ?? []),
+      ...[...(this.esxi.hosts.get(host)?.vms.values() ?? [])].flatMap(({ config }) => config ?? []),
+    ];
+    const uuid = defined.findLast((vm) => vm.name === name)?.uuid;
+    if (uuid === undefined) return;
+    const copies = copiesOf(this.cluster, uuid);
+    const copy = copies.findLast(({ runsOn }) => runsOn.includes(host));
+    if (copy === undefined) return;
+    const alsoRunsOn = copies.flatMap((each) => each.runsOn.filter((on) => each !== copy || on !== host));
+    const { platform, disk, data } = copy;
+    this.starts.push({ uuid, name, platform, host, disk, data, at: this.clock.elapsed(), alsoRunsOn });
+  }
+
+  /** The place of a dead host in the repository's queue expires by the time of its file, so that must be virtual. */
+  async #keepQueueInMemory(): Promise<{ stop(): void }> {
+    const files = new MemoryFiles(() => this.clock.now());
+    await files.mkdir(this.cluster.at(repository), { recursive: true });
+    const watchFolder = (): never => {
+      throw new Error('the queue cannot be watched');
+    };
+    return routeFiles(this.cluster.at(`${repository}/.queue`), Object.assign(files, { watchFolder }));
+  }
+
+  async #start(description: SiteDescription): Promise<void> {
     const { cluster } = this;
     await cluster.prepare();
     await mkdir(cluster.at(vmFolder), { recursive: true });
     for (const name of cluster.hosts.keys()) cluster.powerOn(name);
-    addEsxi(cluster, esxi);
-    await this.until(({ keeper }) => keeper?.hosts.every(({ state }) => state !== undefined) === true).catch(
-      () => undefined,
+    if (description.hosts?.length === 0) await this.wait(15);
+    else {
+      addEsxi(cluster, description);
+      await this.until(
+        ({ keeper }) => keeper?.hosts.every(({ state }) => state !== undefined) === true,
+      ).catch(() => undefined);
+    }
+    for (const { name, host, running } of cluster.options.description.vms)
+      if (running) await this.outcome(this.host(host).hypervisor.start(uuidOf(name)));
+    await makeRepository(
+      plainImages((path) => cluster.at(path)),
+      cluster.at(repository),
+      true,
     );
-    await this.work('look', { folder: repository, make: true, onSystemDisk: true });
     const edit = { revision: 0, by: 'admin' };
     await this.outcome(
       setBackupSettings(

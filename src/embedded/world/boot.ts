@@ -14,12 +14,16 @@ export interface Run {
   arrived?: true;
 }
 
-/** A virtual machine from the inside. Its disk is on shared storage. */
+/** One copy of a virtual machine: a disk, and what runs from it. A restore makes another with the same UUID. */
 export interface Guest {
   uuid: string;
   name: string;
   /** Path of its newest layer. */
   disk: string;
+  /** The only host that has the disk. Undefined if it is on shared storage. */
+  localTo: string | undefined;
+  /** How much of its restore point has been copied into the disk, 0 to 1. */
+  pulled?: number;
   load: MovingLoad;
   /** Milliseconds from its start until the guest agent answers. Null if it has none. */
   agentAfterMs: number | null;
@@ -46,6 +50,8 @@ export interface Instance {
   stalled: boolean;
   /** True if an admin has paused it. */
   paused: boolean;
+  /** Counts the migrations that were begun. Each ends the backup and block jobs of the process. */
+  migrations: number;
   /** In bytes. */
   memory: number;
   vcpus: number;

@@ -3,7 +3,7 @@ import type { Guest } from './boot.ts';
 import { type Domain, domainOf, xmlOf } from './domains.ts';
 import type { EmbeddedHost } from './embeddedHost.ts';
 import { MovingLoad } from './load.ts';
-import { sharedFolder } from './sharedStorage.ts';
+import { localFolder, sharedFolder } from './sharedStorage.ts';
 
 /** Creates a host from its description: off and without faults. */
 export function describedHost(
@@ -30,17 +30,18 @@ export function describedHost(
 
 /** Creates a VM from its description: the guest, which is off, and its definition on its host. */
 export function describedVm(
-  { name, memory, vcpus, cpu, agent, autostart }: ClusterDescription['vms'][number],
+  { name, memory, vcpus, cpu, agent, autostart, host, local }: ClusterDescription['vms'][number],
   seed: number,
 ): { guest: Guest; domain: Domain } {
   const uuid = uuidOf(name);
-  const disk = `${sharedFolder}/images/${name}.qcow2`;
+  const disk = `${local === true ? localFolder : `${sharedFolder}/images`}/${name}.qcow2`;
   const xml = xmlOf({ uuid, name, memory: bytesOf(memory), vcpus, disk });
   return {
     guest: {
       uuid,
       name,
       disk,
+      localTo: local === true ? host : undefined,
       load: new MovingLoad(seed, name, cpu),
       agentAfterMs: agent === null ? null : agent * 1000,
       runs: [],

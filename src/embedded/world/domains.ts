@@ -1,6 +1,8 @@
+import { storedDomain } from '../../host/backup/restore/kvm/definition.ts';
 import { hashContent } from '../../host/linux/libvirt/definitions/content.ts';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import type { VmContent, VmSpec } from '../../host/ports/hypervisor.ts';
+import { change, writeXml, type XmlElement } from '../../util/xml.ts';
 
 /** A definition stored by the hypervisor of a host, even while the host is off. */
 export interface Domain {
@@ -42,6 +44,18 @@ export interface VmDescription {
 
 /** The same on every embedded host, so that every VM can run on each. */
 export const embeddedPlatform = { arch: 'x86_64', machine: 'pc-q35-7.2', bridge: 'vmbr0' };
+
+const aliases = (): Record<string, string> => ({ q35: embeddedPlatform.machine, pc: 'pc-i440fx-7.2' });
+
+export const machineTypes = (): string[] => Object.values(aliases());
+
+/** libvirt stores the machine type that an alias stands for. */
+export const withoutAlias = (xml: string): string =>
+  xml.replace(/(?<=<type\b[^>]*\bmachine=['"])(q35|pc)(?=['"])/, (alias) => aliases()[alias] ?? alias);
+
+/** Changes each `<disk>` of a definition. */
+export const changeDisks = (xml: string, disk: (one: XmlElement) => XmlElement): string =>
+  writeXml(change(storedDomain(xml), { devices: (devices) => change(devices, { disk }) }));
 
 export function xmlOf({ uuid, name, memory, vcpus, disk }: VmDescription): string {
   const { arch, machine, bridge } = embeddedPlatform;

@@ -7,8 +7,8 @@ import type { Guests } from './guests.ts';
 export interface GuestDisksOptions {
   clock: WorldClock;
   guests: Guests;
-  /** Returns the real path of a file on the hosts' shared storage. */
-  at: (path: string) => string;
+  /** Returns the real path of a file of a host. */
+  at: (path: string, host?: string) => string;
   onFailure: (guest: Guest, error: unknown) => void;
 }
 
@@ -55,23 +55,10 @@ export class GuestDisks {
     this.#options = options;
   }
 
-  /** Creates missing disks. */
-  async prepare(): Promise<void> {
-    const { guests, at } = this.#options;
-    for (const guest of guests.all()) {
-      if (guests.deleted.has(guest.disk)) continue;
-      const path = at(guest.disk);
-      await mkdir(dirname(path), { recursive: true });
-      await withFile(path, 'a', async (file) => {
-        if ((await file.stat()).size < diskBytes) await file.truncate(diskBytes);
-      });
-    }
-  }
-
   start(): void {
     const { clock, guests } = this.#options;
-    const all = guests.all();
     const turn = (): void => {
+      const all = guests.all();
       const due = Array.from(
         { length: Math.min(all.length, mostAtOnce) },
         () => all[this.#next++ % all.length],
@@ -79,7 +66,7 @@ export class GuestDisks {
       this.#writing = this.#writing.then(() => this.#write(due.filter((guest) => guest !== undefined)));
       this.#timer = clock.after(everyMs, turn);
     };
-    if (all.length > 0) this.#timer = clock.after(everyMs, turn);
+    this.#timer = clock.after(everyMs, turn);
   }
 
   /** Resolves when all writes have finished. */
@@ -100,11 +87,11 @@ export class GuestDisks {
   }
 
   async #count(guest: Guest, running: Instance): Promise<void> {
-    await withFile(this.#options.at(guest.disk), 'r+', async (file) => {
+    await withFile(this.#options.at(guest.disk, guest.localTo), 'r+', async (file) => {
       const count = (this.#counts.get(running) ?? (await readNote(file))?.count ?? 0) + 1;
       this.#counts.set(running, count);
       const note: GuestNote = { count, host: running.boot.host, at: this.#options.clock.now() };
-      for (const { offset, data } of writesOf(guest.name, note)) {
+      for (const { offset, data } of writesOf(guest.name, note, (await file.stat()).size)) {
         await file.write(data, 0, data.length, offset);
         guest.changes?.blocks.add(Math.floor(offset / blockBytes));
       }
@@ -112,14 +99,34 @@ export class GuestDisks {
   }
 }
 
-/** What the guest `name` writes for one count. */
-export const writesOf = (name: string, note: GuestNote): { offset: number; data: Buffer }[] => [
-  { offset: 0, data: Buffer.from(`${JSON.stringify(note)}\n`) },
-  {
-    offset: ((note.count % places) / places) * diskBytes + noteBytes,
-    data: Buffer.alloc(pieceBytes, `${name} ${note.count} `),
-  },
-];
+/** Creates the disks that are missing. */
+export async function createDisks(
+  { guests, at }: Pick<GuestDisksOptions, 'guests' | 'at'>,
+  size = diskBytes,
+): Promise<void> {
+  for (const guest of guests.all()) {
+    if (guests.deleted.has(guest.disk)) continue;
+    const path = at(guest.disk, guest.localTo);
+    await mkdir(dirname(path), { recursive: true });
+    await withFile(path, 'a', async (file) => {
+      if ((await file.stat()).size < size) await file.truncate(size);
+    });
+  }
+}
+
+/** What the guest `name` writes for one count. On a small disk, it leaves out the pieces beyond the end. */
+export const writesOf = (
+  name: string,
+  note: GuestNote,
+  size = diskBytes,
+): { offset: number; data: Buffer }[] =>
+  [
+    { offset: 0, data: Buffer.from(`${JSON.stringify(note)}\n`) },
+    {
+      offset: ((note.count % places) / places) * diskBytes + noteBytes,
+      data: Buffer.alloc(pieceBytes, `${name} ${note.count} `),
+    },
+  ].filter(({ offset, data }) => offset + data.length <= size);
 
 /** Data written by a guest, as the file it would be if the disk had a file system. */
 export interface WrittenFile {
@@ -154,7 +161,7 @@ export async function readNote(file: FileHandle): Promise<GuestNote | undefined>
 export function noteIn(bytes: Buffer): GuestNote | undefined {
   const text = bytes.toString('utf8');
   const end = text.indexOf('\n');
-  return end < 0 ? undefined : (JSON.parse(text.slice(0, end)) as GuestNote);
+  return end < 0 || !text.startsWith('{"count":') ? undefined : (JSON.parse(text.slice(0, end)) as GuestNote);
 }
 
 export async function withFile<T>(

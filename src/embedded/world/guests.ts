@@ -1,65 +1,115 @@
 import type { Guest } from './boot.ts';
 import type { MovingLoad } from './load.ts';
 
-/** All guests by the paths of their disks, including older layers. */
+import { isShared } from './sharedStorage.ts';
+
+/** Tells the disks of all hosts apart. */
+export const diskKey = (path: string, host = ''): string => (isShared(path) ? path : `${host}:${path}`);
+
+/** All copies of all VMs by their disks, including older layers. */
 export class Guests {
   readonly #byDisk = new Map<string, Guest>();
+  /** True if the host has this file or folder. */
+  readonly hasFile: (path: string, host?: string) => boolean;
   /** Paths of deleted disks. */
   readonly deleted = new Set<string>();
   /** True if the storage of the VM disks is full. */
   storageFull = false;
   readonly locks = new ImageLocks();
   /**
-   * Attempts to start a second process on a disk that another had open. The image lock may have prevented
-   * them, but it should never have been needed.
+   * Attempts to start a VM that had a process already, from the same disk or from another copy. The image lock may
+   * have prevented them, but it should never have been needed.
    */
   readonly doubleStarts: { name: string; on: string; runsOn: string; at: number }[] = [];
 
   /** Starts from a layer that the guest no longer wrote to, so newer data was lost. */
   readonly outdatedStarts: { name: string; on: string; at: number }[] = [];
 
+  constructor(hasFile: Guests['hasFile']) {
+    this.hasFile = hasFile;
+  }
+
   /** An external snapshot: from now on the guest writes to `disk`. */
   addLayer(guest: Guest, disk: string): void {
     guest.disk = disk;
-    this.#byDisk.set(disk, guest);
+    this.add(guest);
   }
 
   add(guest: Guest): void {
-    this.#byDisk.set(guest.disk, guest);
+    this.#byDisk.set(diskKey(guest.disk, guest.localTo), guest);
   }
 
-  on(disk: string): Guest | undefined {
-    return this.deleted.has(disk) ? undefined : this.#byDisk.get(disk);
+  /** Undefined if the host has no such disk. */
+  on(disk: string, host: string): Guest | undefined {
+    return this.hasFile(disk, host) ? this.#byDisk.get(diskKey(disk, host)) : undefined;
   }
 
   /** True if a start from this disk would meet a lock. */
-  isLocked(disk: string, now: number): boolean {
-    const guest = this.on(disk);
+  isLocked(disk: string, host: string, now: number): boolean {
+    const guest = this.on(disk, host);
     if (guest === undefined || this.locks.behaviour === 'none') return false;
     return guest.holder !== undefined || this.locks.isLeftOn(guest, now);
   }
 
-  /**
-   * Called when a definition names this disk. If no guest has it yet, it was restored: it becomes the disk of
-   * the existing VM with this UUID, or that of a new one.
-   */
-  adopt(disk: string, { uuid, name }: Pick<Guest, 'uuid' | 'name'>, load: () => MovingLoad): void {
-    if (this.#byDisk.has(disk)) return;
-    const guest = this.all().find((each) => each.uuid === uuid);
-    if (guest !== undefined) this.addLayer(guest, disk);
-    else this.add({ uuid, name, disk, load: load(), agentAfterMs: null, runs: [], holder: undefined });
+  /** Called when a definition on this host names a disk. One that is not known yet is a copy of its own. */
+  adopt(
+    disk: string,
+    host: string,
+    { uuid, name }: Pick<Guest, 'uuid' | 'name'>,
+    load: () => MovingLoad,
+  ): void {
+    if (this.#byDisk.has(diskKey(disk, host))) return;
+    if (!isShared(disk) && !this.hasFile(disk, host)) return;
+    const [original] = this.copiesOf(uuid);
+    this.add({
+      uuid,
+      name,
+      disk,
+      localTo: isShared(disk) ? undefined : host,
+      load: original?.load ?? load(),
+      agentAfterMs: original?.agentAfterMs ?? null,
+      runs: [],
+      holder: undefined,
+    });
+  }
+
+  /** Called before a new disk is made. If that gets the name of a deleted one, it is not that copy again. */
+  forgetIfGone(isReplaced: (guest: Guest) => boolean): void {
+    for (const [key, guest] of this.#byDisk) {
+      if (guest.holder !== undefined || !isReplaced(guest) || this.hasFile(guest.disk, guest.localTo))
+        continue;
+      this.#byDisk.delete(key);
+      this.deleted.delete(guest.disk);
+    }
   }
 
   named(name: string): Guest {
-    const guest = this.all().find((one) => one.name === name);
+    const guest = foremost(this.all().filter((one) => one.name === name));
     if (guest === undefined) throw new Error(`no VM is called ${name}`);
     return guest;
   }
 
+  /** Oldest first. */
+  copiesOf(uuid: string): Guest[] {
+    return this.all().filter((guest) => guest.uuid === uuid);
+  }
+
+  /** One copy of each VM. */
+  vms(): Guest[] {
+    const copies = new Map<string, Guest[]>();
+    for (const guest of this.all()) copies.set(guest.uuid, [...(copies.get(guest.uuid) ?? []), guest]);
+    return [...copies.values()].flatMap((each) => foremost(each) ?? []);
+  }
+
+  /** All copies. */
   all(): Guest[] {
     return [...new Set(this.#byDisk.values())];
   }
 }
+
+/** The copy that runs, or else the newest. */
+const foremost = (copies: readonly Guest[]): Guest | undefined =>
+  copies.findLast(({ holder }) => holder !== undefined) ?? copies.at(-1);
 
 /**
  * What the storage does with QEMU's lock on an image. A number: the seconds for which it outlives a host that died, as

@@ -51,7 +51,7 @@ export class Life {
 export const never = <T>(): Promise<T> => new Promise(() => undefined);
 
 /** Methods that return immediately. All others return promises. */
-const immediate = new Set(['now', 'elapsed', 'folderOf', 'watch']);
+const immediate = new Set(['now', 'elapsed', 'folderOf', 'at', 'watch']);
 
 /** Wraps a port for a program: its calls never settle once the program is dead. */
 export function portIn<T extends object>(life: Life, port: T): T {

@@ -33,7 +33,7 @@ export class Power {
 
   /** The layer to which the guest has written last, if that is not `disk`. Undefined if it is. */
   layerAbove(disk: string): string | undefined {
-    const guest = this.#options.guests.on(disk);
+    const guest = this.#options.guests.on(disk, this.#options.host.name);
     return guest === undefined || guest.disk === disk ? undefined : guest.disk;
   }
 
@@ -174,13 +174,16 @@ export class Power {
   /** Creates a process with the VM's disk open for writing. */
   #open({ uuid, name, memory, vcpus, disk }: Wanted, fault: 'hangs' | 'hangs-undying' | undefined): Instance {
     const { guests, boot, clock, host, tell } = this.#options;
-    const guest = guests.on(disk);
+    const guest = guests.on(disk, host.name);
     if (guest === undefined) throw this.#failed(name, `Could not open '${disk}': No such file or directory`);
-    if (guest.holder !== undefined) {
-      guests.doubleStarts.push({ name, on: host.name, runsOn: guest.holder.boot.host, at: clock.now() });
-      tell(`start ${name}: its disk is in use on ${guest.holder.boot.host}`);
+    const other = guest.holder ?? guests.copiesOf(uuid).find(({ holder }) => holder !== undefined)?.holder;
+    if (other !== undefined) {
+      guests.doubleStarts.push({ name, on: host.name, runsOn: other.boot.host, at: clock.now() });
+      tell(
+        `start ${name}: ${other.guest === guest ? 'its disk is in use' : 'another copy runs'} on ${other.boot.host}`,
+      );
     }
-    if (guests.isLocked(disk, clock.now())) {
+    if (guests.isLocked(disk, host.name, clock.now())) {
       tell(`start ${name} refused: its disk is locked`);
       throw this.#failed(name, `Failed to get "write" lock: is another process using the image [${disk}]?`);
     }
@@ -202,6 +205,7 @@ export class Power {
       undying: fault === 'hangs-undying',
       stalled: false,
       paused: false,
+      migrations: 0,
       memory,
       vcpus,
       runningSince: undefined,

@@ -5,6 +5,12 @@ import type { Boot } from './boot.ts';
 /** Has the same content on every host. */
 export const sharedFolder = '/shared';
 
+/** Each host has its own. */
+export const localFolder = '/var/lib/libvirt/images';
+
+export const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+export const isShared = (path: string): boolean => isBelow(sharedFolder, path);
+
 /** The block device that all hosts share. */
 export const poisonPillDisk = '/dev/embedded-poison-pill';
 

@@ -1,0 +1,103 @@
+import { basename, dirname } from 'node:path';
+import type { ServedImage } from '../../host/backup/images/image.ts';
+import type { Images } from '../../host/backup/images/images.ts';
+import { RawImage } from '../../host/backup/images/rawImage.ts';
+import { readDiskName } from '../../host/backup/restore/kvm/served/diskName.ts';
+import type { BackupSource } from '../../host/backup/sources/source.ts';
+import { withVmware } from '../../host/backup/sources/vmware/withVmware.ts';
+import { findSource, missing } from '../../host/backup/targets/findPoints.ts';
+import type { Storage } from '../../host/backup/targets/openRepository.ts';
+import { signingKeys } from '../../host/backup/targets/repository/key.ts';
+import { imageOf } from '../../host/backup/targets/repository/points/points.ts';
+import type { Platform } from '../../host/backup/worker/platform.ts';
+import type { Host } from '../../host/host.ts';
+import type { ClusterParts } from '../clusterParts.ts';
+import type { Boot } from '../world/boot.ts';
+import { type Program, portIn } from '../world/life.ts';
+import { guestBoots } from './guestBoots.ts';
+import { embeddedSource } from './guestViews.ts';
+import { copyData, plainImages } from './plainImages.ts';
+import { withRealPoints } from './realPoints.ts';
+
+/** Reading the changes of a disk takes this share of the time for all of it. */
+const changedShare = 0.25;
+
+/** The counterpart of `linuxPlatform`. Copies take time, and end when the worker is cancelled or dies. */
+export function workerPlatform(
+  cluster: ClusterParts,
+  boot: Boot,
+  worker: Program,
+  signal: AbortSignal,
+): Platform {
+  const { diskCopyMs } = cluster.options.timing;
+  const host = { ...worker.host, hypervisor: withRealPoints(worker.host.hypervisor, cluster) };
+  const plain = plainImages((path) => cluster.at(path, boot.host));
+  const fileOf = (image: ServedImage): Promise<string> => servedFile({ host, images: plain }, image);
+  const create: Images['create'] = async (file, size) => {
+    // It is written as `.NAME.…`, and renamed when complete.
+    cluster.guests.forgetIfGone(
+      ({ disk, localTo }) =>
+        dirname(cluster.at(disk, localTo)) === dirname(file.path) &&
+        basename(file.path).startsWith(`.${basename(disk)}.`),
+    );
+    await plain.create(file, size);
+  };
+  const images: Images = {
+    ...plain,
+    create: async (file, size) => {
+      await create(file, size);
+      await host.clock.sleep(diskCopyMs, signal).catch(() => signal.throwIfAborted());
+    },
+    layer: async ({ backing, ...file }, size) => {
+      const from = await fileOf(backing);
+      await create(file, size);
+      const image = await RawImage.open(file.path, 'r+');
+      try {
+        await copyData(from, image);
+      } finally {
+        await image.close();
+      }
+    },
+    mustServe: async (image) => void (await fileOf(image)),
+    open: async (file, mode) => {
+      const image = await plain.open(file, mode);
+      worker.life.onEnd(() => void image.close());
+      return portIn(worker.life, image);
+    },
+  };
+  return {
+    host,
+    images: portIn(worker.life, images),
+    source: takingTime(withVmware(host, embeddedSource(host, cluster, boot)), host, diskCopyMs),
+    boots: guestBoots(host, cluster.guests, fileOf),
+  };
+}
+
+/** The file that a real host would serve under this name. */
+async function servedFile(storage: Storage, { name }: ServedImage): Promise<string> {
+  const { target, hashes, ...at } = readDiskName(name, await signingKeys(storage.host));
+  const { points, point } = await findSource(storage, at, hashes !== undefined);
+  const disk = point.manifest.disks.find((each) => each.target === target);
+  if (disk === undefined) throw missing(`${at.point} with a disk ${target}`, undefined);
+  return imageOf(points, point, disk).path;
+}
+
+/** The time passes before the first byte, so that a worker that dies meanwhile has no real file open. */
+const takingTime = (source: BackupSource, { clock }: Host, wholeMs: number): BackupSource => ({
+  ...source,
+  snapshot: async (vm, options) => {
+    const snapshot = await source.snapshot(vm, options);
+    const ended = new AbortController();
+    return {
+      ...snapshot,
+      open: async (target, what) => {
+        await clock.sleep(what === 'all' ? wholeMs : wholeMs * changedShare, ended.signal);
+        return await snapshot.open(target, what);
+      },
+      end: () => {
+        ended.abort();
+        return snapshot.end();
+      },
+    };
+  },
+});
