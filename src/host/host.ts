@@ -33,6 +33,7 @@ export interface Log {
 /**
  * `start-UUID`, `backup-UUID`: the start or the backup of one VM. `moved-HOME`: see `movedLock`. `home-HOME`:
  * see `homeLock`. `snapshots-UUID`: see `takeSnapshotsAlong`. `mount-HOME`: mounting the quorum disk of that host.
+ * `order-UUID`: see `withOrder`.
  */
 export type ExclusiveWork =
   | 'sync'
@@ -46,6 +47,8 @@ export type ExclusiveWork =
   | 'events'
   | 'history'
   | 'trial'
+  | 'copies'
+  | `order-${string}`
   | 'test-boot'
   | `start-${string}`
   | `backup-${string}`

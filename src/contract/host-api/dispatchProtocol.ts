@@ -4,6 +4,7 @@ import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
+import { sightingSchema } from '../vm/copies.ts';
 import { passedDeviceSchema } from '../vm/passedDevice.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
@@ -20,6 +21,7 @@ export const DISPATCH_PREAMBLE = 'minime-vmcl-dispatch-1';
 
 const nothing = z.object({});
 const uuid = z.object({ uuid: vmUuidSchema });
+const signedEntry = z.string().max(2 ** 19);
 
 export const dispatchCalls = {
   hello: { params: z.object({ protocol: z.number().int() }), result: z.object({ host: z.string() }) },
@@ -211,6 +213,25 @@ export const dispatchCalls = {
     result: nothing,
   },
   'events.list': { params: nothing, result: z.object({ events: z.array(clusterEventSchema) }) },
+  /** This host's signed entry in the record of copies. Rejects if it is damaged. */
+  'copies.read': { params: uuid, result: z.object({ signed: signedEntry.optional() }) },
+  /** All its entries, unless `digest` shows that the caller has the same. */
+  'copies.list': {
+    params: z.object({ digest: z.string().max(64) }),
+    result: z.object({ signed: z.array(signedEntry).max(100_000) }),
+  },
+  /**
+   * Stores a writer's ballot, and its entry if it has one. `outvoted`: this host has stored a higher ballot. `failed`: its
+   * disk refuses, and it asks the others from now on. `signed`: what it has now.
+   */
+  'copies.write': {
+    params: z.object({ signed: signedEntry }),
+    result: z.object({ outcome: z.enum(['stored', 'outvoted', 'failed']), signed: signedEntry.optional() }),
+  },
+  /** The copies of a VM on this host, and on the VMware hosts that it looks after. */
+  'copies.find': { params: uuid, result: z.object({ copies: z.array(sightingSchema).max(1000) }) },
+  /** Whether a process of this host carries out an order for this VM. */
+  'copies.working': { params: uuid, result: z.object({ working: z.boolean() }) },
   /** Whether an ESXi host of the cluster answers this host. */
   'vmware.life': {
     params: z.object({ name: z.string().max(63) }),

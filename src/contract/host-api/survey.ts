@@ -72,6 +72,10 @@ export const hostSurveySchema = z.object({
    * remembers.
    */
   shutDown: z.array(z.string()).optional(),
+  /** By UUID: the marks of the copies that are defined here. An original has none. */
+  copyMarks: z.record(z.string(), z.string()).optional(),
+  /** Only in answers through the engine, by UUID: the epoch of this host's entry in the record of copies. */
+  copyEpochs: z.record(z.string(), z.number()).optional(),
   announced: announcedSchema.optional(),
   /** VMs that the rejoin or the failover of this host asked other hosts to start, without learning the result. */
   inDoubt: z.array(vmInDoubtSchema).optional(),

@@ -24,6 +24,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
     ...{ cpuMhz: true, hasTools: true, tracksChanges: true, networks: true },
   })
   .extend({
+    /** While it is not valid: the UUID that this `.vmx` had before, if that is known. */
+    lastUuid: z.string().optional(),
     /** Bytes of all its disks. */
     size: z.number(),
     /** The names of its disks in backups: sda, … */

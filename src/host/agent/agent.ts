@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { coalesce } from '../../util/queue.ts';
 import { minuteMs } from '../../util/units.ts';
 import { BackupKeeper } from '../backup/schedule/keeper.ts';
+import { epochsOf } from '../copies/store.ts';
 import { failover } from '../failover/failover.ts';
 import { rejoin } from '../failover/rejoin.ts';
 import type { Host } from '../host.ts';
@@ -95,7 +96,7 @@ export class Agent {
       limitMs: 15 * minuteMs,
       onStuck: () => die('a sync hangs'),
     });
-    const questions = new EngineQuestions(host);
+    const questions = new EngineQuestions(host, (vms) => epochsOf(host, vms));
     this.#answer = coalesce(() =>
       questions
         .look()

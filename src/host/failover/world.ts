@@ -12,10 +12,10 @@ import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { type ActivityKind, activityWriter } from '../run-files/activity.ts';
 import { announcer } from '../run-files/announced.ts';
 import { pendingRetries, takeRetries } from '../run-files/retries.ts';
+import { fatesOf } from '../survey/fates.ts';
 import { surveyThroughEngine } from '../survey/throughEngine.ts';
 import { updateNoteAfterFailover } from '../sync/noteDisk.ts';
 import type { FailoverWorld } from './model/deps.ts';
-import { Fates } from './read/fates.ts';
 
 /** A disk that takes longer to answer is treated as failed. */
 const diskMs = 10_000;
@@ -26,10 +26,8 @@ export async function worldOf(
   host: Host,
   kind: ActivityKind,
 ): Promise<FailoverWorld & { ownDisk(): Promise<HomeDisk | undefined> }> {
-  const { nodeName, clusterId, serialCables = [] } = await configOf(host);
+  const { nodeName, clusterId } = await configOf(host);
   const key = await host.clusterKey();
-  const elsewhere = serialCables.filter((ends) => ends.every((end) => end.host !== nodeName));
-  const cabled = new Set(elsewhere.flat().map((end) => end.host));
   const known = new Map<string, HomeDisk>();
   const mounted = async (): Promise<HomeDisk[]> => {
     const disks = await host.quorumDisks.mounted();
@@ -48,7 +46,7 @@ export async function worldOf(
     engine: host.engine,
     peers: host.peers,
     heartbeats: host.heartbeats,
-    fates: new Fates({ ...host, cabled }),
+    fates: await fatesOf(host),
     awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
     ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
     isMounted: async (disk) => (await mounted()).includes(disk),

@@ -81,6 +81,8 @@ export interface VmSpec {
   nvramPath?: string;
   /** What is wrong with its data: it was started directly from a restore point that was damaged. */
   damage?: string | undefined;
+  /** Tells this copy from others with its UUID. Absent unless a restore or an import has made it. */
+  copyMark?: string | undefined;
 }
 
 /** What the VM takes of the memory that all programs of its host share. */

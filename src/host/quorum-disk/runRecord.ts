@@ -37,3 +37,8 @@ export const readRunRecord = (disk: DiskKey): Promise<Found<RunRecord>> =>
 /** Atomic. The caller must hold the sync lock of the home host. */
 export const writeRunRecord = (disk: DiskKey, record: RunRecord): Promise<void> =>
   writeSigned(disk, name, 'run-record', runRecordSchema, record);
+
+export async function trustedRunRecord(disk: DiskKey): Promise<RunRecord | undefined> {
+  const found = await readRunRecord(disk);
+  return found.state === 'good' ? found.value : undefined;
+}

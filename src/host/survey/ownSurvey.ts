@@ -51,6 +51,9 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
   );
   const trials = await trialsNow(host, running, processes instanceof MinimeError ? [] : processes);
   const unavailable = reasonNotToTakeVms(name, { vms, processes, maintenance, shuttingDown });
+  const marks = (records ?? []).flatMap(({ uuid, spec }) =>
+    spec.copyMark === undefined ? [] : [[uuid, spec.copyMark] as const],
+  );
   return {
     host: name,
     at: host.clock.now(),
@@ -65,6 +68,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     announced,
     ...(inDoubt.length === 0 ? {} : { inDoubt }),
     unavailable,
+    ...(marks.length === 0 ? {} : { copyMarks: Object.fromEntries(marks) }),
     ...(rejoining ? { rejoining } : {}),
     ...(trials.length === 0 ? {} : { trials }),
     ...(records === undefined

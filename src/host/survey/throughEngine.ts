@@ -85,13 +85,18 @@ async function ask(
   }
 }
 
+type EpochsOf = (vms: readonly string[]) => Promise<HostSurvey['copyEpochs']>;
+
 /** Answers the questions that other hosts ask this one through the cluster engine. */
 export class EngineQuestions {
   readonly #host: Host;
   /** When each question was answered. */
   readonly #answered = new Map<string, number>();
 
-  constructor(host: Host) {
+  readonly #epochsOf: EpochsOf | undefined;
+
+  constructor(host: Host, epochsOf?: EpochsOf) {
+    this.#epochsOf = epochsOf;
     this.#host = host;
   }
 
@@ -116,7 +121,8 @@ export class EngineQuestions {
     if (fresh.length > 0) {
       const survey = await surveyHost(this.#host);
       for (const { name, vms } of fresh) {
-        await engine.createDocument(answerNameOf(name, self), JSON.stringify(about(vms, survey)));
+        const answer = { ...about(vms, survey), copyEpochs: await this.#epochsOf?.(vms) };
+        await engine.createDocument(answerNameOf(name, self), JSON.stringify(answer));
         this.#answered.set(name, clock.elapsed());
       }
     }
@@ -132,7 +138,7 @@ export class EngineQuestions {
 
 /** The cluster engine has little room, so the answer covers only the VMs that were asked about. */
 function about(vms: readonly string[], all: HostSurvey): HostSurvey {
-  const { trials: _, ...survey } = all;
+  const { trials: _, copyMarks: _marks, ...survey } = all;
   const { running, defined, shutDown, announced = {}, inDoubt } = survey;
   const asked = (uuids: readonly string[]): string[] => uuids.filter((uuid) => vms.includes(uuid));
   return {

@@ -10,11 +10,10 @@ import {
 } from '../quorum-disk/diskNote.ts';
 import { gone } from '../quorum-disk/homeDisk.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
-import { type RunRecord, writeRunRecord } from '../quorum-disk/runRecord.ts';
+import { type RunRecord, trustedRunRecord, writeRunRecord } from '../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
 import { hasFlag } from '../run-files/flags.ts';
-import { trustedRunRecord } from './run-record/noteRunning.ts';
 
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */
 const leastMs = 10 * 60_000;

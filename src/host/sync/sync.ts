@@ -9,6 +9,7 @@ import { judgePortability } from '../protection/portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../protection/portability/reader.ts';
 import type { Definition } from '../quorum-disk/format.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../quorum-disk/syncMark.ts';
@@ -30,7 +31,7 @@ import { goneGuests, splitMoved } from './moved.ts';
 import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
-import { noteRunning, trustedRunRecord } from './run-record/noteRunning.ts';
+import { noteRunning } from './run-record/noteRunning.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
 /**

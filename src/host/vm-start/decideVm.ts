@@ -1,9 +1,9 @@
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
 import { recheckOnly, requestRetry } from '../run-files/retries.ts';
 import { leaveOff } from '../sync/run-record/changeWanted.ts';
-import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
 
 /** The VMs with this name or UUID that should run, according to the quorum disks that are mounted here. */
 export async function wantedVms(

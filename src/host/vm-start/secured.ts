@@ -5,11 +5,11 @@ import { isOff } from '../../contract/vm/vm.ts';
 import { coalesce } from '../../util/queue.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { DefinitionStore } from '../quorum-disk/store.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { addWanted } from '../sync/run-record/changeWanted.ts';
-import { trustedRunRecord } from '../sync/run-record/noteRunning.ts';
 import { sync } from '../sync/sync.ts';
 import { noteHome } from './noteHome.ts';
 

@@ -6,8 +6,10 @@ import {
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
+import { copiesSeenHere } from '../../copies/locate.ts';
+import { isOrderedHere } from '../../copies/order.ts';
+import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
 import { drillContents } from '../../drill/contents.ts';
-import { fateSeenHere } from '../../failover/read/fates.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../history/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -21,6 +23,7 @@ import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
 import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { expectVm } from '../../run-files/expectedVms.ts';
 import { forgetVm } from '../../stale-copies/forgetVm.ts';
+import { fateSeenHere } from '../../survey/fates.ts';
 import { surveyHost } from '../../survey/ownSurvey.ts';
 import { decideVm, wantedVms } from '../../vm-start/decideVm.ts';
 import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
@@ -93,6 +96,11 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       return {};
     },
     'events.list': async () => ({ events: (await readJournal(host)).events }),
+    'copies.read': ({ uuid }) => answerRead(host, uuid),
+    'copies.list': ({ digest }) => answerList(host, digest),
+    'copies.write': ({ signed }) => answerWrite(host, signed),
+    'copies.find': async ({ uuid }) => ({ copies: await copiesSeenHere(host, uuid) }),
+    'copies.working': async ({ uuid }) => ({ working: await isOrderedHere(host, uuid) }),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'backup.status': async () => {
       const status = await readBackupStatus(host);

@@ -5,7 +5,7 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { settle } from '../../../util/time.ts';
 import { MiB } from '../../../util/units.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { exclusivelyOr } from '../exclusively.ts';
+import { exclusivelyOr } from '../../util/exclusively.ts';
 import type { Progress } from '../progress.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import type { BackupSource, Definition, DiskSnapshot, SourceVm } from '../sources/source.ts';

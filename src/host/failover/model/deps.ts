@@ -1,7 +1,7 @@
 import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import type { HostFate, HostSurvey } from '../../../contract/host-api/survey.ts';
+import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { Log } from '../../host.ts';
 import type { Message } from '../../notify/message.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -10,21 +10,7 @@ import type { Heartbeats } from '../../ports/heartbeats.ts';
 import type { Peers } from '../../ports/peers.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
 import type { Announcement } from '../../run-files/announced.ts';
-
-/** Everything that any host knows about a host that may be lost. */
-export interface Fate extends HostFate {
-  /** The answer of the host itself. Undefined if it was not asked, or does not answer on any network. */
-  answer?: HostSurvey | undefined;
-}
-
-export interface FateQuestion {
-  /** The host's run record, if this host has its quorum disk. */
-  record?: HostFate['record'];
-  /** Accept a fencing even if it is in doubt. */
-  trusting?: boolean;
-  /** Ask the host even if it is a member. */
-  members?: boolean;
-}
+import type { Fate, FateQuestion } from '../../survey/fates.ts';
 
 /** Everything a failover or a rejoin needs from the outside. */
 export interface FailoverWorld {

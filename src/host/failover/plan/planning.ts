@@ -1,5 +1,6 @@
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { Log } from '../../host.ts';
+import { runsNothing } from '../../survey/fates.ts';
 import { excludingRejoining, type Surveyed, survey } from '../../survey/survey.ts';
 import { tryLater } from '../model/again.ts';
 import type { BoardVm } from '../model/board.ts';
@@ -7,7 +8,6 @@ import { setPhase } from '../model/phase.ts';
 import { peerSilent, waitingForRejoin } from '../model/problems.ts';
 import { changed, clear, explain, type RoundState, report } from '../model/roundState.ts';
 import { startsFailed } from '../model/why.ts';
-import { runsNothing } from '../read/fates.ts';
 import { announce } from './announce.ts';
 import { apply } from './apply.ts';
 import { throughEngine } from './askSilent.ts';

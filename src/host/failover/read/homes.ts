@@ -5,10 +5,10 @@ import type { HostLoss } from '../../../contract/host-api/survey.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
 import { awayOnly } from '../../quorum-disk/movedVms.ts';
 import type { RunRecord } from '../../quorum-disk/runRecord.ts';
-import type { FailoverWorld, Fate } from '../model/deps.ts';
+import { type Fate, runsNothing } from '../../survey/fates.ts';
+import { witnessOf, witnessText } from '../../survey/witness.ts';
+import type { FailoverWorld } from '../model/deps.ts';
 import * as problems from '../model/problems.ts';
-import { runsNothing } from './fates.ts';
-import { witnessOf, witnessText } from './witness.ts';
 
 export interface ReadyHome {
   disk: HomeDisk;

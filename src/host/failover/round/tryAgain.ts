@@ -1,5 +1,6 @@
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import type { JournalEvent } from '../../quorum-disk/journalEvents.ts';
+import { runsNothing } from '../../survey/fates.ts';
 import { excludingRejoining, survey } from '../../survey/survey.ts';
 import { isWaiting, tryLater } from '../model/again.ts';
 import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
@@ -13,7 +14,6 @@ import { dropGoneDisks } from '../plan/goneDisks.ts';
 import { place } from '../plan/place.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
-import { runsNothing } from '../read/fates.ts';
 import { takeAdminRequests } from './wishes.ts';
 
 const noReasons: ReadonlyMap<string, string[]> = new Map();

@@ -2,9 +2,8 @@ import type { WantedVm } from '../../../contract/host-api/survey.ts';
 import type { Host } from '../../host.ts';
 import type { Definition } from '../../quorum-disk/format.ts';
 import { diskOf, ownDisk } from '../../quorum-disk/ownDisk.ts';
-import { writeRunRecord } from '../../quorum-disk/runRecord.ts';
+import { trustedRunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
-import { trustedRunRecord } from './noteRunning.ts';
 
 /**
  * Records that VMs of this host should run although they are down. False if there is no run record here to

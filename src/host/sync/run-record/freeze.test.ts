@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../../quorum-disk/runRecord.ts';
 import { setFlag } from '../../run-files/flags.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { sync } from '../sync.ts';
 import { freezeRunRecord, noteAllStopped } from './freeze.ts';
-import { trustedRunRecord } from './noteRunning.ts';
 
 let folder = '';
 let fake: FakeHost;

@@ -1,10 +1,10 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
-import { type RunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
+import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
 import { hasFlag, setFlag } from '../../run-files/flags.ts';
-import { presentRecord, trustedRunRecord } from './noteRunning.ts';
+import { presentRecord } from './noteRunning.ts';
 
 /**
  * Call this before a host shutdown stops the first VM. It records for the last time which VMs run, and then

@@ -73,8 +73,3 @@ export async function presentRecord(
     }),
   };
 }
-
-export async function trustedRunRecord(disk: DiskKey): Promise<RunRecord | undefined> {
-  const found = await readRunRecord(disk);
-  return found.state === 'good' ? found.value : undefined;
-}

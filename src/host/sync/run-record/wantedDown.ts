@@ -3,10 +3,10 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { Host } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../../quorum-disk/runRecord.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
 import { shutDownVms } from '../../run-files/starting.ts';
-import { trustedRunRecord } from './noteRunning.ts';
 
 /**
  * VMs of this host that are down but should run, according to the run record on its quorum disk. Leaves out

@@ -7,7 +7,7 @@ import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { exclusivelyOr } from '../../exclusively.ts';
+import { exclusivelyOr } from '../../../util/exclusively.ts';
 import type { BackupSource, DiskSnapshot } from '../source.ts';
 import { hypervisorVms } from './definition.ts';
 import { mustHaveRoom } from './guard.ts';

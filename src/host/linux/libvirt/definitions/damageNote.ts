@@ -26,7 +26,8 @@ export async function noteDamage(virsh: Virsh, uuid: string, damage: string): Pr
 /** The same in XML that libvirt does not keep. */
 export function withDamage(xml: string, damage: string): string {
   const note = elementOf(`${prefix}:${tag}`, damage, { [`xmlns:${prefix}`]: address });
-  return xml
-    .replace(/<metadata>.*?<\/metadata>\n?/s, '')
-    .replace(/<\/domain>\s*$/, () => `<metadata>${note}</metadata>\n</domain>`);
+  const rest = xml.replace(new RegExp(`<${prefix}:${tag}\\b.*?</${prefix}:${tag}>`, 's'), '');
+  return rest.includes('</metadata>')
+    ? rest.replace('</metadata>', () => `${note}</metadata>`)
+    : rest.replace(/<\/domain>\s*$/, () => `<metadata>${note}</metadata>\n</domain>`);
 }

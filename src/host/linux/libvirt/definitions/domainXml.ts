@@ -3,6 +3,7 @@ import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import { attribute, child, children, parseXml, text, type XmlElement } from '../../../../util/xml.ts';
 import type { VmHostDevice, VmNic, VmSpec } from '../../../ports/hypervisor.ts';
 import { hostThingsOf } from '../needs/hostThings.ts';
+import { copyMarkOf } from './copyMark.ts';
 import { damageOf } from './damageNote.ts';
 import { vmDiskOf } from './disk.ts';
 import { secretsOfDisks } from './diskSecrets.ts';
@@ -47,6 +48,7 @@ export function parseDomain(xml: string): VmSpec & { uuid: string; name: string 
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(nvramPath === '' ? {} : { nvramPath }),
     damage,
+    copyMark: copyMarkOf(domain),
   };
 }
 

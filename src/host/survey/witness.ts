@@ -1,4 +1,4 @@
-import { type Heard, placeText } from '../../../contract/cluster/heartbeats.ts';
+import { type Heard, placeText } from '../../contract/cluster/heartbeats.ts';
 
 /**
  * What the heartbeats of a host say, apart from the cluster engine.

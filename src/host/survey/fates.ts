@@ -1,13 +1,28 @@
-import type { Heard } from '../../../contract/cluster/heartbeats.ts';
-import type { HostFate, HostLoss } from '../../../contract/host-api/survey.ts';
-import { withTimeout } from '../../../util/time.ts';
-import type { Host } from '../../host.ts';
-import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
-import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { onlineMembers } from '../../survey/members.ts';
-import { trustedRunRecord } from '../../sync/run-record/noteRunning.ts';
-import type { FailoverWorld, Fate, FateQuestion } from '../model/deps.ts';
+import type { Heard } from '../../contract/cluster/heartbeats.ts';
+import type { HostFate, HostLoss, HostSurvey } from '../../contract/host-api/survey.ts';
+import { withTimeout } from '../../util/time.ts';
+import type { Host } from '../host.ts';
+import { configOf } from '../host.ts';
+import { confirmedByHand } from '../linux/pacemaker/loss.ts';
+import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
+import { onlineMembers } from './members.ts';
 import { witnessOf } from './witness.ts';
+
+/** Everything that any host knows about a host that may be lost. */
+export interface Fate extends HostFate {
+  /** The answer of the host itself. Undefined if it was not asked, or does not answer on any network. */
+  answer?: HostSurvey | undefined;
+}
+
+export interface FateQuestion {
+  /** The host's run record, if this host has its quorum disk. */
+  record?: HostFate['record'];
+  /** Accept a fencing even if it is in doubt. */
+  trusting?: boolean;
+  /** Ask the host even if it is a member. */
+  members?: boolean;
+}
 
 /**
  * True if it is confirmed that none of the host's VMs runs there. Only then may they start elsewhere.
@@ -71,7 +86,7 @@ const memberMs = 3000;
  */
 const againMs = { least: 2000, most: 30_000 };
 
-type World = Pick<FailoverWorld, 'clock' | 'engine' | 'peers' | 'heartbeats'> & {
+type World = Pick<Host, 'clock' | 'engine' | 'peers' | 'heartbeats'> & {
   /** Hosts that have a serial cable to a third one. Only that one can hear them. */
   cabled?: ReadonlySet<string>;
 };
@@ -168,3 +183,17 @@ export class Fates {
  */
 const isInDoubt = ({ state, doubtful, fencedAt = 0 }: HostLoss, record: HostFate['record']): boolean =>
   state === 'fenced' && (doubtful === true || (record?.at ?? 0) > fencedAt);
+
+export async function fatesOf(host: Host): Promise<Fates> {
+  const { nodeName, serialCables = [] } = await configOf(host);
+  const elsewhere = serialCables.filter((ends) => ends.every((end) => end.host !== nodeName));
+  return new Fates({ ...host, cabled: new Set(elsewhere.flat().map((end) => end.host)) });
+}
+
+/** Those of these silent hosts that are not confirmed to run nothing. All of them while the engine does not answer. */
+export async function mayRunVms(host: Host, silent: readonly string[]): Promise<string[]> {
+  if (silent.length === 0) return [];
+  const fates = await fatesOf(host);
+  const areOff = await Promise.all(silent.map((name) => fates.of(name).then(runsNothing, () => false)));
+  return silent.filter((_, index) => areOff[index] !== true);
+}

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Heard } from '../../../contract/cluster/heartbeats.ts';
-import type { HostLoss } from '../../../contract/host-api/survey.ts';
-import { confirmedByHand } from '../../linux/pacemaker/loss.ts';
+import type { Heard } from '../../contract/cluster/heartbeats.ts';
+import type { HostLoss } from '../../contract/host-api/survey.ts';
+import { confirmedByHand } from '../linux/pacemaker/loss.ts';
 import { runsNothing } from './fates.ts';
 
 const stored = (state: Heard['state'], last: Partial<Heard['last']> = {}, place = '/a'): Heard => ({

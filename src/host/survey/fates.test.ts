@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { HostLoss, HostSurvey } from '../../../contract/host-api/survey.ts';
-import type { Fate } from '../model/deps.ts';
-import { FakeCluster } from '../testing/fakeCluster.ts';
-import { Fates, runsNothing } from './fates.ts';
+import type { HostLoss, HostSurvey } from '../../contract/host-api/survey.ts';
+import { FakeCluster } from '../failover/testing/fakeCluster.ts';
+import { type Fate, Fates, runsNothing } from './fates.ts';
 
 const left: HostLoss = { state: 'left' };
 const fenced: HostLoss = { state: 'fenced', fencedAt: 10 };

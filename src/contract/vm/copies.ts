@@ -1,0 +1,74 @@
+import { z } from 'zod';
+import { vmUuidSchema } from './vm.ts';
+/** One set of disks of a VM, with its definition. A failover or a migration keeps the copy; a restore makes a new one. */
+export const copySchema = z.object({
+  /** `kvm:` and the mark in its definition, which an original lacks; or `vmware:` and the path of its `.vmx`. */
+  id: z.string().max(4200),
+  /** The host on which it was seen. */
+  host: z.string().max(200),
+});
+export type Copy = z.infer<typeof copySchema>;
+
+export const sightingSchema = copySchema.extend({
+  /** `on`: also paused or being started. `unknown`: its host cannot read it. */
+  power: z.enum(['on', 'off', 'unknown']).catch('unknown'),
+  /** Set if its VMware host does not answer, so that this is its last known state. */
+  silent: z.literal(true).optional(),
+});
+export type Sighting = z.infer<typeof sightingSchema>;
+
+const id = z.string().max(36);
+const copyId = copySchema.shape.id;
+
+/** One decision that a copy is the VM. Times in Unix milliseconds. */
+const generationSchema = z.object({
+  id,
+  copy: copySchema,
+  at: z.number(),
+  /** A noun for messages: "restore", "move". */
+  cause: z.string().max(100),
+  /** The copy whose definition it has overwritten, as a roll-back does. */
+  overwrote: copyId.optional(),
+});
+export type Generation = z.infer<typeof generationSchema>;
+
+/** Work that may make another copy the VM. A VM has one at a time. */
+const orderSchema = z.object({
+  id,
+  cause: generationSchema.shape.cause,
+  /** The Linux host that carries it out. */
+  host: copySchema.shape.host,
+  /** When it was recorded that the VM is to run there afterwards. */
+  startWishedAt: z.number().optional(),
+  /** While this is set, no copy starts. If the order is interrupted, the first start decides between the two. */
+  next: generationSchema.optional(),
+  /** When it was found that nobody carries it out any more. */
+  interruptedAt: z.number().optional(),
+});
+export type CopyOrder = z.infer<typeof orderSchema>;
+
+/** Orders the writes of one entry. `writer` is random, and breaks ties. */
+export const ballotSchema = z.object({ epoch: z.number().int().nonnegative(), writer: id });
+export type Ballot = z.infer<typeof ballotSchema>;
+
+export const keptAncestors = 500;
+export const keptFormerCopies = 20;
+
+/** What the record of copies has for one UUID. */
+export const copyEntrySchema = z.object({
+  uuid: vmUuidSchema,
+  name: z.string().max(1000),
+  ballot: ballotSchema,
+  /** Absent until an order has made a second copy. */
+  current: generationSchema.optional(),
+  /** IDs of the generations that this entry supersedes, newest first. */
+  ancestors: z.array(id).max(keptAncestors),
+  /** Until when other copies were the VM, newest first. Without `id`: whatever was there before the first generation. */
+  former: z
+    .array(z.object({ id: copyId.optional(), until: z.number(), overwritten: z.literal(true).optional() }))
+    .max(keptFormerCopies),
+  /** Generations that were written without knowledge of `current`. An admin has to choose. */
+  rivals: z.array(generationSchema).max(keptFormerCopies),
+  order: orderSchema.optional(),
+});
+export type CopyEntry = z.infer<typeof copyEntrySchema>;

@@ -1,0 +1,115 @@
+import {
+  type Ballot,
+  type CopyEntry,
+  type Generation,
+  keptAncestors,
+  keptFormerCopies,
+} from '../../contract/vm/copies.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
+/** What an entry in the record of copies means, and how it changes. Pure. */
+
+export interface NamedVm {
+  uuid: string;
+  name: string;
+}
+
+/** By UUID. */
+export type CopyRecord = ReadonlyMap<string, CopyEntry>;
+
+export const kvmCopyId = (mark: string | undefined): string => `kvm:${mark ?? ''}`;
+export const vmwareCopyId = (vmx: string): string => `vmware:${vmx}`;
+/** Undefined for a copy on KVM. */
+export const vmxOfCopy = (id: string): string | undefined => /^vmware:(.*)/s.exec(id)?.[1];
+
+/** `pending`: an order is about to make it the VM. `disputed`: it is one of several that were made the VM. */
+export type Standing = 'current' | 'pending' | 'outdated' | 'disputed';
+
+/** Without a generation, any copy is the VM. */
+export function standingOf(entry: CopyEntry | undefined, id: string): Standing {
+  if (entry?.order?.next?.copy.id === id) return 'pending';
+  if (entry?.current === undefined) return 'current';
+  const heads = [entry.current, ...entry.rivals].map(({ copy }) => copy.id);
+  if (!heads.includes(id)) return 'outdated';
+  return heads.every((head) => head === id) ? 'current' : 'disputed';
+}
+
+export const isOutdatedOnKvm = (record: CopyRecord, { uuid, spec }: VmRecord): boolean =>
+  standingOf(record.get(uuid), kvmCopyId(spec.copyMark)) === 'outdated';
+
+export const isOutdatedOnVmware = (
+  record: CopyRecord,
+  { uuid, vmx }: { uuid: string; vmx: string },
+): boolean => standingOf(record.get(uuid), vmwareCopyId(vmx)) === 'outdated';
+
+/** Until when an outdated copy was the VM. For one that the entry does not name, the earliest time that it knows. */
+export const outdatedSince = ({ former }: CopyEntry, id: string): number | undefined =>
+  (former.find((each) => each.id === id) ?? former.at(-1))?.until;
+
+export const noBallot: Ballot = { epoch: 0, writer: '' };
+
+export const isHigher = (one: Ballot, other: Ballot): boolean =>
+  one.epoch === other.epoch ? one.writer > other.writer : one.epoch > other.epoch;
+
+export const emptyEntry = ({ uuid, name }: NamedVm): CopyEntry => ({
+  uuid,
+  name,
+  ballot: noBallot,
+  ancestors: [],
+  former: [],
+  rivals: [],
+});
+
+/** The generations that nothing supersedes. */
+export const headsOf = ({ current, rivals }: CopyEntry): Generation[] =>
+  current === undefined ? [] : [current, ...rivals];
+
+/**
+ * What two hosts know together. Among majorities, the higher ballot knows all that the lower one does. A host that went on
+ * alone may not: then the generation counts that descends from the other, and if neither does, they are rivals.
+ */
+export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined): CopyEntry | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const later = isHigher(other.ballot, one.ballot) ? other : one;
+  const earlier = later === one ? other : one;
+  const known = new Set([...later.ancestors, ...headsOf(later).map(({ id }) => id), later.order?.next?.id]);
+  const unknown = headsOf(earlier).filter(({ id }) => !known.has(id));
+  if (unknown.length === 0) return later;
+  const own = headsOf(later).filter(({ id }) => !earlier.ancestors.includes(id));
+  const [current, ...rivals] = [...own, ...unknown].sort((a, b) => (a.id < b.id ? -1 : 1));
+  return {
+    ...later,
+    current,
+    rivals: rivals.slice(0, keptFormerCopies),
+    ancestors: [...new Set([...later.ancestors, ...earlier.ancestors])].slice(0, keptAncestors),
+    former: own.length === 0 ? earlier.former : later.former,
+  };
+}
+
+/** Ends the doubt between the present copy and the next one of the order: `adopt` makes that the VM. */
+export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
+  if (entry.order?.next === undefined) return entry;
+  const { next, ...order } = entry.order;
+  const superseded = adopt ? headsOf(entry) : [next];
+  const ancestors = [...superseded.map(({ id }) => id), ...entry.ancestors].slice(0, keptAncestors);
+  if (!adopt) return { ...entry, order, ancestors };
+  const ids = superseded.length === 0 ? [undefined] : superseded.map(({ copy }) => copy.id);
+  const former = [
+    ...(next.overwrote === undefined
+      ? []
+      : [{ id: next.overwrote, until: next.at, overwritten: true as const }]),
+    ...ids.filter((id) => id === undefined || id !== next.overwrote).map((id) => ({ id, until: next.at })),
+    ...entry.former,
+  ];
+  return { ...entry, order, ancestors, current: next, rivals: [], former: former.slice(0, keptFormerCopies) };
+}
+
+/**
+ * True if a definition that is off may be removed because another host has the VM: that host has the same copy, or a
+ * roll-back has overwritten this one. Any other copy may hold data that exists nowhere else.
+ */
+export function isRedundant(entry: CopyEntry | undefined, here: string, there: string): boolean {
+  if (here === there || (entry?.current === undefined && entry?.order?.next === undefined)) return true;
+  return (
+    standingOf(entry, here) === 'outdated' && entry.former.find(({ id }) => id === here)?.overwritten === true
+  );
+}

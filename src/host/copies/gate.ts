@@ -1,0 +1,137 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
+import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import type { Reached } from '../vmware/hosts/reach.ts';
+import { kvmCopyId, type NamedVm, settled, standingOf, vmwareCopyId, vmxOfCopy } from './entry.ts';
+import { locateCopies } from './locate.ts';
+import { readEntry } from './majority.ts';
+import { changeOrder, isInProgress, mustHaveNoOrder } from './order.ts';
+import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
+/** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */
+
+/**
+ * Rejects with `conflict` unless this copy is the VM, and with `busy` while that is not known. `done` completes
+ * "web was not …".
+ */
+export async function mustBeTheVm(
+  host: Host,
+  vm: NamedVm,
+  copy: Copy,
+  done: string,
+): Promise<CopyEntry | undefined> {
+  return await judged(host, await readEntry(host, vm), copy, done);
+}
+
+async function judged(
+  host: Host,
+  read: CopyEntry | undefined,
+  copy: Copy,
+  done: string,
+): Promise<CopyEntry | undefined> {
+  if (read === undefined) return undefined;
+  let entry = read;
+  const { order } = entry;
+  if (order?.next !== undefined && standingOf(entry, copy.id) !== 'outdated') {
+    if (await isInProgress(host, entry.uuid, order)) throw hasOrder(entry.name, order);
+    const adopt = order.next.copy.id === copy.id;
+    entry = await changeOrder(host, entry, order.id, (now) => settled(now, adopt));
+    if (entry.order?.next !== undefined) throw hasOrder(entry.name, entry.order);
+  }
+  if (standingOf(entry, copy.id) !== 'current') throw notCurrent(entry, copy, done);
+  return entry;
+}
+
+/** No lock guards against another copy, which a hypervisor's autostart or an admin may have started. */
+async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Copy): Promise<void> {
+  const { copies } = await locateCopies(host, uuid, { hurried: true });
+  const isThisStart = (other: Sighting): boolean =>
+    other.host === copy.host && vmxOfCopy(other.id) === undefined;
+  const other = copies.find(
+    (each) => each.power === 'on' && each.silent !== true && each.id !== copy.id && !isThisStart(each),
+  );
+  if (other === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not started on ${copy.host}, because another copy of it runs on ${other.host}.`,
+    remedy: `Shut that one down first. To keep it instead, ${chooseRemedy}`,
+  });
+}
+
+export interface StartOptions {
+  /** For an admin's start: also looks for other copies of a VM without an entry, which no failover waits for. */
+  thorough?: boolean;
+}
+
+async function copyDefinedHere(host: Host, uuid: string): Promise<Copy> {
+  const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  return { id: kvmCopyId(vm?.spec.copyMark), host: await nodeNameOf(host) };
+}
+
+/** Rejects unless the copy that is defined on this host may run now. */
+export async function mustBeStartable(
+  host: Host,
+  vm: NamedVm,
+  { thorough = false }: StartOptions = {},
+): Promise<void> {
+  const entry = await readEntry(host, vm);
+  if (entry === undefined && !thorough) return;
+  const copy = await copyDefinedHere(host, vm.uuid);
+  await judged(host, entry, copy, 'started');
+  await mustRunNowhereElse(host, vm, copy);
+}
+
+export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
+  await mustBeStartable(host, vm);
+  signal?.throwIfAborted();
+  await host.hypervisor.start(vm.uuid, signal);
+}
+
+/** Switches libvirt's own autostart on. */
+export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
+  await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
+  await host.hypervisor.setAutostart(vm.uuid, true);
+}
+
+type VmwareAt = Pick<Reached, 'host' | 'vmware'> & { known: { name: string } };
+/** `uuid`: also of a registration that is invalid, whose own is empty. */
+type VmwareCopy = NamedVm & { vmx: string };
+type Registered = VmwareCopy & { id: string };
+
+const copyAt = ({ known }: VmwareAt, { vmx }: VmwareCopy): Copy => ({
+  id: vmwareCopyId(vmx),
+  host: known.name,
+});
+
+/** VMware's `busy` means that a lock holds, which proves that a host lives. No refusal of ours may pass for that. */
+const asConflict = (error: unknown): never => {
+  throw error instanceof MinimeError ? new MinimeError({ ...error.info, kind: 'conflict' }) : error;
+};
+
+/** Rejects with `conflict` if the record forbids it, otherwise as `VmwareHost.start`. */
+export async function startOnVmware(
+  at: VmwareAt,
+  vm: Registered,
+  { thorough = false }: StartOptions = {},
+): Promise<void> {
+  const entry = await mustBeTheVm(at.host, vm, copyAt(at, vm), 'started').catch(asConflict);
+  // A power-on may wait minutes for a lock, during which an order would take the VM for off.
+  if (entry?.order !== undefined && entry.order.id !== entry.current?.id)
+    await mustHaveNoOrder(at.host, vm).catch(asConflict);
+  if (entry !== undefined || thorough) await mustRunNowhereElse(at.host, vm, copyAt(at, vm));
+  await at.vmware.start(vm.id);
+}
+
+/** Resolves with its ID. An order may register its next copy. */
+export async function registerOnVmware(at: VmwareAt, vm: VmwareCopy): Promise<string> {
+  const entry = await readEntry(at.host, vm).catch(asConflict);
+  const copy = copyAt(at, vm);
+  if (standingOf(entry, copy.id) !== 'pending')
+    await judged(at.host, entry, copy, 'registered').catch(asConflict);
+  return await at.vmware.register(vm.vmx);
+}
+
+export async function autostartOnVmware(at: VmwareAt, vm: Registered, entry?: AutostartEntry): Promise<void> {
+  await mustBeTheVm(at.host, vm, copyAt(at, vm), 'given autostart').catch(asConflict);
+  await at.vmware.setAutostart(vm.id, true, entry);
+}

@@ -1,0 +1,119 @@
+import { toErrorInfo } from '../../contract/errors.ts';
+import type { Sighting } from '../../contract/vm/copies.ts';
+import { isOff } from '../../contract/vm/vm.ts';
+import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { withTimeout } from '../../util/time.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { startingVms } from '../run-files/starting.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { withHost } from '../vmware/hosts/reach.ts';
+import { readVmwareSettings } from '../vmware/hosts/settings.ts';
+import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from './entry.ts';
+import { poll, unconfirmed } from './poll.ts';
+/** Where the copies of a VM are, on both platforms. */
+
+export interface Located {
+  copies: Sighting[];
+  /** Linux hosts that do not answer and are not confirmed to run nothing, each with the reason. */
+  silent: { host: string; cause: string | undefined }[];
+  /** Linux hosts that are confirmed to run nothing. They may have a copy all the same. */
+  off: string[];
+}
+
+/** VMware's VMs as the keeper last saw them, by UUID. Empty on other hosts. */
+export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm)[]> {
+  const { keeper } = await readVmwareStatus(host);
+  return (keeper?.hosts ?? []).flatMap(({ name, state, silent }) =>
+    (state?.vms ?? []).map((vm) => ({
+      ...vmwareSighting(name, vm),
+      uuid: vm.valid ? vm.uuid : (vm.lastUuid ?? ''),
+      name: vm.name,
+      silent: silent === undefined ? undefined : true,
+    })),
+  );
+}
+
+const vmwareSighting = (
+  host: string,
+  { vmx, valid, power }: Pick<VmwareVm, 'vmx' | 'valid' | 'power'>,
+): Sighting => ({
+  id: vmwareCopyId(vmx),
+  host,
+  power: valid ? (power === 'on' ? 'on' : 'off') : 'unknown',
+});
+
+/** If libvirt does not answer, the processes still tell whether the VM runs. */
+export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting[]> {
+  const isStarting = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
+  const [self, vms, processes, ofVmware] = await Promise.all([
+    nodeNameOf(host),
+    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => []),
+    host.hypervisor.processes(),
+    vmwareSightings(host),
+  ]);
+  const vm = vms.find((each) => each.uuid === uuid);
+  const isOn = isStarting || processes.includes(uuid) || (vm !== undefined && !isOff(vm.state));
+  const own: Sighting = { id: kvmCopyId(vm?.spec.copyMark), host: self, power: isOn ? 'on' : 'off' };
+  return [...(isOn || vm !== undefined ? [own] : []), ...ofVmware.filter((each) => each.uuid === uuid)];
+}
+
+const libvirtMs = 6000;
+
+async function askHost(host: Host, other: string, uuid: string, timeoutMs: number): Promise<Sighting[]> {
+  if (other === (await nodeNameOf(host))) return await copiesSeenHere(host, uuid);
+  try {
+    return (await host.peers.call(other, 'copies.find', { uuid }, { timeoutMs })).copies;
+  } catch (error) {
+    if (toErrorInfo(error).kind !== 'unsupported') throw error;
+  }
+  // A host that is not updated yet.
+  const { running, defined = [] } = await host.peers.call(other, 'survey', {}, { timeoutMs });
+  const isOn = running.some((vm) => vm.uuid === uuid);
+  return isOn || defined.includes(uuid)
+    ? [{ id: kvmCopyId(undefined), host: other, power: isOn ? 'on' : 'off' }]
+    : [];
+}
+
+export interface LocateOptions {
+  /** Asks only members, and briefly: a failover waits for the answer. */
+  hurried?: boolean;
+  /** Asks every VMware host itself. Otherwise only those on which the keeper has just seen the VM run. */
+  everyVmwareHost?: boolean;
+}
+
+/** `silentVmware`: the VMware hosts that were asked in vain. */
+export async function locateCopies(
+  host: Host,
+  uuid: string,
+  { hurried = false, everyVmwareHost = false }: LocateOptions = {},
+): Promise<Located & { silentVmware: string[] }> {
+  const asked = await poll(host, hurried ? 'members' : 'living', (other) =>
+    askHost(host, other, uuid, hurried ? 3000 : 15_000),
+  );
+  const seen = [...asked.answers.values()].flat();
+  const ofVmware = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
+  const names = new Set(
+    everyVmwareHost
+      ? (await readVmwareSettings(host)).hosts.map(({ name }) => name)
+      : ofVmware.filter(({ power, silent }) => power === 'on' && silent !== true).map((copy) => copy.host),
+  );
+  const silentVmware: string[] = [];
+  const askVmware = async (name: string): Promise<Sighting[]> => {
+    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch(() => undefined);
+    if (state === undefined) {
+      silentVmware.push(name);
+      return ofVmware.filter((copy) => copy.host === name).map((copy) => ({ ...copy, silent: true }));
+    }
+    return state.vms
+      .filter((vm) => (vm.valid ? vm.uuid === uuid : ofVmware.some(({ id }) => id === vmwareCopyId(vm.vmx))))
+      .map((vm) => vmwareSighting(name, vm));
+  };
+  const fresh = (await Promise.all([...names].map(askVmware))).flat();
+  const copies = [...seen.filter((copy) => !ofVmware.includes(copy) || !names.has(copy.host)), ...fresh];
+  return {
+    copies: copies.sort((a, b) => a.host.localeCompare(b.host)),
+    silent: unconfirmed(asked).map((name) => ({ host: name, cause: asked.silent.get(name) })),
+    off: asked.off,
+    silentVmware: silentVmware.sort(),
+  };
+}

@@ -1,0 +1,163 @@
+import { randomUUID } from 'node:crypto';
+import { MinimeError } from '../../contract/errors.ts';
+import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import type { Ballot, CopyEntry } from '../../contract/vm/copies.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
+import { surveyThroughEngine } from '../survey/throughEngine.ts';
+import { emptyEntry, merged, type NamedVm, noBallot } from './entry.ts';
+import { isMajority, type Poll, poll, unconfirmed } from './poll.ts';
+import {
+  answerWrite,
+  digestOf,
+  type EntryFile,
+  learn,
+  ownFile,
+  ownRecord,
+  signFile,
+  verifyFile,
+} from './store.ts';
+import { mayRunThere } from './words.ts';
+
+/** Reads and writes the record of copies on a majority of the Linux hosts. */
+
+const reading = { timeoutMs: 3000 };
+/** Includes a new SSH connection and a flush, on a busy host. */
+const writing = { timeoutMs: 20_000 };
+const throughEngineMs = 10_000;
+const tries = 5;
+
+const together = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined =>
+  [...files].map((file) => file?.entry).reduce(merged, undefined);
+
+/**
+ * The entry of a VM, for a decision. Waits for no write on another host. No order proposes a copy before every host has
+ * stored the entry or is off, so a host that has caught up since its boot need not ask about a VM for which it has none.
+ * Rejects with `busy` if another host may know better.
+ */
+export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<CopyEntry | undefined> {
+  if ((await host.config()) === undefined) return undefined;
+  const isCurrent = await hasFlag(host, 'copies-current');
+  const hasNone = await ownFile(host, uuid).then(
+    (file) => file === undefined,
+    () => false,
+  );
+  if (isCurrent && hasNone) return undefined;
+  const self = await nodeNameOf(host);
+  const asked = await poll(host, 'members', async (other) => {
+    if (other === self) return await ownFile(host, uuid);
+    const { signed } = await host.peers.call(other, 'copies.read', { uuid }, reading);
+    return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
+  });
+  const entry = together(asked.answers.values());
+  if (entry !== undefined)
+    await learn(host, entry).catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot write the record of copies'),
+    );
+  // Each change begins with an order, which this host would have stored.
+  const isSettled = isCurrent && asked.answers.has(self) && entry?.order === undefined;
+  if (isMajority(asked) || isSettled) return entry;
+  const unasked = asked.members.filter((other) => other !== self && asked.silent.has(other));
+  const indirect = await surveyThroughEngine(host, unasked, { vms: [uuid], timeoutMs: throughEngineMs });
+  const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > (entry?.ballot.epoch ?? 0));
+  const counted = [...asked.answers.keys(), ...indirect.map((answer) => answer.host)];
+  if (!isBehind && (entry === undefined || isMajority(asked, counted))) return entry;
+  throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
+}
+
+/** Fetches what this host has missed. True if it is current now. */
+export async function catchUp(host: Host, whom: 'members' | 'all' = 'members'): Promise<boolean> {
+  const self = await nodeNameOf(host);
+  const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
+  const asked = await poll(host, whom, async (other) => {
+    if (other === self) return;
+    for (const signed of (await host.peers.call(other, 'copies.list', { digest }, reading)).signed) {
+      const { entry } = await verifyFile(host, signed);
+      if (entry !== undefined) await learn(host, entry);
+    }
+  });
+  const { members, silent, answers } = asked;
+  // Without quorum the others may take this host for off, and write without it.
+  const isMember = members.includes(self) || answers.size + silent.size === 1;
+  // Hosts that were just added are a majority that knows nothing, so every member has to answer.
+  const isCurrent = isMember && !members.some((name) => silent.has(name));
+  if (!isMember) await clearFlag(host, 'copies-current');
+  else if (isCurrent && !(await hasFlag(host, 'copies-current'))) await setFlag(host, 'copies-current');
+  return isCurrent;
+}
+
+/**
+ * Changes an entry as in Paxos: a majority stores a higher ballot and returns its entries, then stores the new one. `change`
+ * may be called again, also with its own result. If this rejects, the change may take effect all the same. `everywhere`:
+ * each host must take part, or be confirmed to run nothing.
+ */
+export async function changeEntry(
+  host: Host,
+  vm: NamedVm,
+  change: (entry: CopyEntry) => CopyEntry,
+  { everywhere = false } = {},
+): Promise<CopyEntry> {
+  const { uuid, name } = vm;
+  let { epoch } = (await ownFile(host, uuid).catch(() => undefined))?.promised ?? noBallot;
+  /** Undefined if another writer came first. */
+  const round = async (
+    promised: Ballot,
+    entry?: CopyEntry,
+  ): Promise<(EntryFile | undefined)[] | undefined> => {
+    const asked = await send(host, { format: 1, uuid, promised, entry }, everywhere);
+    const answers = [...asked.answers.values()];
+    epoch = Math.max(epoch, ...answers.map(({ file }) => file?.promised.epoch ?? 0));
+    if (answers.some(({ outcome }) => outcome === 'outvoted')) return undefined;
+    const [missing] = everywhere ? unconfirmed(asked) : [];
+    if (missing !== undefined) throw mayRunThere(name, missing, asked.silent.get(missing));
+    const stored = [...asked.answers].flatMap(([other, { outcome }]) => (outcome === 'stored' ? other : []));
+    if (!isMajority(asked, stored))
+      throw noMajority(`It cannot be recorded which copy of ${name} is the VM`, asked);
+    return answers.map(({ file }) => file);
+  };
+  for (let tried = 0; tried < tries; tried++) {
+    if (tried > 0) await backOff(host, tried);
+    const ballot = { epoch: epoch + 1, writer: randomUUID() };
+    const files = await round(ballot);
+    if (files === undefined) continue;
+    const entry = { ...change(together(files) ?? emptyEntry(vm)), ballot };
+    if ((await round(ballot, entry)) !== undefined) return entry;
+  }
+  throw new MinimeError({
+    kind: 'busy',
+    message: `Other hosts keep changing the record of ${name}.`,
+    remedy: 'Try again in a moment.',
+  });
+}
+
+type Vote = { outcome: DispatchCallResult<'copies.write'>['outcome']; file: EntryFile | undefined };
+
+async function send(
+  host: Host,
+  file: EntryFile,
+  everywhere: boolean,
+): Promise<Poll<Vote> & { off: string[] }> {
+  const self = await nodeNameOf(host);
+  const signed = await signFile(host, file);
+  return await poll(host, everywhere ? 'living' : 'members', async (other) => {
+    const answer = await (other === self
+      ? answerWrite(host, signed)
+      : host.peers.call(other, 'copies.write', { signed }, writing));
+    const theirs = answer.signed === undefined ? undefined : await verifyFile(host, answer.signed, file.uuid);
+    return { outcome: answer.outcome, file: theirs };
+  });
+}
+
+/** Each host waits for another time, so that two writers do not outvote each other for ever. */
+async function backOff(host: Host, tried: number): Promise<void> {
+  const rank = (await clusterHosts(host))?.hosts.indexOf(await nodeNameOf(host)) ?? 0;
+  await host.clock.sleep(100 * tried * (rank + 1));
+}
+
+const noMajority = (what: string, { silent }: Poll<unknown>): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `${what}: that takes a majority of the Linux hosts.`,
+    cause: [...silent.values()].sort().join(' ') || 'Their system disks cannot be written.',
+    remedy: 'Bring them back, check their system disks, or confirm that they are off. Then try again.',
+  });

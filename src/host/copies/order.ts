@@ -1,0 +1,148 @@
+import { randomUUID } from 'node:crypto';
+import { toErrorInfo } from '../../contract/errors.ts';
+import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
+import { clusterHosts, type Host } from '../host.ts';
+import { mayRunVms } from '../survey/fates.ts';
+import { exclusivelyOr } from '../util/exclusively.ts';
+import { kvmCopyId, type NamedVm, settled } from './entry.ts';
+import { changeEntry, readEntry } from './majority.ts';
+import { knownCopies } from './store.ts';
+import { hasOrder, orderLost } from './words.ts';
+/** Orders: the only work that makes another copy the VM. */
+
+export interface CopySwitch {
+  to: Copy;
+  /** The copy whose definition `make` overwrites. */
+  overwrites?: string | undefined;
+  /** Runs once no copy can start any more: checks for the last time that none runs, then defines or registers the new one. */
+  make(): Promise<void>;
+}
+
+export interface HeldOrder {
+  /** For the definition of a new copy on KVM: see `withCopyMark`. */
+  mark: string;
+  /** Records that the VM is to run on this host afterwards, also if the order is interrupted. Call it before a shutdown. */
+  wishStart(): Promise<void>;
+  /** If it rejects, the new copy is the VM only if this host has its definition all the same. */
+  switchTo(change: CopySwitch): Promise<void>;
+}
+
+/** A host of no cluster has no key to sign a record with, and nothing there starts a VM by itself. */
+const unrecorded = (): HeldOrder => ({
+  mark: randomUUID(),
+  wishStart: () => Promise.resolve(),
+  switchTo: (change) => change.make(),
+});
+
+/**
+ * Holds a VM against other orders in the whole cluster while `work` runs. `cause`: a noun, such as "restore". Rejects with
+ * `busy` if it has one, and with `conflict` while a silent Linux host may run VMs. If this process ends, an agent reports it.
+ */
+export async function withOrder<T>(
+  host: Host,
+  vm: NamedVm,
+  cause: string,
+  work: (order: HeldOrder) => Promise<T>,
+): Promise<T> {
+  const self = (await host.config())?.nodeName;
+  if (self === undefined) return await work(unrecorded());
+  const occupied = hasOrder(vm.name, { cause: 'restore or move', host: self });
+  return await exclusivelyOr(host, `order-${vm.uuid}`, { waitS: 2, occupied }, async () => {
+    const own: CopyOrder = { id: randomUUID(), cause, host: self };
+    await takeOver(host, vm, own);
+    const change = (edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> => {
+      const checked = (entry: CopyEntry): CopyEntry => {
+        if (entry.order?.id !== own.id || entry.order.interruptedAt !== undefined)
+          throw orderLost(vm.name, own);
+        return edit(entry, entry.order);
+      };
+      return changeEntry(host, vm, checked);
+    };
+    const add = async (fields: Partial<CopyOrder>): Promise<void> =>
+      void (await change((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
+    const warn = (error: unknown): void =>
+      host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
+    const switchTo = async (copy: CopySwitch): Promise<void> => {
+      const next = { id: own.id, copy: copy.to, at: host.clock.now(), cause, overwrote: copy.overwrites };
+      try {
+        await add({ next });
+        await copy.make();
+      } catch (error) {
+        await wasDefinedHere(host, vm.uuid, next)
+          .then((adopt) => change((entry) => settled(entry, adopt)))
+          .catch(warn);
+        throw error;
+      }
+      await change((entry) => settled(entry, true));
+      host.log.info(
+        { uuid: vm.uuid, copy: copy.to.id },
+        `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,
+      );
+    };
+    try {
+      return await work({
+        mark: own.id,
+        wishStart: () => add({ startWishedAt: host.clock.now() }),
+        switchTo,
+      });
+    } finally {
+      await changeOrder(host, vm, own.id, (entry) =>
+        entry.order?.next === undefined ? { ...entry, order: undefined } : entry,
+      ).catch(warn);
+    }
+  });
+}
+
+/** Enters the order, in place of one that was interrupted. The caller holds this host's lock. */
+async function takeOver(host: Host, vm: NamedVm, own: CopyOrder): Promise<void> {
+  const left = (await readEntry(host, vm))?.order;
+  if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
+    throw hasOrder(vm.name, left);
+  const adopt = left?.next !== undefined && (await wasDefinedHere(host, vm.uuid, left.next));
+  const enter = (entry: CopyEntry): CopyEntry => {
+    if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
+      throw hasOrder(vm.name, entry.order);
+    return { ...settled(entry, adopt), name: vm.name, order: own };
+  };
+  await changeEntry(host, vm, enter, { everywhere: true });
+}
+
+/** Does nothing if the VM no longer has this order. */
+export const changeOrder = (
+  host: Host,
+  vm: NamedVm,
+  id: string,
+  change: (entry: CopyEntry, order: CopyOrder) => CopyEntry,
+): Promise<CopyEntry> =>
+  changeEntry(host, vm, (entry) => (entry.order?.id === id ? change(entry, entry.order) : entry));
+
+/**
+ * True if the order has overwritten this host's definition with that of its new copy, so that there is no way back. A
+ * copy that was there before the order proves nothing. Rejects if libvirt does not answer.
+ */
+export async function wasDefinedHere(host: Host, uuid: string, { id, copy }: Generation): Promise<boolean> {
+  if (copy.id !== kvmCopyId(id)) return false;
+  return (await host.hypervisor.vms()).some((vm) => vm.uuid === uuid && vm.spec.copyMark === id);
+}
+
+export const isOrderedHere = (host: Host, uuid: string): Promise<boolean> =>
+  host
+    .exclusively(`order-${uuid}`, () => Promise.resolve(false), 0)
+    .catch((error: unknown) => (toErrorInfo(error).kind === 'busy' ? true : Promise.reject(error)));
+
+/** True unless its host says that it has ended, is confirmed to run nothing, or has left the cluster. */
+export async function isInProgress(host: Host, uuid: string, order: CopyOrder): Promise<boolean> {
+  if (order.interruptedAt !== undefined || (await clusterHosts(host))?.hosts.includes(order.host) !== true)
+    return false;
+  try {
+    return (await host.peers.call(order.host, 'copies.working', { uuid }, { timeoutMs: 3000 })).working;
+  } catch {
+    return (await mayRunVms(host, [order.host])).length > 0;
+  }
+}
+
+/** Before an admin's action that would cross an order. Rejects with `busy` while one is in progress. */
+export async function mustHaveNoOrder(host: Host, vm: NamedVm): Promise<void> {
+  const order = (await knownCopies(host)).get(vm.uuid)?.order;
+  if (order !== undefined && (await isInProgress(host, vm.uuid, order))) throw hasOrder(vm.name, order);
+}

@@ -1,0 +1,63 @@
+import { toErrorInfo } from '../../contract/errors.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { mayRunVms } from '../survey/fates.ts';
+/** The answers of the Linux hosts to one question. */
+export interface Poll<T> {
+  answers: Map<string, T>;
+  /** Why the others gave none. Hosts of a release without the record of copies are in neither. */
+  silent: Map<string, string>;
+  /** Those that the engine counts as online. Empty unless it has quorum. */
+  members: string[];
+}
+
+/**
+ * `members`: only these, while there is quorum. `living`: also those that are not confirmed to run nothing, since a host
+ * answers without its engine. `all`: also those that may just have booted. A call to a dead host takes seconds.
+ */
+type Whom = 'members' | 'living' | 'all';
+
+/** Asks the hosts at once, this one too. `off`: the silent ones that are confirmed to run nothing, with `living`. */
+export async function poll<T>(
+  host: Host,
+  whom: Whom,
+  ask: (name: string) => Promise<T>,
+): Promise<Poll<T> & { off: string[] }> {
+  const self = await nodeNameOf(host);
+  const { hosts = [self] } = (await clusterHosts(host)) ?? {};
+  const state = hosts.length === 1 ? undefined : await host.engine.state().catch(() => undefined);
+  const members =
+    state?.quorate === true ? state.members.filter(({ online }) => online).map(({ name }) => name) : [];
+  const absent = hosts.filter((name) => name !== self && !members.includes(name));
+  const living = whom === 'living' ? await mayRunVms(host, absent) : absent;
+  const off = absent.filter((name) => !living.includes(name));
+  const skipped = whom === 'members' && members.length > 0 ? absent : off;
+  const answers = new Map<string, T>();
+  const silent = new Map(skipped.map((name) => [name, `${name} is not online.`]));
+  const askOne = async (name: string): Promise<void> => {
+    try {
+      answers.set(name, await ask(name));
+    } catch (error) {
+      const { kind, message } = toErrorInfo(error);
+      if (kind !== 'unsupported') silent.set(name, message);
+    }
+  };
+  await Promise.all(hosts.filter((name) => !silent.has(name)).map(askOne));
+  return { answers, silent, members, off };
+}
+
+/**
+ * True if these hosts speak for the cluster: a majority, or all members of a partition with quorum. Corosync gives quorum to
+ * fewer than a majority only if one of two hosts has seen the other go, or on an admin's word.
+ */
+export function isMajority(
+  { answers, silent, members }: Poll<unknown>,
+  counted: readonly string[] = [...answers.keys()],
+): boolean {
+  if (2 * counted.length > answers.size + silent.size) return true;
+  const voters = members.filter((name) => answers.has(name) || silent.has(name));
+  return voters.length > 0 && voters.every((name) => counted.includes(name));
+}
+
+/** Silent hosts that may run VMs. */
+export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>
+  [...silent.keys()].filter((name) => !off.includes(name)).sort();

@@ -1,0 +1,178 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import { NewerError, readStored, replaceStored } from '../../contract/stored/stored.ts';
+import { ballotSchema, type CopyEntry, copyEntrySchema } from '../../contract/vm/copies.ts';
+import { vmUuidSchema } from '../../contract/vm/vm.ts';
+import { configIfGood, configOf, type Host, type StatePaths } from '../host.ts';
+import { seal, unseal } from '../quorum-disk/signed.ts';
+import { clearFlag, hasFlag } from '../run-files/flags.ts';
+import { writeAtomically, writeUntilReboot } from '../util/atomicFile.ts';
+import { mkdir } from '../util/files.ts';
+import { namesIn, readIfExists } from '../util/filesIfThere.ts';
+import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
+
+/** This host's own files of the record of copies, one for each UUID. Hosts send each other the same signed texts. */
+
+const fileSchema = z.object({
+  format: z.literal(1),
+  uuid: vmUuidSchema,
+  /** Writers with a lower ballot are refused. */
+  promised: ballotSchema,
+  entry: copyEntrySchema.optional(),
+});
+export type EntryFile = z.infer<typeof fileSchema>;
+
+/** A host that joins another cluster begins with that one's record. */
+const folderOf = async (host: Host): Promise<string> =>
+  join(host.paths.state, 'copies', encodeURIComponent((await configOf(host)).clusterId));
+
+export const entryPath = async (host: Host, uuid: string): Promise<string> =>
+  join(await folderOf(host), `${uuid}.json`);
+
+export const signFile = async (host: Host, file: EntryFile): Promise<string> =>
+  seal('copies', file, await host.clusterKey());
+
+/** Rejects with `invalid-input`, or with `NewerError`. */
+export async function verifyFile(host: Host, signed: string, uuid?: string): Promise<EntryFile> {
+  const what = 'An entry in the record of copies';
+  const opened = unseal('copies', signed, await host.clusterKey());
+  const found = opened.state === 'good' ? readStored(opened.body, fileSchema) : opened;
+  if (found.state === 'newer') throw new NewerError(what, found.cause, 'conflict');
+  if (found.state === 'good' && (uuid === undefined || found.value.uuid === uuid)) return found.value;
+  const cause = found.state === 'good' ? 'It is that of another VM.' : found.cause;
+  throw new MinimeError({ kind: 'invalid-input', message: `${what} is damaged.`, cause });
+}
+
+/** Undefined if there is none. Rejects if it cannot be read: that must not pass for "no entry". */
+export async function ownFile(host: Host, uuid: string): Promise<EntryFile | undefined> {
+  const signed = await readIfExists(await entryPath(host, uuid));
+  return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
+}
+
+interface OwnRecord {
+  entries: CopyRecord;
+  /** By UUID: why its file cannot be read. */
+  unreadable: ReadonlyMap<string, ErrorInfo>;
+}
+
+/** Changes with each write, so that loops which need the whole record every few seconds read only this file. */
+const revisionPath = (host: Host): string => join(host.paths.run, 'copies', 'revision');
+const cache = new WeakMap<StatePaths, { revision: string; record: OwnRecord }>();
+
+export async function ownRecord(host: Host, { fresh = false } = {}): Promise<OwnRecord> {
+  const record = { entries: new Map<string, CopyEntry>(), unreadable: new Map<string, ErrorInfo>() };
+  if ((await configIfGood(host)) === undefined) return record;
+  const folder = await folderOf(host);
+  const revision = `${folder} ${await readIfExists(revisionPath(host))}`;
+  const known = cache.get(host.paths);
+  if (!fresh && known?.revision === revision) return known.record;
+  for (const name of (await namesIn(folder)).sort()) {
+    const uuid = vmUuidSchema.safeParse(name.replace(/\.json$/, '')).data;
+    if (uuid === undefined) continue;
+    try {
+      const entry = (await ownFile(host, uuid))?.entry;
+      if (entry !== undefined) record.entries.set(uuid, entry);
+    } catch (error) {
+      record.unreadable.set(uuid, toErrorInfo(error));
+    }
+  }
+  cache.set(host.paths, { revision, record });
+  return record;
+}
+
+/**
+ * The record as far as this host knows it, without asking another: enough to plan and to show. Never rejects, since
+ * failovers go on with a broken system disk, and each start asks again.
+ */
+export const knownCopies = (host: Host): Promise<CopyRecord> =>
+  ownRecord(host).then(
+    ({ entries }) => entries,
+    () => new Map(),
+  );
+
+/** Replaces a damaged file. If it rejects, this host no longer trusts its own files. */
+async function changeFile(
+  host: Host,
+  uuid: string,
+  change: (file: EntryFile) => EntryFile,
+): Promise<EntryFile> {
+  const write = async (): Promise<EntryFile> => {
+    const path = await entryPath(host, uuid);
+    const key = await host.clusterKey();
+    const opened = unseal('copies', (await readIfExists(path)) ?? '', key);
+    const body = opened.state === 'good' ? opened.body : undefined;
+    const found = fileSchema.safeParse(body).data;
+    const before: EntryFile = found?.uuid === uuid ? found : { format: 1, uuid, promised: noBallot };
+    const after = change(before);
+    if (after === before) return before;
+    const signed = seal('copies', replaceStored(body, fileSchema, after, path) as object, key);
+    await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+    await writeAtomically(path, `${signed}\n`);
+    await writeUntilReboot(revisionPath(host), randomUUID());
+    return after;
+  };
+  try {
+    return await host.exclusively('copies', write, 10);
+  } catch (error) {
+    await clearFlag(host, 'copies-current');
+    throw error;
+  }
+}
+
+/** Keeps what another host knows. */
+export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
+  const own = (await ownFile(host, theirs.uuid).catch(() => undefined))?.entry;
+  if (merged(own, theirs) === own) return;
+  await changeFile(host, theirs.uuid, (file) => ({
+    ...file,
+    promised: isHigher(theirs.ballot, file.promised) ? theirs.ballot : file.promised,
+    entry: merged(file.entry, theirs),
+  }));
+}
+
+export async function answerWrite(host: Host, signed: string): Promise<DispatchCallResult<'copies.write'>> {
+  const { uuid, promised, entry } = await verifyFile(host, signed);
+  try {
+    const file = await changeFile(host, uuid, (own) =>
+      isHigher(own.promised, promised) ? own : { ...own, promised, entry: merged(entry, own.entry) },
+    );
+    return {
+      outcome: isHigher(file.promised, promised) ? 'outvoted' : 'stored',
+      signed: await signFile(host, file),
+    };
+  } catch (error) {
+    host.log.error({ error, uuid }, 'cannot write the record of copies');
+    if (await hasFlag(host, 'copies-current')) throw error;
+    return { outcome: 'failed' };
+  }
+}
+
+export async function answerRead(host: Host, uuid: string): Promise<DispatchCallResult<'copies.read'>> {
+  const file = await ownFile(host, uuid);
+  return { signed: file && (await signFile(host, file)) };
+}
+
+export const digestOf = (record: CopyRecord): string =>
+  createHash('sha256')
+    .update(
+      JSON.stringify(
+        [...record.values()].map(({ ballot, current, rivals }) => [ballot, current?.id, rivals]),
+      ),
+    )
+    .digest('hex');
+
+export async function answerList(host: Host, digest: string): Promise<DispatchCallResult<'copies.list'>> {
+  const { entries } = await ownRecord(host);
+  if (digestOf(entries) === digest) return { signed: [] };
+  const sign = (entry: CopyEntry): Promise<string> =>
+    signFile(host, { format: 1, uuid: entry.uuid, promised: entry.ballot, entry });
+  return { signed: await Promise.all([...entries.values()].map(sign)) };
+}
+
+export async function epochsOf(host: Host, uuids: readonly string[]): Promise<Record<string, number>> {
+  const entries = [...(await knownCopies(host)).values()].filter(({ uuid }) => uuids.includes(uuid));
+  return Object.fromEntries(entries.map(({ uuid, ballot }) => [uuid, ballot.epoch]));
+}

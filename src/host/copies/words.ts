@@ -1,0 +1,51 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
+import { headsOf, standingOf } from './entry.ts';
+/** Times are in UTC, since hosts and admins may be in any zone. */
+export const utcTime = (at: number): string =>
+  `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
+export const generationText = ({ cause, at, copy }: Generation): string =>
+  `The ${cause} of ${utcTime(at)} made the copy on ${copy.host} the VM.`;
+
+export const chooseRemedy =
+  'choose "Make it the VM" on the Overview (vmcl copies choose), which shows what that loses.';
+
+/** `done` completes "web was not …". */
+export function notCurrent(entry: CopyEntry, copy: Copy, done: string): MinimeError {
+  const isDisputed = standingOf(entry, copy.id) === 'disputed';
+  return new MinimeError({
+    kind: 'conflict',
+    message: `${entry.name} was not ${done} on ${copy.host}, because ${isDisputed ? 'two of its copies claim to be the VM' : 'this copy of it is outdated'}.`,
+    cause: headsOf(entry).map(generationText).join(' '),
+    remedy: `To use this copy, ${chooseRemedy}`,
+  });
+}
+
+export const hasOrder = (name: string, { cause, host }: Pick<CopyOrder, 'cause' | 'host'>): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `A ${cause} of ${name} is in progress on ${host}.`,
+    remedy: 'Wait until it has ended, or cancel it.',
+  });
+
+export const orderLost = (name: string, { cause, host }: CopyOrder): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The ${cause} of ${name} was given up.`,
+    cause: `The other hosts took ${host} for off meanwhile.`,
+    remedy: `Check where ${name} runs, and begin again if it is still needed.`,
+  });
+
+export const mayRunThere = (
+  name: string,
+  host: string,
+  cause: string | undefined,
+  consequence = 'nothing was changed',
+): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The VM ${name} may run on ${host}, which gives no answer, so ${consequence}.`,
+    cause,
+    remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
+  });
