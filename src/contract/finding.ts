@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { FindingId } from './findingIds.ts';
+import { namedCopySchema } from './vm/copies.ts';
 
 /**
  * A statement about a host, a VM or a cluster: a preflight result, a reason why a VM is unprotected, a
@@ -31,6 +32,8 @@ export const findingSchema = z.object({
   down: z
     .array(z.object({ uuid: z.string(), name: z.string(), isLost: z.literal(true).optional() }))
     .optional(),
+  /** A copy of a VM that is not the VM, or not the only one. The admin can choose or remove it. */
+  copy: namedCopySchema.optional(),
 });
 
 export type Finding = z.infer<typeof findingSchema>;

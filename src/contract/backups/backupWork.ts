@@ -319,7 +319,8 @@ export const backupWork = {
   /** The screen at the end of the last test boot, as a base64 PNG. */
   screen: { params: ofPoint, result: z.object({ png: z.string() }) },
   restore: {
-    params: ofPoint.extend({ to: restoreTargetSchema }),
+    /** `wasAbsent`: this host did not have the VM when the restore was ordered. */
+    params: ofPoint.extend({ to: restoreTargetSchema, wasAbsent: z.boolean().optional() }),
     result: z.object({
       vm: z.object({ uuid: z.string(), name: z.string() }),
       disks: z.array(z.string()),

@@ -143,6 +143,8 @@ export const notificationKinds = [
   'vms-run-again',
   /** A VM runs on two hosts at the same time. */
   'vm-runs-twice',
+  /** A host has an outdated copy of a VM, or a restore was interrupted. */
+  'vm-copies',
   /** VMs of a host were paused by a fault, e.g. full storage. */
   'vms-paused',
   /** The system disk of a host is full, nearly full, or read-only. */

@@ -215,10 +215,10 @@ export const dispatchCalls = {
   'events.list': { params: nothing, result: z.object({ events: z.array(clusterEventSchema) }) },
   /** This host's signed entry in the record of copies. Rejects if it is damaged. */
   'copies.read': { params: uuid, result: z.object({ signed: signedEntry.optional() }) },
-  /** All its entries, unless `digest` shows that the caller has the same. */
+  /** All its entries, unless `digest` shows that the caller has the same. `isCurrent`: it has missed none. */
   'copies.list': {
     params: z.object({ digest: z.string().max(64) }),
-    result: z.object({ signed: z.array(signedEntry).max(100_000) }),
+    result: z.object({ signed: z.array(signedEntry).max(100_000), isCurrent: z.boolean() }),
   },
   /**
    * Stores a writer's ballot, and its entry if it has one. `outvoted`: this host has stored a higher ballot. `failed`: its

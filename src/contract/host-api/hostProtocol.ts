@@ -10,6 +10,7 @@ import { deliveriesSchema, notificationSettingsSchema } from '../cluster/notific
 import { policySchema } from '../cluster/policy.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
+import { copyDecisionSchema, copyPreviewSchema } from '../vm/copies.ts';
 import { trialObstacleSchema } from '../vm/trial.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { migrationTargetSchema } from '../vm/vmMigration.ts';
@@ -181,6 +182,9 @@ export const hostCalls = {
     params: z.object({ uuids: z.array(vmUuidSchema).min(1), action: z.enum(powerActions), by }),
     result: z.object({ results: z.array(vmResultSchema) }),
   },
+  /** What a decision about a copy would lose. Ask the host of the finding that names the copy. */
+  'copies.preview': { params: copyDecisionSchema, result: copyPreviewSchema },
+  'copies.decide': { params: copyDecisionSchema.extend({ by }), result: empty },
   /** What a VM of this host needs from any host on which it starts. Rejects with `not-found`. */
   'vm.needs': {
     params: z.object({ uuid: vmUuidSchema }),

@@ -9,6 +9,29 @@ export const copySchema = z.object({
 });
 export type Copy = z.infer<typeof copySchema>;
 
+export const namedCopySchema = copySchema.extend({
+  /** UUID of the VM. */
+  uuid: vmUuidSchema,
+  /** Name of the VM. */
+  name: z.string().max(1000),
+  /** Until when it was the VM, in Unix milliseconds. */
+  outdatedAt: z.number().optional(),
+});
+export type NamedCopy = z.infer<typeof namedCopySchema>;
+
+/** `choose`: make it the VM. `discard`: undefine or unregister it, which leaves its disks. */
+export const copyDecisionSchema = z.object({
+  copy: namedCopySchema,
+  what: z.enum(['choose', 'discard']),
+  /** From the preview. The decision is refused if another copy has become the VM since. */
+  generation: z.string().max(36).optional(),
+});
+export type CopyDecision = z.infer<typeof copyDecisionSchema>;
+
+/** `notes`: what the decision loses, in sentences. */
+export const copyPreviewSchema = z.object({ notes: z.array(z.string()), generation: z.string().optional() });
+export type CopyPreview = z.infer<typeof copyPreviewSchema>;
+
 export const sightingSchema = copySchema.extend({
   /** `on`: also paused or being started. `unknown`: its host cannot read it. */
   power: z.enum(['on', 'off', 'unknown']).catch('unknown'),

@@ -1,5 +1,6 @@
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
+import { CopiesWatch } from './copiesWatch.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
@@ -32,6 +33,7 @@ export function beginWatches(
     });
   const unattended = new UnattendedNotifier(host, self);
   const twice = new RunsTwiceWatch(host, self);
+  const copies = new CopiesWatch(host, shown, self);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
   const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
@@ -44,6 +46,7 @@ export function beginWatches(
   return [
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
+    every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
   ];

@@ -1,3 +1,4 @@
+import type { HostSurvey } from '../../contract/host-api/survey.ts';
 import {
   type Ballot,
   type CopyEntry,
@@ -5,7 +6,8 @@ import {
   keptAncestors,
   keptFormerCopies,
 } from '../../contract/vm/copies.ts';
-import type { VmRecord } from '../ports/hypervisor.ts';
+import { copyMarkIn } from '../linux/libvirt/definitions/copyMark.ts';
+import type { VmContent, VmRecord } from '../ports/hypervisor.ts';
 /** What an entry in the record of copies means, and how it changes. Pure. */
 
 export interface NamedVm {
@@ -107,9 +109,32 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
  * True if a definition that is off may be removed because another host has the VM: that host has the same copy, or a
  * roll-back has overwritten this one. Any other copy may hold data that exists nowhere else.
  */
-export function isRedundant(entry: CopyEntry | undefined, here: string, there: string): boolean {
-  if (here === there || (entry?.current === undefined && entry?.order?.next === undefined)) return true;
+export function isRedundant(
+  entry: CopyEntry | undefined,
+  { uuid, spec }: VmRecord,
+  { copyMarks }: HostSurvey,
+): boolean {
+  const here = kvmCopyId(spec.copyMark);
+  // A host that is not updated yet reports no marks.
+  const there = copyMarks === undefined ? (entry?.current?.copy.id ?? here) : kvmCopyId(copyMarks[uuid]);
+  if (here === there) return true;
   return (
-    standingOf(entry, here) === 'outdated' && entry.former.find(({ id }) => id === here)?.overwritten === true
+    standingOf(entry, here) === 'outdated' &&
+    entry?.former.find(({ id }) => id === here)?.overwritten === true
   );
 }
+
+/** True if an order has made this host's definition the VM after that time, whatever older lists say of it. */
+export function wasMadeHereSince(
+  record: CopyRecord,
+  { uuid, spec }: VmRecord,
+  self: string,
+  since: number,
+): boolean {
+  const entry = record.get(uuid);
+  return [entry?.current, entry?.order?.next].some(
+    (made) => made?.copy.id === kvmCopyId(spec.copyMark) && made.copy.host === self && made.at > since,
+  );
+}
+
+export const copyIdOf = ({ xml }: VmContent): string => kvmCopyId(copyMarkIn(xml));

@@ -2,11 +2,22 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
 import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import type { Reached } from '../vmware/hosts/reach.ts';
-import { kvmCopyId, type NamedVm, settled, standingOf, vmwareCopyId, vmxOfCopy } from './entry.ts';
+import { readVmwareSettings } from '../vmware/hosts/settings.ts';
+import {
+  isRedundant,
+  kvmCopyId,
+  type NamedVm,
+  settled,
+  standingOf,
+  vmwareCopyId,
+  vmxOfCopy,
+} from './entry.ts';
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, mustHaveNoOrder } from './order.ts';
+import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
 /** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */
 
@@ -75,7 +86,8 @@ export async function mustBeStartable(
   { thorough = false }: StartOptions = {},
 ): Promise<void> {
   const entry = await readEntry(host, vm);
-  if (entry === undefined && !thorough) return;
+  // The caller has surveyed the Linux hosts.
+  if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0)) return;
   const copy = await copyDefinedHere(host, vm.uuid);
   await judged(host, entry, copy, 'started');
   await mustRunNowhereElse(host, vm, copy);
@@ -91,6 +103,44 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
 export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
   await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
   await host.hypervisor.setAutostart(vm.uuid, true);
+}
+
+/**
+ * The last restore point must be of the VM: a restore takes it, and retention deletes others for it. A host that is current
+ * asks no other, which would cost each backup a connection.
+ */
+export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: string }): Promise<void> {
+  const known = (await knownCopies(host)).get(vm.uuid);
+  const isSettled = known?.order === undefined && standingOf(known, vm.copyId) === 'current';
+  if (isSettled && (await hasFlag(host, 'copies-current'))) return;
+  await mustBeTheVm(host, vm, { id: vm.copyId, host: await nodeNameOf(host) }, 'backed up');
+}
+
+/** Before a live migration to this host, which replaces any definition here. */
+export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): Promise<void> {
+  const entry = await readEntry(host, vm);
+  if (entry === undefined) return;
+  await mustHaveNoOrder(host, vm);
+  const { copyMarks } = await host.peers.call(from, 'survey', {}, surveying);
+  // A host that is not updated yet reports no marks.
+  if (copyMarks !== undefined)
+    await judged(
+      host,
+      entry,
+      { id: kvmCopyId(copyMarks[vm.uuid]), host: await nodeNameOf(host) },
+      'accepted',
+    );
+}
+
+const surveying = { timeoutMs: 10_000 };
+
+/** Before a clean-up removes this host's definition of a VM because `holder` has it. */
+export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): Promise<boolean> {
+  const entry = await readEntry(host, vm);
+  const here = entry && (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
+  return (
+    here === undefined || isRedundant(entry, here, await host.peers.call(holder, 'survey', {}, surveying))
+  );
 }
 
 type VmwareAt = Pick<Reached, 'host' | 'vmware'> & { known: { name: string } };

@@ -18,6 +18,8 @@ export interface Located {
   silent: { host: string; cause: string | undefined }[];
   /** Linux hosts that are confirmed to run nothing. They may have a copy all the same. */
   off: string[];
+  /** The VMware hosts that were asked in vain. */
+  silentVmware: string[];
 }
 
 /** VMware's VMs as the keeper last saw them, by UUID. Empty on other hosts. */
@@ -81,12 +83,11 @@ export interface LocateOptions {
   everyVmwareHost?: boolean;
 }
 
-/** `silentVmware`: the VMware hosts that were asked in vain. */
 export async function locateCopies(
   host: Host,
   uuid: string,
   { hurried = false, everyVmwareHost = false }: LocateOptions = {},
-): Promise<Located & { silentVmware: string[] }> {
+): Promise<Located> {
   const asked = await poll(host, hurried ? 'members' : 'living', (other) =>
     askHost(host, other, uuid, hurried ? 3000 : 15_000),
   );

@@ -66,21 +66,24 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
 }
 
 /** Fetches what this host has missed. True if it is current now. */
-export async function catchUp(host: Host, whom: 'members' | 'all' = 'members'): Promise<boolean> {
+export async function catchUp(host: Host): Promise<boolean> {
   const self = await nodeNameOf(host);
   const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
-  const asked = await poll(host, whom, async (other) => {
-    if (other === self) return;
-    for (const signed of (await host.peers.call(other, 'copies.list', { digest }, reading)).signed) {
+  const asked = await poll(host, 'members', async (other) => {
+    if (other === self) return false;
+    const answer = await host.peers.call(other, 'copies.list', { digest }, reading);
+    for (const signed of answer.signed) {
       const { entry } = await verifyFile(host, signed);
       if (entry !== undefined) await learn(host, entry);
     }
+    return answer.isCurrent;
   });
   const { members, silent, answers } = asked;
   // Without quorum the others may take this host for off, and write without it.
   const isMember = members.includes(self) || answers.size + silent.size === 1;
-  // Hosts that were just added are a majority that knows nothing, so every member has to answer.
-  const isCurrent = isMember && !members.some((name) => silent.has(name));
+  // A majority is not enough: hosts that were just added may be one, and know nothing.
+  const isCurrent =
+    isMember && ([...answers.values()].includes(true) || !members.some((name) => silent.has(name)));
   if (!isMember) await clearFlag(host, 'copies-current');
   else if (isCurrent && !(await hasFlag(host, 'copies-current'))) await setFlag(host, 'copies-current');
   return isCurrent;

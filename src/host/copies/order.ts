@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
-import { clusterHosts, type Host } from '../host.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
 import { exclusivelyOr } from '../util/exclusively.ts';
 import { kvmCopyId, type NamedVm, settled } from './entry.ts';
@@ -14,6 +14,8 @@ export interface CopySwitch {
   to: Copy;
   /** The copy whose definition `make` overwrites. */
   overwrites?: string | undefined;
+  /** Records with the switch that the new copy is to run on this host. */
+  toStart?: boolean;
   /** Runs once no copy can start any more: checks for the last time that none runs, then defines or registers the new one. */
   make(): Promise<void>;
 }
@@ -73,7 +75,8 @@ export async function withOrder<T>(
           .catch(warn);
         throw error;
       }
-      await change((entry) => settled(entry, true));
+      const wish = copy.toStart === true ? { startWishedAt: host.clock.now() } : {};
+      await change((entry, order) => settled({ ...entry, order: { ...order, ...wish } }, true));
       host.log.info(
         { uuid: vm.uuid, copy: copy.to.id },
         `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,
@@ -145,4 +148,22 @@ export async function isInProgress(host: Host, uuid: string, order: CopyOrder): 
 export async function mustHaveNoOrder(host: Host, vm: NamedVm): Promise<void> {
   const order = (await knownCopies(host)).get(vm.uuid)?.order;
   if (order !== undefined && (await isInProgress(host, vm.uuid, order))) throw hasOrder(vm.name, order);
+}
+
+/** VMs that an order shuts down on this host, and that should run all the same. */
+export async function startWishes(host: Host): Promise<string[]> {
+  const self = await nodeNameOf(host);
+  const entries = [...(await knownCopies(host)).values()];
+  return entries.flatMap(({ uuid, order }) =>
+    order?.host === self && order.startWishedAt !== undefined ? uuid : [],
+  );
+}
+
+export async function dropStartWish(host: Host, vm: NamedVm): Promise<void> {
+  const known = (await knownCopies(host)).get(vm.uuid)?.order;
+  if (known?.startWishedAt === undefined) return;
+  await changeOrder(host, vm, known.id, (entry, order) => ({
+    ...entry,
+    order: { ...order, startWishedAt: undefined },
+  }));
 }

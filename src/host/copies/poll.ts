@@ -12,9 +12,9 @@ export interface Poll<T> {
 
 /**
  * `members`: only these, while there is quorum. `living`: also those that are not confirmed to run nothing, since a host
- * answers without its engine. `all`: also those that may just have booted. A call to a dead host takes seconds.
+ * answers without its engine. A call to a dead host takes seconds.
  */
-type Whom = 'members' | 'living' | 'all';
+type Whom = 'members' | 'living';
 
 /** Asks the hosts at once, this one too. `off`: the silent ones that are confirmed to run nothing, with `living`. */
 export async function poll<T>(

@@ -165,11 +165,13 @@ export const digestOf = (record: CopyRecord): string =>
     .digest('hex');
 
 export async function answerList(host: Host, digest: string): Promise<DispatchCallResult<'copies.list'>> {
-  const { entries } = await ownRecord(host);
-  if (digestOf(entries) === digest) return { signed: [] };
+  const hasCaughtUp = await hasFlag(host, 'copies-current');
+  const { entries, unreadable } = await ownRecord(host);
+  const isCurrent = hasCaughtUp && unreadable.size === 0;
+  if (digestOf(entries) === digest) return { signed: [], isCurrent };
   const sign = (entry: CopyEntry): Promise<string> =>
     signFile(host, { format: 1, uuid: entry.uuid, promised: entry.ballot, entry });
-  return { signed: await Promise.all([...entries.values()].map(sign)) };
+  return { signed: await Promise.all([...entries.values()].map(sign)), isCurrent };
 }
 
 export async function epochsOf(host: Host, uuids: readonly string[]): Promise<Record<string, number>> {

@@ -1,6 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { pause } from '../../util/time.ts';
+import { catchUp } from '../copies/majority.ts';
 import { prepareDrillEnd } from '../history/drillMark.ts';
 import { fetchMissed } from '../history/fetch.ts';
 import { noteEvent } from '../history/note.ts';
@@ -245,9 +246,14 @@ class Rejoin {
   async #fetch(world: World): Promise<void> {
     const others = (await onlineMembers(world.engine)).filter((name) => name !== world.self);
     if (this.#signal.aborted) return;
-    this.#fetching = fetchMissed(this.#host, others, this.#signal).catch((error: unknown) => {
-      this.#host.log.error({ error }, 'cannot fetch the history that this host missed');
-    });
+    const failed =
+      (what: string) =>
+      (error: unknown): void =>
+        this.#host.log.error({ error }, `cannot fetch the ${what} that this host missed`);
+    this.#fetching = Promise.all([
+      fetchMissed(this.#host, others, this.#signal).catch(failed('history')),
+      catchUp(this.#host).catch(failed('entries of the record of copies')),
+    ]).then(() => undefined);
     await pause(world.clock, fetchMs, { signal: this.#signal, woken: this.#fetching });
   }
 

@@ -16,6 +16,7 @@ import { fatesOf } from '../survey/fates.ts';
 import { surveyThroughEngine } from '../survey/throughEngine.ts';
 import { updateNoteAfterFailover } from '../sync/noteDisk.ts';
 import type { FailoverWorld } from './model/deps.ts';
+import { withoutOutdated } from './read/outdated.ts';
 
 /** A disk that takes longer to answer is treated as failed. */
 const diskMs = 10_000;
@@ -106,7 +107,7 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
     beginJournal: (lines) => mounted().then(() => disk.beginJournal(lines)),
     handOver: (vm) => mounted().then(() => disk.handOver(vm)),
   };
-  const patient = withTimeLimit(host.clock, diskMs, guarded);
+  const patient = withTimeLimit(host.clock, diskMs, withoutOutdated(host, guarded));
   // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
   // must not wait for a failover, which may wait for an admin.
   const lock = own ? 'sync' : movedLock(key.home);

@@ -1,4 +1,5 @@
 import { toErrorInfo } from '../../contract/errors.ts';
+import { isRedundantHere } from '../copies/gate.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type MovedVm, movedOrNone, withMoved } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
@@ -55,7 +56,7 @@ export async function handOver(
   const reason = await waitForSecured(host, vm, { wanted, home });
   if (reason !== undefined) return reason;
   const doubt = await reportNewHost(host, { ...vm, home });
-  await host.hypervisor.undefine(vm.uuid);
+  if (await isRedundantHere(host, vm, vm.to)) await host.hypervisor.undefine(vm.uuid);
   // Only its home keeps the VM on its list. If that could not be brought up to date, we tell it again later.
   if (vm.home === undefined) await noteMovedFrom(host, vm, 'cleared');
   else if (doubt !== undefined) await noteMovedFrom(host, vm, 'leaving');

@@ -22,7 +22,7 @@ export async function notify(host: Host, message: Message): Promise<void> {
 
 /** No record of a failover tells of these. */
 async function noteAlarm(host: Host, { kind, title, lines }: Message): Promise<void> {
-  if (kind !== 'failover-waits' && kind !== 'vm-runs-twice') return;
+  if (kind !== 'failover-waits' && kind !== 'vm-runs-twice' && kind !== 'vm-copies') return;
   await noteEvent(host, { kind: 'alarm', severity: 'error', text: title, details: lines });
 }
 

@@ -1,3 +1,4 @@
+import { copyMarkIn } from '../linux/libvirt/definitions/copyMark.ts';
 import { ordinaryMemory } from '../ports/hypervisor.ts';
 import type { Definition } from './format.ts';
 import type { GoodDefinition } from './homeDisk.ts';
@@ -6,5 +7,15 @@ import type { GoodDefinition } from './homeDisk.ts';
 export function goodDefinition(definition: Definition, file: Buffer): GoodDefinition {
   const { uuid, name, vcpus, autostart, savedAt } = definition;
   const memory = ordinaryMemory(definition);
-  return { state: 'good', uuid, name, memory, vcpus, autostart, savedAt, file };
+  return {
+    state: 'good',
+    uuid,
+    name,
+    memory,
+    vcpus,
+    autostart,
+    savedAt,
+    file,
+    copyMark: copyMarkIn(definition.content.xml),
+  };
 }

@@ -14,6 +14,8 @@ export interface GoodDefinition {
   memory: number;
   vcpus: number;
   autostart: boolean;
+  /** As in `VmSpec`. */
+  copyMark?: string | undefined;
   /** Unix milliseconds. */
   savedAt: number;
   /** The signed file, in the format of the quorum disk. */

@@ -1,6 +1,7 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { HostSurvey } from '../../contract/host-api/survey.ts';
 import { isOff } from '../../contract/vm/vm.ts';
+import { type CopyRecord, isOutdatedOnKvm, isRedundant, wasMadeHereSince } from '../copies/entry.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import type { MovedVm } from '../quorum-disk/movedVms.ts';
 import { runsTwice, staleKept, staleNotRemoved } from './findings.ts';
@@ -23,7 +24,9 @@ export type MovedDecision =
  * | is being received | | no decision yet: it may not arrive |
  * | in an unknown state | | kept and reported: it may run |
  * | not defined | | nothing to clear |
- * | defined, off | one has it | undefined here |
+ * | restored or chosen here since | | it has come home |
+ * | defined, off | one has the same copy | undefined here |
+ * | an outdated copy | | it leaves the list, and is kept for the admin to decide |
  * | defined, off | none reports it | kept and reported: two copies are better than none |
  */
 export function decideMoved(
@@ -31,12 +34,13 @@ export function decideMoved(
   moved: readonly MovedVm[],
   vms: readonly VmRecord[],
   surveys: readonly HostSurvey[],
+  record: CopyRecord = new Map(),
 ): MovedDecision[] {
   const here = new Map(vms.map((vm) => [vm.uuid, vm]));
   const others = surveys.filter(({ host }) => host !== self);
   return moved
     .filter(({ uuid, state }) => state === 'away' && here.get(uuid)?.incoming !== true)
-    .map(({ uuid, name, to }): MovedDecision => {
+    .map(({ uuid, name, to, at }): MovedDecision => {
       const copy = here.get(uuid);
       if (copy === undefined) return { uuid, what: 'cleared' };
       if (copy.state === 'unknown') {
@@ -49,7 +53,12 @@ export function decideMoved(
           ? { uuid, what: 'home' }
           : { uuid, what: 'home', problem: runsTwice(name, self, runner.host) };
       }
-      const has = runner !== undefined || others.some(({ defined }) => defined?.includes(uuid) === true);
-      return has ? { uuid, what: 'undefine' } : { uuid, what: 'keep', problem: staleKept(self, name, to) };
+      if (wasMadeHereSince(record, copy, self, at)) return { uuid, what: 'home' };
+      const entry = record.get(uuid);
+      const holders = others.filter((other) => other === runner || other.defined?.includes(uuid) === true);
+      if (holders.some((holder) => isRedundant(entry, copy, holder))) return { uuid, what: 'undefine' };
+      return isOutdatedOnKvm(record, copy)
+        ? { uuid, what: 'home' }
+        : { uuid, what: 'keep', problem: staleKept(self, name, to) };
     });
 }

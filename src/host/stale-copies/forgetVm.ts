@@ -1,6 +1,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { isOff } from '../../contract/vm/vm.ts';
+import { isRedundantHere } from '../copies/gate.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { dropCopy } from './dropCopy.ts';
@@ -23,6 +24,7 @@ const startWaitS = 1;
  * | not confirmed off, or being started | | refused |
  * | off, but this host has not rejoined | | refused: its last run record may want the VM, so the rejoin decides |
  * | off | not running there, or not on its quorum disk | refused: two copies are better than none |
+ * | off | running there, but as another copy | refused: an admin decides about an outdated copy |
  * | off | running there, and on its quorum disk | forgotten, here and on this host's quorum disk |
  *
  * Never rejects.
@@ -83,6 +85,7 @@ async function reasonToKeep(
   if (survey.host !== holder) return `${holder} answers as ${survey.host}.`;
   const there = survey.running.find((each) => each.uuid === uuid);
   if (there === undefined) return `It does not run on ${holder}.`;
+  if (!(await isRedundantHere(host, there, holder))) return `${holder} has another copy of it.`;
   const { secured, reason } = await host.peers.call(
     holder,
     'vm.secured',

@@ -1,5 +1,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { isRedundant } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
@@ -30,7 +32,7 @@ export async function clearMoved(host: Host, self: string): Promise<Finding[]> {
   const kept: Finding[] = [];
   await host.exclusively('sync', async () => {
     const vms = await host.hypervisor.vms();
-    const decisions = decideMoved(self, await movedOrNone(disk), vms, surveys);
+    const decisions = decideMoved(self, await movedOrNone(disk), vms, surveys, await knownCopies(host));
     const what = new Map(decisions.map((decision) => [decision.uuid, decision.what]));
     for (const decision of decisions) {
       const { uuid } = decision;
@@ -79,9 +81,12 @@ export async function forgetStrays(host: Host): Promise<boolean> {
   const others = (await onlineMembers(host.engine)).filter((name) => name !== disk.home);
   const { surveys, silent } = await survey(host.peers, host.clock, others);
   let left = silent.length;
-  for (const { uuid, name } of off) {
-    const holder = surveys.find(({ running }) => running.some((vm) => vm.uuid === uuid))?.host;
-    if (holder === undefined) continue;
+  const record = await knownCopies(host);
+  for (const copy of off) {
+    const { uuid, name } = copy;
+    const runner = surveys.find(({ running }) => running.some((vm) => vm.uuid === uuid));
+    if (runner === undefined || !isRedundant(record.get(uuid), copy, runner)) continue;
+    const holder = runner.host;
     const { forgotten, reason } = await forgetVm(host, { uuid, holder });
     if (forgotten) continue;
     left++;

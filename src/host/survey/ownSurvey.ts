@@ -68,7 +68,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     announced,
     ...(inDoubt.length === 0 ? {} : { inDoubt }),
     unavailable,
-    ...(marks.length === 0 ? {} : { copyMarks: Object.fromEntries(marks) }),
+    copyMarks: Object.fromEntries(marks),
     ...(rejoining ? { rejoining } : {}),
     ...(trials.length === 0 ? {} : { trials }),
     ...(records === undefined

@@ -1,18 +1,29 @@
 import { join } from 'node:path';
+import pMap from 'p-map';
 import { z } from 'zod';
-import { MinimeError } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { NewerError, readStored } from '../../contract/stored/stored.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import { autostartOnKvm } from '../copies/gate.ts';
+import { locateCopies } from '../copies/locate.ts';
 import type { Host } from '../host.ts';
+import { nodeNameOf } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { mkdir } from '../util/files.ts';
-import { readIfExists } from '../util/filesIfThere.ts';
+import { judgePortability } from '../protection/portability/findings.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
+import { movedOrNone } from '../quorum-disk/movedVms.ts';
+import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import { writeAtomically } from '../util/atomicFile.ts';
+import { mkdir, rm } from '../util/files.ts';
+import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
 import { writeStored } from '../util/storedFile.ts';
 
 /**
- * VMs whose autostart was on, by uuid, with their names. The hypervisor's autostart is switched off for
- * protected VMs, because it would start a VM that now runs elsewhere. Instead, the rejoin starts the VMs in
+ * VMs whose autostart was on, by uuid, with their names. The hypervisor's autostart is switched off in a
+ * cluster, because it would start a VM that has failed over or was restored elsewhere. Instead, the rejoin starts the VMs in
  * this file.
  */
 const rememberedSchema = z.object({ format: z.literal(1), vms: z.record(z.string(), z.string()) });
@@ -70,16 +81,82 @@ export async function replaceAutostart(host: Host, vms: readonly VmRecord[]): Pr
 }
 
 /**
- * Switches the hypervisor's autostart on again when the host leaves the cluster. Forgets VMs that are no
- * longer here. Returns the names of the VMs that start automatically again.
+ * Switches the hypervisor's autostart on again when the host leaves the cluster, but only for a copy that is the VM. Forgets
+ * VMs that are no longer here. `withheld`: why others do not get it, in sentences.
  */
-export async function giveBackAutostart(host: Host): Promise<string[]> {
+export async function giveBackAutostart(host: Host): Promise<{ given: string[]; withheld: string[] }> {
   return await host.exclusively('sync', async () => {
     const remembered = await rememberedAutostart(host);
-    const here = (await host.hypervisor.vms()).filter(({ uuid }) => remembered.has(uuid));
-    for (const { uuid } of here) await host.hypervisor.setAutostart(uuid, true);
+    const result = { given: [] as string[], withheld: [] as string[] };
+    const giveBack = async (vm: VmRecord): Promise<void> => {
+      try {
+        if (!isActive(vm.state)) await mustNotHaveLeft(host, vm);
+        await autostartOnKvm(host, vm);
+        result.given.push(vm.name);
+      } catch (error) {
+        const { kind, message } = toErrorInfo(error);
+        if (kind !== 'conflict' && kind !== 'busy') throw error;
+        result.withheld.push(`${message} If this is the only copy in use, run: virsh autostart ${vm.uuid}`);
+      }
+    };
+    await pMap(
+      (await host.hypervisor.vms()).filter(({ uuid }) => remembered.has(uuid)),
+      giveBack,
+      { concurrency: 8 },
+    );
     await changeRemembered(host, () => new Map());
-    return here.map(({ name }) => name);
+    return result;
+  });
+}
+
+/** Only a host that has rejoined, and has its quorum disk, knows by itself which of its VMs have failed over. */
+async function mustNotHaveLeft(host: Host, { uuid, name }: VmRecord): Promise<void> {
+  const self = await nodeNameOf(host);
+  const disk = await diskOf(host, self);
+  const moved = disk && (await movedOrNone(disk).catch(() => undefined));
+  const knows = moved !== undefined && (await hasFlag(host, 'rejoined'));
+  const { copies, silent } = await locateCopies(host, uuid, { hurried: knows });
+  const there =
+    moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to ??
+    copies.find((copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knows))
+      ?.host ??
+    (knows ? undefined : silent[0]?.host);
+  if (there === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not given autostart on ${self}, because it may be on ${there} now.`,
+  });
+}
+
+const keptFolder = (host: Host): string => join(host.paths.state, 'autostart-kept');
+
+/** UUIDs of the VMs whose autostart stays with the hypervisor for as long as they cannot fail over. */
+export const keptAutostart = (host: Host): Promise<string[]> => namesIn(keptFolder(host));
+
+/** For a VM that the cluster itself needs in order to start, such as its router or its storage server. */
+export async function leaveAutostartToHypervisor(
+  host: Host,
+  nameOrUuid: string,
+  isLeft: boolean,
+): Promise<void> {
+  const vm = (await host.hypervisor.vms()).find(
+    ({ uuid, name }) => uuid === nameOrUuid || name === nameOrUuid,
+  );
+  if (vm === undefined)
+    throw new MinimeError({ kind: 'not-found', message: `There is no VM ${nameOrUuid} on this host.` });
+  const path = join(keptFolder(host), vm.uuid);
+  if (!isLeft) return await rm(path, { force: true });
+  if (judgePortability(vm, await new PortabilityReader(host).view()).protected) {
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The autostart of ${vm.name} stays with Minime, because it can fail over.`,
+      cause: 'libvirt would start it here while it runs on another host.',
+    });
+  }
+  await host.exclusively('sync', async () => {
+    await autostartOnKvm(host, vm);
+    await mkdir(keptFolder(host), { recursive: true, mode: 0o755 });
+    await writeAtomically(path, '');
   });
 }
 

@@ -1,4 +1,5 @@
 import { isActive } from '../../contract/vm/vm.ts';
+import { type CopyRecord, wasMadeHereSince } from '../copies/entry.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { awayOnly, type MovedVm } from '../quorum-disk/movedVms.ts';
 import type { RunRecord } from '../quorum-disk/runRecord.ts';
@@ -38,3 +39,19 @@ export const goneGuests = (moved: readonly MovedVm[], record: RunRecord | undefi
     .filter(({ home, state }) => home !== undefined && state === 'cleared')
     .map(({ uuid }) => uuid)
     .filter((uuid) => record?.vms.every((vm) => vm.uuid !== uuid) === true);
+
+/** VMs on the list that were restored here after they had left, or whose copy here an admin has chosen. */
+export const madeHereSinceMove = (
+  record: CopyRecord,
+  self: string,
+  vms: readonly VmRecord[],
+  moved: readonly MovedVm[],
+): Set<string> =>
+  new Set(
+    moved
+      .filter(
+        ({ uuid, at }) =>
+          record.has(uuid) && vms.some((vm) => vm.uuid === uuid && wasMadeHereSince(record, vm, self, at)),
+      )
+      .map(({ uuid }) => uuid),
+  );

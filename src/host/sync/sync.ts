@@ -3,6 +3,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import { type HostConfig, isAlone } from '../../contract/host-api/manifest.ts';
 import { NewerError } from '../../contract/stored/stored.ts';
+import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { judgePortability } from '../protection/portability/findings.ts';
@@ -15,7 +16,7 @@ import { DefinitionStore, type Stored } from '../quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../quorum-disk/syncMark.ts';
 import { withSyncShown } from '../run-files/syncProgress.ts';
 import { findingOf } from '../util/findingOf.ts';
-import { replaceAutostart } from './autostart.ts';
+import { keptAutostart, replaceAutostart } from './autostart.ts';
 import { decideSync, type SyncDecision } from './decide.ts';
 import {
   autostartNotTakenOver,
@@ -27,7 +28,7 @@ import {
   writeFailure,
 } from './findings.ts';
 import { noteLateMoves } from './lateMoves.ts';
-import { goneGuests, splitMoved } from './moved.ts';
+import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
 import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
@@ -121,8 +122,11 @@ class SyncRun {
     await this.#guard('the folders', () => store.prepare());
     // Must be read before the VMs are listed: a VM that leaves in between would look as if it had come home.
     await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, signed));
-    const moved = await movedOrNone(signed);
+    const listedAsMoved = await movedOrNone(signed);
     const all = await this.#host.hypervisor.vms();
+    const back = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
+    await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, back));
+    const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
     await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
     const record = await trustedRunRecord(signed);
     this.#stamp = record?.stamp ?? 0;
@@ -169,9 +173,10 @@ class SyncRun {
   async #takeAutostartOver(vms: readonly VmRecord[]): Promise<void> {
     try {
       const view = await new PortabilityReader(this.#host).view();
+      const kept = await keptAutostart(this.#host);
       await replaceAutostart(
         this.#host,
-        vms.filter((vm) => judgePortability(vm, view).protected),
+        vms.filter((vm) => !kept.includes(vm.uuid) || judgePortability(vm, view).protected),
       );
     } catch (error) {
       this.#problem(autostartNotTakenOver(this.#config.nodeName, error));

@@ -1,6 +1,8 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import type { SnapshotChange } from '../../contract/vm/vmSnapshot.ts';
+import { mustBeStartable } from '../copies/gate.ts';
+import { mustHaveNoOrder } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -33,6 +35,8 @@ export async function changeSnapshot(
   // The snapshots are in the disks, and returning to one may start the VM.
   const obstacle = ifOff && notOurs(vm, 'changed', self, ifOff);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
+  await mustHaveNoOrder(host, vm);
+  if (change.what === 'revert' && ifOff !== undefined) await mustBeStartable(host, vm, { thorough: true });
   try {
     await host.hypervisor.snapshots.change(uuid, change);
   } catch (error) {

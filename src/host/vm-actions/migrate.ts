@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { mustHaveNoOrder } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -30,6 +31,7 @@ export async function migrateVm(
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   if (vm === undefined || !isActive(vm.state)) throw notRunning(vm?.name ?? uuid, self);
   if (vm.incoming === true || leaving.has(uuid)) throw new MinimeError(beingMigrated(vm, self));
+  await mustHaveNoOrder(host, vm);
   const at = Math.floor(host.clock.now());
   const request: VmRequest = { kind: 'vm', uuid, to, reason: 'migration', at };
   waiting.signal.throwIfAborted();

@@ -1,6 +1,7 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { isOff, isStuck, pauseRemedy, pauseText } from '../../contract/vm/vm.ts';
 import { isDone, type PowerAction, type VmResult } from '../../contract/vm/vmPower.ts';
+import { dropStartWish } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { waitUntilStopped } from '../migration/shutdown.ts';
@@ -107,6 +108,7 @@ async function keepRunning(host: Host): Promise<void> {
 async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
   try {
     for (const { uuid } of vms) await leaveOff(host, uuid);
+    for (const vm of vms) await dropStartWish(host, vm);
   } catch (error) {
     // If a sync hangs, we do not wait for it again with each VM.
     host.log.warn({ error }, 'cannot record that VMs are to stay off; the next sync does');

@@ -1,4 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { mustBeStartable } from '../copies/gate.ts';
+import { mustHaveNoOrder } from '../copies/order.ts';
 import { configOf, type Host } from '../host.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -16,6 +18,8 @@ export async function start(host: Host, vms: readonly VmRecord[]): Promise<Probl
   const { startsPerHost, startTimeoutS: timeoutS } = policyOf(await readPolicy(host)).failover;
   const key = await host.clusterKey();
   return await each(vms, startsPerHost, async (vm) => {
+    await mustHaveNoOrder(host, vm);
+    await mustBeStartable(host, vm, { thorough: true });
     const definition = encodeDefinition(await ownDefinition(host, config, vm), key).toString('base64');
     // This request is not sent anywhere, so it cannot arrive late.
     const until = Number.POSITIVE_INFINITY;

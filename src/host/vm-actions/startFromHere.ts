@@ -1,5 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { isOff } from '../../contract/vm/vm.ts';
+import { mustBeStartable } from '../copies/gate.ts';
+import { mustHaveNoOrder } from '../copies/order.ts';
 import { startOn } from '../failover/start/starter.ts';
 import { configOf, type Host } from '../host.ts';
 import { handOver, type MovedFrom, noteLeaving, noteStayed } from '../migration/handover.ts';
@@ -38,6 +40,8 @@ export async function startFromHere(
     const leaving = start === undefined ? {} : { start: { ...start, maintenance: false } };
     const obstacle = obstacleTo('start', copy, { ...circumstances, ...leaving });
     if (obstacle !== undefined) throw new MinimeError(obstacle);
+    await mustHaveNoOrder(host, copy);
+    await mustBeStartable(host, copy, { thorough: true });
     const definition = encodeDefinition(await ownDefinition(host, config, copy), await host.clusterKey());
     vm.home = await homeElsewhere(host, uuid);
     await noteLeaving(host, vm);

@@ -3,6 +3,8 @@ import type { Finding } from '../../contract/finding.ts';
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import { coalesce } from '../../util/queue.ts';
+import { isOutdatedOnKvm } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
@@ -73,6 +75,8 @@ export async function secured(
     if (disk === undefined) return no(`The quorum disk of ${home} is not mounted there.`);
     const vm = vms.find((each) => each.uuid === uuid);
     if (vm === undefined) return no(`${home} does not have this VM.`);
+    if (isOutdatedOnKvm(await knownCopies(host), vm))
+      return no(`${home} has only an outdated copy of this VM.`);
     const verdict = await new DefinitionStore(disk).readIfThere(uuid);
     if (verdict === undefined) return no(`The quorum disk of ${home} does not have this VM yet.`);
     if (verdict.state !== 'good') return no(verdict.cause);

@@ -4,7 +4,10 @@ import { isDisk } from '../../contract/vm/passedDevice.ts';
 import { outdatedDefinition, type StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { withTimeout } from '../../util/time.ts';
+import { copyIdOf } from '../copies/entry.ts';
+import { mustBeTheVm } from '../copies/gate.ts';
 import type { Host } from '../host.ts';
+import { nodeNameOf } from '../host.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { mustNotHaveOtherFile } from '../protection/portability/sameFile.ts';
 import type { Definition } from '../quorum-disk/format.ts';
@@ -98,6 +101,13 @@ async function startAlone(
       if (own !== undefined)
         await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
       else {
+        // Its definition must not replace that of the copy which is the VM.
+        await mustBeTheVm(
+          host,
+          definition,
+          { id: copyIdOf(content), host: await nodeNameOf(host) },
+          'started',
+        );
         const current = await currentContent(host, uuid, content);
         isOnlyCopy = current !== content;
         await mustNotHaveOtherFile(host, uuid, current.xml);
@@ -109,7 +119,7 @@ async function startAlone(
       outcome = { outcome: 'failed', reason: reasonOf(error) };
       return outcome;
     }
-    outcome = await startDefined(host, uuid, timeoutS);
+    outcome = await startDefined(host, definition, timeoutS);
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
     if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
     return outcome;

@@ -2,6 +2,8 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { withTimeout } from '../../util/time.ts';
+import type { NamedVm } from '../copies/entry.ts';
+import { startOnKvm } from '../copies/gate.ts';
 import type { Host } from '../host.ts';
 
 const lookEveryMs = 1000;
@@ -12,13 +14,13 @@ const restartMs = 20_000;
  * If libvirt ends during the start, nobody learns the result. Once it answers again, the VM is started again only if it
  * neither runs nor is about to.
  */
-export const startDefined = (host: Host, uuid: string, timeoutS: number): Promise<StartOutcome> =>
+export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: number): Promise<StartOutcome> =>
   supervised(host, uuid, timeoutS, (signal) =>
     patiently(
       host,
       async (isAgain) => {
         if (!isAgain || !(await comesUpByItself(host, uuid, signal)))
-          await host.hypervisor.start(uuid, signal);
+          await startOnKvm(host, { uuid, name }, signal);
       },
       signal,
     ),

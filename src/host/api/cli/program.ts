@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
@@ -6,7 +7,12 @@ import { orderAgent } from '../../linux/machine/agentSocket.ts';
 import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { forgetAutostart, giveBackAutostart, rememberedAutostart } from '../../sync/autostart.ts';
+import {
+  forgetAutostart,
+  giveBackAutostart,
+  leaveAutostartToHypervisor,
+  rememberedAutostart,
+} from '../../sync/autostart.ts';
 import { keepDocuments } from '../../sync/keptDocuments.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
 import { serve } from '../consoles/consoleServer.ts';
@@ -180,10 +186,22 @@ export function vmclProgram(
       finish((await forgetAutostart(host, vm)) ? exitCodes.done : exitCodes.notFound);
     });
   autostart
+    .command('keep <vm>')
+    .description(
+      'leave it to libvirt to start this unprotected VM, which the cluster needs in order to start; after a restore elsewhere it then runs twice',
+    )
+    .option('--undo', 'let vmcl take its autostart over again')
+    .action(async (vm: string, { undo }: { undo?: boolean }) => {
+      await leaveAutostartToHypervisor(host, vm, undo !== true);
+      finish(exitCodes.done);
+    });
+  autostart
     .command('restore')
     .description("give libvirt's autostart back for all of them, when this host leaves the cluster")
     .action(async () => {
-      for (const name of await giveBackAutostart(host)) print(name);
+      const { given, withheld } = await giveBackAutostart(host);
+      for (const name of given) print(name);
+      for (const line of withheld) terminal.error.write(`${printable(line)}\n`);
       finish(exitCodes.done);
     });
 

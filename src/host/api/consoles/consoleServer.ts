@@ -37,6 +37,7 @@ import { boundedConnection } from '../../util/boundedConnection.ts';
 import { WholeMessageWriter } from '../../util/wholeMessageWriter.ts';
 import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../../virtual-ips/virtualIps.ts';
 import { changeSnapshot } from '../../vm-actions/changeSnapshot.ts';
+import { decideCopy, previewCopyDecision } from '../../vm-actions/decideCopy.ts';
 import { migrateVm } from '../../vm-actions/migrate.ts';
 import { powerVms } from '../../vm-actions/power.ts';
 import { readNeeds } from '../../vm-actions/readNeeds.ts';
@@ -117,6 +118,8 @@ export function consoleHandlers(
     'virtualIp.remove': (params) => done(removeVirtualIp(host, params)),
     'vm.resume': ({ uuids, by }, { signal }) => done(resumeVms(host, uuids, { by, signal })),
     'vm.power': async (request, { signal }) => ({ results: await powerVms(host, request, signal) }),
+    'copies.preview': (decision) => previewCopyDecision(host, decision),
+    'copies.decide': (decision) => done(decideCopy(host, decision)),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
     'vm.snapshots': async ({ uuid }) => ({ snapshots: await host.hypervisor.snapshots.list(uuid) }),
     'vm.changeSnapshot': (request) => done(changeSnapshot(host, request)),

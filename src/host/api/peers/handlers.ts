@@ -6,6 +6,7 @@ import {
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
+import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
 import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
@@ -54,6 +55,7 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     'vm.ready': async ({ uuid }) => ({ agent: await host.hypervisor.agentAnswers(uuid) }),
     'vm.secured': (vm) => secured(host, vm),
     'vm.expect': async (vm) => {
+      await mustBeReceivable(host, vm, asker);
       // libvirt would take any file at the same path for the disk.
       await host.hypervisor.checkDisks(vm.disks ?? []);
       await mustHaveFilesOf(host, asker, vm.disks ?? []);

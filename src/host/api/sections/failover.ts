@@ -13,17 +13,18 @@ import { findingOf } from '../../util/findingOf.ts';
 const answerMs = 5000;
 
 export async function readFailoverSection(host: Host): Promise<FailoverSection> {
-  const [away, own, twice, rejoined, moved, moves] = await Promise.all([
+  const [away, own, twice, copies, rejoined, moved, moves] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
     readActivity(host, 'runs-twice'),
+    readActivity(host, 'copies'),
     hasFlag(host, 'rejoined'),
     readMovedAway(host),
     readMoves(host),
   ]);
   return {
     rejoined,
-    problems: [...twice.problems, ...away.problems, ...own.problems, ...moved.problems],
+    problems: [...twice.problems, ...copies.problems, ...away.problems, ...own.problems, ...moved.problems],
     movedAway: moved.vms,
     moves,
   };

@@ -18,7 +18,7 @@ import { handOverFor } from '../restore/kvm/useRestored.ts';
 import { writePatches } from '../restore/patches.ts';
 import { copyDisk } from './copyDisk.ts';
 import type { ForeignVm } from './foreignVm.ts';
-import { mustBeNew } from './mustBeNew.ts';
+import { defineImported, mustBeNew } from './mustBeNew.ts';
 import { withSource } from './openSource.ts';
 
 interface Place {
@@ -172,7 +172,7 @@ export async function importVm(place: Place, wanted: VmImport, options: ImportOp
       signal.throwIfAborted();
       // Again after hours of copying: a definition would replace one with the same UUID.
       await mustBeNew(host, result.vm);
-      await host.hypervisor.define(result.vm.uuid, { xml, tpm: [] }, { isRestore: true });
+      await defineImported(host, result.vm, xml);
     });
     const { obstacles, notes } = await trialStart(host, result.vm.uuid, signal);
     const untried = notes.map((title): Finding => ({ id: 'vm-not-proved', severity: 'info', title }));

@@ -1,5 +1,12 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { kvmCopyId, type NamedVm } from '../../copies/entry.ts';
+import { locateCopies } from '../../copies/locate.ts';
+import { readEntry } from '../../copies/majority.ts';
+import { withOrder } from '../../copies/order.ts';
+import { mustAllBeOff } from '../../copies/replaceable.ts';
 import type { Host } from '../../host.ts';
+import { nodeNameOf } from '../../host.ts';
+import { withCopyMark } from '../../linux/libvirt/definitions/copyMark.ts';
 import { restoreConflict } from '../restore/diskFiles.ts';
 
 const surveyMs = 10_000;
@@ -32,4 +39,30 @@ export async function mustBeNew(host: Host, { uuid, name }: { uuid: string; name
     if (survey?.defined?.includes(uuid) === true) throw sameUuid(uuid, `on ${other}`);
   };
   await Promise.all(members.filter((member) => member.name !== localNode).map(ask));
+  await mustNotRun(host, { uuid, name });
+}
+
+/** If the cluster knows other copies of this UUID, such as the VM that the files were taken from, they become outdated. */
+export async function defineImported(host: Host, vm: NamedVm, xml: string): Promise<void> {
+  const define = (text: string): Promise<void> =>
+    host.hypervisor.define(vm.uuid, { xml: text, tpm: [] }, { isRestore: true });
+  const { copies, off } = await locateCopies(host, vm.uuid);
+  if (copies.length + off.length === 0 && (await readEntry(host, vm)) === undefined) return await define(xml);
+  const self = await nodeNameOf(host);
+  await withOrder(host, vm, 'VM import', (order) =>
+    order.switchTo({
+      to: { id: kvmCopyId(order.mark), host: self },
+      make: async () => {
+        await mustNotRun(host, vm);
+        await define(withCopyMark(xml, order.mark));
+      },
+    }),
+  );
+}
+
+/** Most imports are of VMs that the cluster never had, so a silent host is no obstacle. */
+async function mustNotRun(host: Host, vm: NamedVm): Promise<void> {
+  const found = await locateCopies(host, vm.uuid, { hurried: true });
+  const remedy = 'Shut it down there, or import it as a copy (vmcl: --as-copy).';
+  mustAllBeOff(vm, await nodeNameOf(host), { ...found, silent: [] }, 'it is not imported', remedy);
 }

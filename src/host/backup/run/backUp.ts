@@ -4,6 +4,9 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { settle } from '../../../util/time.ts';
 import { MiB } from '../../../util/units.ts';
+import { standingOf } from '../../copies/entry.ts';
+import { mustBeWorthBackingUp } from '../../copies/gate.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { exclusivelyOr } from '../../util/exclusively.ts';
 import type { Progress } from '../progress.ts';
@@ -57,13 +60,14 @@ export async function backUp(
 ): Promise<BackupReport> {
   const { host } = platform;
   const [vm, repository, keys] = await Promise.all([
-    vmToBackUp(platform.source, vmName),
+    vmToBackUp(host, platform.source, vmName),
     openRepository(platform, options.repository),
     signingKeys(host),
   ]);
   const place = { repository, uuid: vm.uuid, keys };
   return await oneAtATime(host, vm, async () => {
     await mustNotDelayFailover(host);
+    await mustBeWorthBackingUp(host, vm);
     const write = async (): Promise<BackupReport> => {
       const writer = await PointWriter.begin(place, options);
       try {
@@ -81,8 +85,10 @@ export async function backUp(
 }
 
 /** The VM with this name or UUID. Rejects if there is none, or if it cannot be backed up now. */
-async function vmToBackUp(source: BackupSource, name: string): Promise<SourceVm> {
-  const vm = (await source.vms()).find((each) => each.name === name || each.uuid === name);
+async function vmToBackUp(host: Host, source: BackupSource, name: string): Promise<SourceVm> {
+  const [all, record] = await Promise.all([source.vms(), knownCopies(host)]);
+  const named = all.filter((each) => each.name === name || each.uuid === name);
+  const vm = named.find(({ uuid, copyId }) => standingOf(record.get(uuid), copyId) === 'current') ?? named[0];
   if (vm === undefined)
     throw new MinimeError({ kind: 'not-found', message: `There is no VM ${name} on this host.` });
   if (vm.isBeingRestored) {
@@ -180,6 +186,7 @@ class Backup {
       recovery: this.#options.recovery,
       madeBy: { cluster: await ownerOf(host), retention: this.#options.retention },
     };
+    await mustBeWorthBackingUp(host, vm);
     return await writer.publish(facts, [...files, ...(snapshot.files ?? [])]);
   }
 

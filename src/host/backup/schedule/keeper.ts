@@ -14,6 +14,7 @@ import { type OwnVm, ownVms } from './ownVms.ts';
 import { backupProblems, runsDamaged } from './problems.ts';
 import { Repositories } from './repositories.ts';
 import { dropRequest, readRequests } from './requests.ts';
+import { RestoreJournal } from './restoreJournal.ts';
 import { readBackupSettings } from './settings.ts';
 import { Tasks, type TaskWork } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
@@ -31,6 +32,7 @@ export class BackupKeeper {
   readonly #news: BackupAlerts;
   readonly #works: TaskFactory;
   readonly #restores: OpenRestores;
+  readonly #journal: RestoreJournal;
   readonly #deleted: DeletedVms;
   /** When each verification last began, by `clock.elapsed`, and when the one before it was completed. */
   readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
@@ -41,7 +43,13 @@ export class BackupKeeper {
   #vmsAt = 0;
   #stopped = false;
 
-  private constructor(host: Host, memory: BackupMemory, left: BackupStatus['tasks']) {
+  private constructor(
+    host: Host,
+    memory: BackupMemory,
+    journal: RestoreJournal,
+    left: BackupStatus['tasks'],
+  ) {
+    this.#journal = journal;
     this.#host = host;
     this.#memory = memory;
     this.#repositories = new Repositories(host);
@@ -56,7 +64,14 @@ export class BackupKeeper {
   }
 
   static async begin(host: Host): Promise<BackupKeeper> {
-    return new BackupKeeper(host, await BackupMemory.read(host), await tasksOfPreviousAgent(host));
+    const journal = await RestoreJournal.open(host);
+    const others = (await tasksOfPreviousAgent(host)).filter(({ id }) =>
+      journal.interrupted.every((task) => task.id !== id),
+    );
+    return new BackupKeeper(host, await BackupMemory.read(host), journal, [
+      ...journal.interrupted,
+      ...others,
+    ]);
   }
 
   /** Starts what is due. Must be called every minute, and after each request. */
@@ -234,8 +249,11 @@ export class BackupKeeper {
     await this.#news.tell(this.#self, { here, vms: this.#shown().vms, damaged: this.#damagedVms() });
   }
 
-  #show(): Promise<void> {
-    return this.#display.show(this.#shown());
+  async #show(): Promise<void> {
+    await Promise.all([
+      this.#display.show(this.#shown()),
+      this.#journal.save(this.#tasks.all(), this.#stopped),
+    ]);
   }
 
   #shown(): BackupStatus {

@@ -1,5 +1,7 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { isOutdatedOnKvm } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
@@ -28,7 +30,8 @@ export async function ownVms(host: Host): Promise<OwnVm[]> {
 }
 
 async function vmsHere(host: Host): Promise<OwnVm[]> {
-  const vms = await host.hypervisor.vms();
+  const record = await knownCopies(host);
+  const vms = (await host.hypervisor.vms()).filter((vm) => !isOutdatedOnKvm(record, vm));
   // Each look at the quorum disk may have to start a process.
   const disk = vms.every(({ state }) => isActive(state))
     ? undefined

@@ -73,10 +73,21 @@ export class TaskFactory {
         return this.#verify(vm, repository, request.point === undefined ? {} : { point: request.point });
       case 'test-boot':
         return this.testBoot(vm, repository, request.point);
-      case 'restore':
+      case 'restore': {
+        // Asked now: the task may wait for hours.
+        const absent = this.#host.hypervisor.vms().then(
+          (all) => all.every(({ uuid }) => uuid !== vm.uuid) || undefined,
+          () => undefined,
+        );
         return async (signal, onProgress) => {
           const { point, to } = request;
-          const params = { folder: this.#folderOf(repository), vm: vm.uuid, point, to };
+          const params = {
+            folder: this.#folderOf(repository),
+            vm: vm.uuid,
+            point,
+            to,
+            wasAbsent: to.kind === 'in-place' ? await absent : undefined,
+          };
           const restored = await this.#host.backupWork.do('restore', params, { signal, onProgress });
           const text = to.kind === 'images' ? imagesText : restoredText;
           const where = to.kind === 'vmware' ? to.host : await nodeNameOf(this.#host);
@@ -84,6 +95,7 @@ export class TaskFactory {
           if (restored.obstacles === undefined) return done;
           throw cannotStart(restored.vm.name, restored.obstacles, done);
         };
+      }
     }
   }
 

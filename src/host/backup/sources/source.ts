@@ -18,6 +18,8 @@ export interface SourceVm {
   uuid: string;
   name: string;
   state: VmState;
+  /** Which copy of the VM it is: see `Copy`. */
+  copyId: string;
   /** True while it still reads from the restore point from which it was started. */
   isBeingRestored: boolean;
 }

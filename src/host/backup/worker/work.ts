@@ -25,7 +25,7 @@ import { needsOf } from '../restore/kvm/pointContent.ts';
 import { restore } from '../restore/kvm/restore.ts';
 import { trialStart } from '../restore/kvm/trialStart.ts';
 import { isOfVmware } from '../restore/kvm/vmwareContent.ts';
-import { notStarted } from '../restore/kvm/whileOff.ts';
+import { notStarted, startUnlessOn } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
@@ -108,6 +108,7 @@ export function workers(platform: Platform): Workers {
       : {
           format: images.vmFormat,
           decrypt: to.decrypt,
+          start: to.start !== 'no',
           instant: to.start === 'at-once' && images.layer !== undefined,
         }),
     disks: to.kind === 'new-vm' ? undefined : to.disks,
@@ -219,14 +220,14 @@ export function workers(platform: Platform): Workers {
         png: (await withExplainedErrors(point.repository, () => readScreen(point))).toString('base64'),
       };
     },
-    restore: async ({ to, ...at }, { signal, onProgress }) => {
+    restore: async ({ to, wasAbsent, ...at }, { signal, onProgress }) => {
       const source = { ...(await sourceOf(at)), signal };
       if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { onProgress });
       const {
         vm = source.point.manifest.vm,
         replaced = [],
         ...done
-      } = await restore(host, source, to, { ...optionsOf(to), onProgress });
+      } = await restore(host, source, to, { ...optionsOf(to), wasAbsent, onProgress });
       const result = { vm, disks: done.disks.map(({ path }) => path), replaced, notes: done.notes };
       if (to.kind === 'images') return { ...result, started: false };
       const isOn = (await host.hypervisor.vms()).some(
@@ -241,10 +242,10 @@ export function workers(platform: Platform): Workers {
           obstacles: obstacles.length === 0 ? undefined : obstacles,
         };
       }
-      if (!isOn)
-        await host.hypervisor
-          .start(vm.uuid)
-          .catch((error: unknown) => Promise.reject(notStarted(vm.name, replaced, error)));
+      if (to.kind === 'new-vm')
+        await startUnlessOn(host, vm).catch((error: unknown) =>
+          Promise.reject(notStarted(vm.name, replaced, error)),
+        );
       return { ...result, started: true };
     },
     'preview-restore': async ({ to, ...at }, options) => {

@@ -1,4 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
+import { isOutdatedOnKvm } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import { encodeDefinition } from '../../quorum-disk/format.ts';
 import { goodDefinition } from '../../quorum-disk/goodDefinition.ts';
@@ -69,7 +71,8 @@ export async function ownReadOptions(
 async function definitionHere(host: Host, uuid: string): Promise<GoodDefinition | undefined> {
   const [config, vms] = await Promise.all([host.config(), host.hypervisor.vms()]);
   const vm = vms.find((each) => each.uuid === uuid && each.persistent);
-  if (config === undefined || vm === undefined) return undefined;
+  if (config === undefined || vm === undefined || isOutdatedOnKvm(await knownCopies(host), vm))
+    return undefined;
   const definition = await ownDefinition(host, config, vm);
   return goodDefinition(definition, encodeDefinition(definition, await host.clusterKey()));
 }

@@ -1,3 +1,6 @@
+import { isOutdatedOnKvm } from '../../copies/entry.ts';
+import { startWishes } from '../../copies/order.ts';
+import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import { noteCpu } from '../../load/cpuSamples.ts';
 import { nextSample, readSample, writeSample } from '../../load/usage.ts';
@@ -58,6 +61,8 @@ export async function presentRecord(
   const running = vms.filter(({ state }) => state === 'running').map(({ uuid }) => uuid);
   const unfinished = await unfinishedStarts(host, new Set(running));
   for (const { uuid, state } of moved) if (state === 'leaving') unfinished.add(uuid);
+  for (const uuid of await startWishes(host)) unfinished.add(uuid);
+  const copies = await knownCopies(host);
   return {
     format: 1,
     bootId,
@@ -68,7 +73,7 @@ export async function presentRecord(
       usage,
       portability,
       unfinished,
-      vms: vms.filter(({ uuid }) => !stale.has(uuid)),
+      vms: vms.filter((vm) => !stale.has(vm.uuid) && !isOutdatedOnKvm(copies, vm)),
       before: before?.vms ?? [],
     }),
   };

@@ -1,5 +1,7 @@
 import type { WantedVm } from '../../../contract/host-api/survey.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { isOutdatedOnKvm } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import { movedOrNone } from '../../quorum-disk/movedVms.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
@@ -23,6 +25,8 @@ export async function downButWanted(host: Host): Promise<WantedVm[]> {
   const busy = new Set(vms.filter(({ state }) => isActive(state)).map(({ uuid }) => uuid));
   if (record.vms.every(({ uuid }) => busy.has(uuid))) return [];
   for (const uuid of await host.hypervisor.processes()) busy.add(uuid);
+  const copies = await knownCopies(host);
+  for (const vm of vms) if (isOutdatedOnKvm(copies, vm)) busy.add(vm.uuid);
   // VMs that were shut down here need no start, even if the run record does not show that yet or the disk
   // cannot be written. A leaving VM was shut down here too, but should still run.
   const leaving = new Set(

@@ -4,12 +4,9 @@ import { type DiskFormat, diskFormats } from '../../../../contract/backups/backu
 import { MinimeError } from '../../../../contract/errors.ts';
 import { testBoot } from '../../../backup/restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../../../backup/restore/kvm/finishRestore.ts';
-import {
-  type Replacement,
-  type Restored,
-  type RestoreTo,
-  restore,
-} from '../../../backup/restore/kvm/restore.ts';
+import type { Replacement } from '../../../backup/restore/kvm/replace.ts';
+import { type RestoreTo, restore } from '../../../backup/restore/kvm/restore.ts';
+import type { Restored } from '../../../backup/restore/kvm/restorePlan.ts';
 import { trialStart } from '../../../backup/restore/kvm/trialStart.ts';
 import { restoreToVmware } from '../../../backup/restore/vmware/restoreToVmware.ts';
 import { exitCodes } from '../exitCodes.ts';

@@ -1,5 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
+import { startOnKvm } from '../../../copies/gate.ts';
+import type { HeldOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
 import type { Images } from '../../images/images.ts';
@@ -37,27 +39,37 @@ export async function mustStartAgain(
 }
 
 /**
- * Shuts a VM down if it runs here, then runs `work`. Resolves with what starts the VM again if it was running.
- * If `work` fails, the VM is started before this rejects; if it stays off, the error says so.
+ * Shuts a VM down if it runs here, then runs `work`. True if it was running, and the caller has to start it. If `work`
+ * fails, the VM is started before this rejects; if it stays off, the error says so.
  */
 export async function whileOff(
   host: Host,
-  { uuid, name }: Vm,
+  vm: Vm,
+  order: HeldOrder,
   work: () => Promise<void>,
-): Promise<() => Promise<void>> {
-  const wasOff = await isDown(host, uuid);
-  const start = async (): Promise<void> => (wasOff ? undefined : await host.hypervisor.start(uuid));
-  try {
-    if (!wasOff) await turnOff(host, uuid);
+): Promise<boolean> {
+  if (await isDown(host, vm.uuid)) {
     await work();
-    return start;
+    return false;
+  }
+  await order.wishStart();
+  try {
+    await turnOff(host, vm.uuid);
+    await work();
+    return true;
   } catch (error) {
-    await start().catch((failure: unknown) => {
-      throw leftOff(name, error, failure);
+    await startUnlessOn(host, vm).catch((failure: unknown) => {
+      throw leftOff(vm.name, error, failure);
     });
     throw error;
   }
 }
+
+/** The agent keeps trying to start a VM that should run, and may come first. */
+export const startUnlessOn = (host: Host, vm: Vm): Promise<void> =>
+  host.exclusively(`start-${vm.uuid}`, async () => {
+    if (await isDown(host, vm.uuid).catch(() => true)) await startOnKvm(host, vm);
+  });
 
 async function turnOff(host: Host, uuid: string): Promise<void> {
   const { hypervisor, clock } = host;

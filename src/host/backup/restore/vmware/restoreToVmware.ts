@@ -6,12 +6,16 @@ import type {
 } from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import type { Copy } from '../../../../contract/vm/copies.ts';
 import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { targetsOf } from '../../../../vmware/domain.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
+import { type NamedVm, vmwareCopyId } from '../../../copies/entry.ts';
+import { registerOnVmware } from '../../../copies/gate.ts';
+import { type HeldOrder, withOrder } from '../../../copies/order.ts';
+import { mustBeReplaceable } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
-import { mustBeLost } from '../../../vmware/hosts/mustBeLost.ts';
 import { lockOf, ownFolder, usableDatastores } from '../../../vmware/hosts/ownThings.ts';
 import { mustHaveProved, type Reached, withHost } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
@@ -51,13 +55,13 @@ export async function restoreToVmware(
   const machine = machineOf(parseVmx(vmx));
   const copy = to.name === undefined ? undefined : { name: to.name, uuid: randomUUID() };
   const vm = copy ?? manifest.vm;
+  const replacing = { to: 'vmware', isOfVmware: true } as const;
+  const others = copy === undefined ? await mustBeReplaceable(host, vm, replacing) : undefined;
   const notes = [
     ...(manifest.leftOut ?? []).map(leftOutText),
-    ...(copy === undefined
-      ? await mustBeLost(host, manifest.vm, 'vmware')
-      : [
-          'It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.',
-        ]),
+    ...(others?.notes ?? [
+      'It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.',
+    ]),
   ];
   return await withHost(host, to.host, async (reached) => {
     const { vmware, known } = reached;
@@ -71,7 +75,7 @@ export async function restoreToVmware(
       needed += await dataBytes(point.repository, storedDisk(points, point, disk));
     mustHaveRoom(datastore, needed, `${vm.name} is not restored`);
     const base = vm.name.replace(/[^\w.-]+/g, '_').replace(/^(minime-|[.-])/, '_$1');
-    const folder = await freeFolder(reached, datastore, base);
+    const folder = await freeFolder(reached, datastore, base, others?.copies ?? []);
     const fileOf = ({ target }: ManifestDisk): string => `${base}-${target}.vmdk`;
     for (const network of new Set(machine.cards.map((card) => card.network)))
       if (!state.networks.includes(network))
@@ -89,7 +93,7 @@ export async function restoreToVmware(
       const disk = manifest.disks.find((each) => each.target === target);
       return [slot, disk && fileOf(disk)] as const;
     });
-    await inNewFolder(reached, datastore, folder, async (partial) => {
+    const fill = async (partial: string): Promise<void> => {
       const progress = progressOf(2 * needed, onProgress);
       for (const disk of manifest.disks)
         await writeDisk(reached, source, disk, `${partial}/${fileOf(disk)}`, progress);
@@ -99,8 +103,21 @@ export async function restoreToVmware(
         Buffer.from(restoredVmx(vmx, { base, disks: new Map(slots), copy })),
       );
       source.signal.throwIfAborted();
-    });
-    await register(reached, `${folder}/${base}.vmx`);
+    };
+    const made = { ...vm, vmx: `${folder}/${base}.vmx` };
+    const publish = async (partial: string): Promise<void> => {
+      // Again after hours of copying: the lost host may be back.
+      if (copy === undefined) await mustBeReplaceable(host, vm, replacing);
+      await vmware.renameFolder(partial, folder);
+      await register(reached, made);
+    };
+    const create = (order?: HeldOrder): Promise<void> =>
+      inNewFolder(reached, datastore, async (partial) => {
+        await fill(partial);
+        const make = (): Promise<void> => publish(partial);
+        await (order?.switchTo({ to: { id: vmwareCopyId(made.vmx), host: known.name }, make }) ?? make());
+      });
+    await (copy === undefined ? withOrder(host, vm, 'restore', create) : create());
     return result;
   });
 }
@@ -108,7 +125,6 @@ export async function restoreToVmware(
 async function inNewFolder(
   reached: Reached,
   datastore: Datastore,
-  folder: string,
   fill: (partial: string) => Promise<void>,
 ): Promise<void> {
   const { host, vmware } = reached;
@@ -118,7 +134,6 @@ async function inNewFolder(
     try {
       await vmware.makeFolder(partial);
       await fill(partial);
-      await vmware.renameFolder(partial, folder);
     } catch (error) {
       // Otherwise the keeper does it.
       await vmware.removeOwnFolder(partial).catch(() => undefined);
@@ -160,14 +175,16 @@ async function writeDisk(
   }
 }
 
-async function register({ vmware, known }: Reached, vmx: string): Promise<void> {
-  const id = await vmware.register(vmx);
+async function register(reached: Reached, made: NamedVm & { vmx: string }): Promise<void> {
+  const { vmware, known } = reached;
+  const id = await registerOnVmware(reached, made);
+  await vmware.saveSettings();
   if ((await vmware.state()).vms.some((vm) => vm.id === id && vm.valid)) return;
   throw new MinimeError({
     kind: 'conflict',
     message: `The files are restored, but ${known.name} calls the VM invalid.`,
     cause: 'Its hardware version may be newer than this host knows.',
-    remedy: `Look at ${vmx}, or restore it to another host.`,
+    remedy: `Look at ${made.vmx}, or restore it to another host.`,
   });
 }
 
@@ -179,10 +196,18 @@ function progressOf(total: number, onProgress: Options['onProgress']): (bytes: n
   };
 }
 
-async function freeFolder({ vmware }: Reached, { path }: Datastore, base: string): Promise<string> {
+/** A copy goes by its path, and a silent Workstation machine may have one at the same path on its own disk. */
+async function freeFolder(
+  { vmware }: Reached,
+  { path }: Datastore,
+  base: string,
+  others: readonly Copy[],
+): Promise<string> {
   const taken = new Set(await vmware.list(path));
+  const isOfOther = (name: string): boolean =>
+    others.some(({ id }) => id.startsWith(vmwareCopyId(`${path}/${name}/`)));
   let name = base;
-  for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
+  for (let number = 2; taken.has(name) || isOfOther(name); number++) name = `${base}-${number}`;
   return `${path}/${name}`;
 }
 

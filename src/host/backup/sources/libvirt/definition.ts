@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { disksFromPoints } from '../../../../contract/backups/pointPlace.ts';
+import { kvmCopyId } from '../../../copies/entry.ts';
 import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import type { Hypervisor, VmContent } from '../../../ports/hypervisor.ts';
 import type { BackupSource, PointFile } from '../source.ts';
@@ -29,6 +30,7 @@ export const hypervisorVms = (hypervisor: Hypervisor): Omit<BackupSource, 'snaps
       uuid,
       name,
       state,
+      copyId: kvmCopyId(spec.copyMark),
       isBeingRestored: disksFromPoints(spec.disks).length > 0,
     })),
   definition: async ({ uuid }) => {

@@ -1,6 +1,7 @@
 import { open as openFile, readFile, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
+import { mustBeOff } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
 import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
 import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
@@ -11,7 +12,6 @@ import type { Runner } from '../../../ports/runner.ts';
 import { HandedFiles } from '../../images/checkedFiles.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
-import { mustBeOff } from '../mustBeOff.ts';
 import type { DiskSnapshot } from '../source.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { diskGraph, type Lookups } from './diskGraph.ts';
@@ -49,8 +49,7 @@ export async function readStopped(
     (await Promise.all([...files.map(stampOf), ...devices.map(writtenTo)])).join();
   // Only a file shows whether another host has written to it.
   const mustBeOffElsewhere = async (): Promise<void> => {
-    if (files.length < own.length)
-      await mustBeOff(host, vm, { mayRunHere: false, consequence: 'there is no new restore point' });
+    if (files.length < own.length) await mustBeOff(host, vm, 'there is no new restore point');
   };
   await mustBeOffElsewhere();
   const before = await stamps();

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { domainName } from '../../../../vmware/domain.ts';
+import { vmwareCopyId } from '../../../copies/entry.ts';
 import type { Host } from '../../../host.ts';
 import { keptVms } from '../../../vmware/hosts/keptVms.ts';
 import { reach } from '../../../vmware/hosts/reach.ts';
@@ -20,13 +21,21 @@ export function withVmware(host: Host, own: BackupSource): BackupSource {
   return {
     vms: async () => {
       const [here, kept] = await Promise.all([own.vms(), keptVms(host)]);
-      const others = kept.map(({ uuid, name, power, host: vmwareHost, findings }): VmwareSourceVm => {
+      const others = kept.map(({ uuid, name, vmx, power, host: vmwareHost, findings }): VmwareSourceVm => {
         const twin = findings.find(({ id }) => id === 'vmware-same-uuid');
         const refusal =
           twin &&
           new MinimeError({ kind: 'conflict', message: twin.title, cause: twin.cause, remedy: twin.remedy });
         const state = power === 'off' ? 'shut-off' : 'running';
-        return { uuid, name: domainName(name), state, isBeingRestored: false, vmwareHost, refusal };
+        return {
+          uuid,
+          name: domainName(name),
+          state,
+          copyId: vmwareCopyId(vmx),
+          isBeingRestored: false,
+          vmwareHost,
+          refusal,
+        };
       });
       return [...here, ...others];
     },

@@ -20,6 +20,10 @@ const isMark = ({ tag, attributes }: XmlElement): boolean =>
 export const copyMarkOf = (domain: XmlElement): string | undefined =>
   text(children(child(domain, 'metadata')).find(isMark)).slice(0, 64) || undefined;
 
+/** Most definitions have none, and a failover does not wait until they are parsed. */
+export const copyMarkIn = (xml: string): string | undefined =>
+  xml.includes(address) ? copyMarkOf(parseXml(xml, 'domain')) : undefined;
+
 /** The mark is part of the definition, so it follows the copy through failovers, migrations and snapshots. */
 export function withCopyMark(xml: string, mark: string): string {
   const domain = parseXml(xml, 'domain');

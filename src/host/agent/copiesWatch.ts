@@ -1,0 +1,181 @@
+import type { Finding } from '../../contract/finding.ts';
+import type { MovePhase } from '../../contract/host-api/kvmMove.ts';
+import type { CopyEntry, CopyOrder } from '../../contract/vm/copies.ts';
+import { isOff } from '../../contract/vm/vm.ts';
+import { dayMs, minuteMs } from '../../util/units.ts';
+import { type CopyRecord, isOutdatedOnKvm, kvmCopyId, settled } from '../copies/entry.ts';
+import { copyFinding, interruptedFinding, unreadableFinding } from '../copies/findings.ts';
+import { vmwareSightings } from '../copies/locate.ts';
+import { catchUp } from '../copies/majority.ts';
+import { changeOrder, dropStartWish, isInProgress } from '../copies/order.ts';
+import { entryPath, ownRecord } from '../copies/store.ts';
+import type { Host } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
+import { activityWriter } from '../run-files/activity.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { replaceAutostart } from '../sync/autostart.ts';
+import { powerVms } from '../vm-actions/power.ts';
+import { kvmMoves } from '../vmware/hosts/settings.ts';
+
+const catchUpEveryMs = 5 * minuteMs;
+/** A guest that was asked to shut down has done so by then, or has ignored it. */
+const shutdownMs = 30 * minuteMs;
+const interruptionShownMs = dayMs;
+/** A move leaves two copies for a moment, and reports its own trouble. */
+const inTransit: readonly MovePhase[] = ['switching', 'starting', 'stopping', 'returning'];
+
+/** Keeps this host's record of copies current, finishes interrupted orders, and reports outdated copies. */
+export class CopiesWatch {
+  readonly #host: Host;
+  readonly #shown: Host;
+  readonly #self: string;
+  readonly #show: ReturnType<typeof activityWriter>;
+  #caughtUpAt = Number.NEGATIVE_INFINITY;
+  /** The members at that time. */
+  #members = '';
+  /** Titles of the last poll. A copy is reported at its second, since the keeper's view is some seconds old. */
+  #seen: ReadonlySet<string> = new Set();
+  #notified: ReadonlySet<string> = new Set();
+
+  /** `shown`: may answer from its last known state. */
+  constructor(host: Host, shown: Host, self: string) {
+    this.#host = host;
+    this.#shown = shown;
+    this.#self = self;
+    this.#show = activityWriter(host, 'copies');
+  }
+
+  async poll(): Promise<void> {
+    const host = this.#host;
+    const members = await onlineMembers(this.#shown.engine).catch((): string[] => []);
+    await this.#catchUp(members);
+    const { entries, unreadable } = await ownRecord(host);
+    const findings: Finding[] = [];
+    for (const [uuid, error] of unreadable)
+      findings.push(unreadableFinding(this.#self, await entryPath(host, uuid), error));
+    for (const entry of entries.values()) {
+      const { order } = entry;
+      // One host looks after each order: its own, or else the first member.
+      if (order === undefined || (members.includes(order.host) ? order.host : members[0]) !== this.#self)
+        continue;
+      if (order.interruptedAt !== undefined) findings.push(interruptedFinding(entry, order));
+      await this.#finish(entry, order).catch((error: unknown) =>
+        host.log.warn({ error, vm: entry.name }, `cannot finish an interrupted ${order.cause}; retrying`),
+      );
+    }
+    await this.#show([], [...this.#report(await this.#otherCopies(entries)), ...findings]);
+  }
+
+  async #catchUp(members: readonly string[]): Promise<void> {
+    const now = this.#host.clock.elapsed();
+    const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
+    if (isRecent && (await hasFlag(this.#host, 'copies-current'))) return;
+    if (!(await catchUp(this.#host))) return;
+    this.#caughtUpAt = now;
+    this.#members = members.join();
+  }
+
+  async #finish(entry: CopyEntry, order: CopyOrder): Promise<void> {
+    const host = this.#host;
+    if (await isInProgress(host, entry.uuid, order)) return;
+    const now = host.clock.now();
+    const isOwn = order.host === this.#self;
+    if (
+      order.interruptedAt !== undefined &&
+      now - order.interruptedAt > interruptionShownMs &&
+      order.next === undefined
+    ) {
+      await changeOrder(host, entry, order.id, (latest) => ({ ...latest, order: undefined }));
+      return;
+    }
+    let after = entry;
+    if (order.interruptedAt === undefined || (isOwn && order.next !== undefined)) {
+      const defined = isOwn
+        ? (await host.hypervisor.vms()).find(({ uuid }) => uuid === entry.uuid)
+        : undefined;
+      after = await changeOrder(host, entry, order.id, (latest, own) => {
+        // If its host is off, the run record there has the wish, and the failover or the rejoin fulfils it.
+        const marked = {
+          ...latest,
+          order: {
+            ...own,
+            interruptedAt: own.interruptedAt ?? now,
+            startWishedAt: isOwn ? own.startWishedAt : undefined,
+          },
+        };
+        return isOwn ? settled(marked, defined?.spec.copyMark === own.id) : marked;
+      });
+    }
+    if (after.order?.id !== order.id) return;
+    if (order.interruptedAt === undefined && after.order.interruptedAt === now)
+      this.#notify(interruptedFinding(after, after.order));
+    if (isOwn && after.order.startWishedAt !== undefined)
+      await this.#fulfil(after, after.order.startWishedAt);
+  }
+
+  /** Starts a VM that an interrupted order has shut down, or has not started yet. */
+  async #fulfil(entry: CopyEntry, wishedAt: number): Promise<void> {
+    const host = this.#host;
+    const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === entry.uuid);
+    if (vm !== undefined && !isOff(vm.state)) {
+      const mayGoOff =
+        entry.current?.id !== entry.order?.id && wishedAt > (await host.machine.identity()).bootedAt;
+      if (mayGoOff && host.clock.now() - wishedAt < shutdownMs) return;
+    } else if (vm !== undefined) {
+      if (!(await hasFlag(host, 'rejoined'))) return;
+      const [{ problem } = {}] = await powerVms(
+        host,
+        { uuids: [vm.uuid], action: 'start' },
+        new AbortController().signal,
+      );
+      if (problem?.kind === 'busy') return;
+      if (problem !== undefined)
+        this.#notify({ ...problem, id: 'order-interrupted', title: problem.message });
+    }
+    await dropStartWish(host, entry);
+  }
+
+  async #otherCopies(record: CopyRecord): Promise<Finding[]> {
+    if (record.size === 0) return [];
+    const host = this.#host;
+    const vms = await this.#shown.hypervisor.vms().catch(() => []);
+    for (const vm of vms) if (vm.autostart && isOutdatedOnKvm(record, vm)) await replaceAutostart(host, [vm]);
+    const own = vms
+      .filter(({ unreadable, incoming }) => unreadable === undefined && incoming !== true)
+      .map(({ uuid, spec, state }) => ({
+        uuid,
+        id: kvmCopyId(spec.copyMark),
+        host: this.#self,
+        power: isOff(state) ? ('off' as const) : ('on' as const),
+      }));
+    const ofVmware = (await vmwareSightings(host)).filter(({ silent }) => silent !== true);
+    const found = [...own, ...ofVmware].flatMap((copy) => {
+      const entry = record.get(copy.uuid);
+      return (entry && copyFinding(entry, copy, this.#self)) ?? [];
+    });
+    if (found.length === 0) return [];
+    const { moves } = await kvmMoves.read(this.#shown.engine).catch(() => ({ moves: [] }));
+    const moving = moves.filter(({ phase }) => inTransit.includes(phase)).map(({ uuid }) => uuid);
+    return found.filter(({ id, copy }) => id !== 'copy-outdated' || !moving.includes(copy?.uuid ?? ''));
+  }
+
+  /** Returns those that are confirmed. */
+  #report(found: readonly Finding[]): Finding[] {
+    const confirmed = found.filter(({ title }) => this.#seen.has(title));
+    for (const finding of confirmed) if (!this.#notified.has(finding.title)) this.#notify(finding);
+    this.#seen = new Set(found.map(({ title }) => title));
+    this.#notified = new Set(confirmed.map(({ title }) => title));
+    return confirmed;
+  }
+
+  #notify({ id, title, cause, remedy }: Omit<Finding, 'severity'>): void {
+    this.#host.log.warn({ id }, title);
+    const lines = [cause, remedy].filter((line) => line !== undefined);
+    notifyInBackground(this.#host, {
+      kind: id === 'copy-outdated-runs' ? 'vm-runs-twice' : 'vm-copies',
+      title,
+      lines,
+    });
+  }
+}

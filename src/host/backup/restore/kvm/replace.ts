@@ -1,0 +1,251 @@
+import { dirname } from 'node:path';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { kvmCopyId } from '../../../copies/entry.ts';
+import { autostartOnKvm } from '../../../copies/gate.ts';
+import { type HeldOrder, withOrder } from '../../../copies/order.ts';
+import { mustBeReplaceable } from '../../../copies/replaceable.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
+import { withCopyMark } from '../../../linux/libvirt/definitions/copyMark.ts';
+import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
+import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
+import { kvmMoves, readVmwareSettings } from '../../../vmware/hosts/settings.ts';
+import type { Source } from '../../targets/repository/images/readChecked.ts';
+import type { DiskFile } from '../diskFiles.ts';
+import { keepFormer } from './keepFormer.ts';
+import { missingOf, restoredDefinition } from './planVm.ts';
+import {
+  describe,
+  folderOf,
+  forVm,
+  freePath,
+  type Plan,
+  type Restored,
+  type RestoreOptions,
+  wantedDisks,
+} from './restorePlan.ts';
+import { useRestored } from './useRestored.ts';
+import { contentHere, isOfVmware } from './vmwareContent.ts';
+import { mustStartAgain, notStarted, startUnlessOn, whileOff } from './whileOff.ts';
+
+export interface Replacement extends Restored {
+  /** Disk files that the VM used until now. They are left unchanged. */
+  replaced: string[];
+}
+
+export interface ReplacementOptions extends RestoreOptions {
+  /**
+   * If the VM runs on this host, shut it down once the disks are ready, and start it with them. Without this
+   * option the VM must be off.
+   */
+  turnOff?: boolean;
+  /** Start it afterwards, also if it was off. */
+  start?: boolean;
+  /** True if this host did not have the VM when the restore was ordered. One that has come since is not rolled back. */
+  wasAbsent?: boolean | undefined;
+  preview?: boolean | undefined;
+}
+
+/**
+ * Rolls a VM back to a point, or brings it back on this host if it was deleted. The disks are restored to new
+ * files, and only when all are complete is the VM defined with them, in one step. So if cut short, the VM has
+ * either all its present disks or all the restored ones. With `options.disks` only these disks are rolled
+ * back, and the rest of the VM stays as it is. `into`: default is the present folder of each disk.
+ */
+export async function planReplacement(
+  host: Host,
+  source: Source,
+  into: string | undefined,
+  options: ReplacementOptions,
+): Promise<Plan<Replacement>> {
+  const { vm } = source.point.manifest;
+  const all = await host.hypervisor.vms();
+  const present = all.find(({ uuid }) => uuid === vm.uuid);
+  if (options.wasAbsent === true && present !== undefined) throw hasReturned(vm.name);
+  const turnOff = options.turnOff === true && present !== undefined;
+  const cause = await causeOf(host, source, options);
+  const replacing = {
+    to: 'kvm',
+    mayRunHere: turnOff,
+    isOfVmware: isOfVmware(source.point),
+    isMove: cause !== 'restore',
+  } as const;
+  // A move is rehearsed while the VM still runs on VMware, and has checked the hosts before it shuts the VM down.
+  const others = replacing.isMove ? [] : (await mustBeReplaceable(host, vm, replacing)).notes;
+  const partly = options.disks !== undefined;
+  const isArriving = present === undefined && isOfVmware(source.point);
+  if (isArriving && all.some(({ name }) => name === vm.name)) throw nameInUse(vm.name);
+  if (partly && present === undefined) throw gone(vm.name);
+  const wanted: DiskFile[] = [];
+  for (const disk of wantedDisks(source, options)) {
+    const folder = into ?? (await folderOf(source, present, disk.target));
+    const { format } = options;
+    wanted.push({ disk, format, path: await freePath(source, folder, `${vm.name}-${disk.target}`, format) });
+  }
+  const presentContent = async (): Promise<VmContent | undefined> =>
+    present && (await host.hypervisor.content(vm.uuid));
+  const here = await contentHere(host, source);
+  const stored = here.content;
+  const { files, notes } = await forVm(
+    host,
+    source,
+    wanted,
+    { here, presentXml: (await presentContent())?.xml },
+    options,
+  );
+  const oldNvram = present?.spec.nvramPath;
+  const nvramFolder = oldNvram === undefined ? libvirtPaths.nvram : dirname(oldNvram);
+  const nvramPath =
+    (partly ? oldNvram : undefined) ?? (await freePath(source, nvramFolder, `${vm.name}_VARS`, 'fd'));
+  // What is not rolled back may change during hours of copying: its other disks may get new files.
+  const restored = async (): Promise<VmContent & { notes: string[] }> => {
+    const now = await presentContent();
+    const content = (partly ? now : undefined) ?? stored;
+    return {
+      ...content,
+      ...(await restoredDefinition(source, { xml: content.xml, presentXml: now?.xml }, { files, nvramPath })),
+    };
+  };
+  const planned = await restored();
+  const former =
+    partly || present === undefined
+      ? undefined
+      : await freePath(source, dirname(files[0]?.path ?? ''), `${vm.name}-before`, 'vm');
+  const kept =
+    former === undefined
+      ? []
+      : [
+          `Its present definition, with any UEFI variables, TPM state and list of snapshots, is kept in ${former}.`,
+        ];
+  const result: Replacement = {
+    disks: files.map(describe),
+    vm,
+    replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
+    notes: [...others, ...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
+  };
+  const replace = async (order: HeldOrder): Promise<void> => {
+    // Before hours of copying.
+    await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
+    const made = files.map(({ path }) => path);
+    const mustStart = async ({ xml }: VmContent): Promise<void> =>
+      turnOff ? await mustStartAgain(host, source.images, { ...vm, xml, made }) : undefined;
+    await mustStart(planned);
+
+    const make = async (): Promise<void> => {
+      // A silent VMware host takes long to ask, and a running VM is down now: its hosts were asked before its shutdown.
+      await mustBeReplaceable(host, vm, {
+        ...replacing,
+        mayRunHere: false,
+        isMove: replacing.isMove || turnOff,
+      });
+      if (present === undefined && (await hasVm(host, vm.uuid))) throw hasReturned(vm.name);
+      if (former !== undefined)
+        await keepFormer(source.images, former, await host.hypervisor.content(vm.uuid));
+      const { notes: _, xml, ...content } = await restored();
+      await host.hypervisor.define(
+        vm.uuid,
+        { ...content, xml: withCopyMark(xml, order.mark) },
+        { isRestore: true },
+      );
+      // Once the switch is recorded, a failover can no longer use the definition that the quorum disk has.
+      if (present !== undefined) await whyUnsecured(host, vm.uuid, whileDownMs);
+    };
+    const to = { id: kvmCopyId(order.mark), host: await nodeNameOf(host) };
+    let toStart = options.start === true;
+    const switchOver = (): Promise<void> =>
+      order.switchTo({ to, overwrites: present && kvmCopyId(present.spec.copyMark), toStart, make });
+    const user = { ...vm, cluster: await clusterHosts(host) };
+    const disks = { files, vm: user, xml: planned.xml, onProgress: options.onProgress };
+    await useRestored(host, source, disks, async () => {
+      if (!turnOff) return await switchOver();
+      // Checked again, since restoring the disks took a while.
+      await mustBeReplaceable(host, vm, replacing);
+      await mustStart(await restored());
+      if (await whileOff(host, vm, order, switchOver)) toStart = true;
+    });
+    // From here on the restored disks are those of the VM, so they stay even if it does not start.
+    try {
+      if (toStart) await startUnlessOn(host, vm);
+    } catch (error) {
+      throw notStarted(vm.name, result.replaced, error);
+    } finally {
+      if (present?.autostart === true) await autostartOnKvm(host, vm);
+    }
+    const why = await whyUnsecured(host, vm.uuid, securedMs);
+    if (why !== undefined)
+      result.notes.push(`It is not protected yet: if ${to.host} fails now, it stays down. ${why}`);
+  };
+  return { result, carryOut: () => withOrder(host, vm, cause, replace) };
+}
+
+const hasVm = async ({ hypervisor }: Host, uuid: string): Promise<boolean> =>
+  (await hypervisor.vms()).some((vm) => vm.uuid === uuid);
+
+/** The last step of a move to KVM is a restore, and so is its rehearsal. */
+async function causeOf(
+  host: Host,
+  { point }: Source,
+  { preview = false }: ReplacementOptions,
+): Promise<'restore' | 'move' | 'failover'> {
+  if (!isOfVmware(point) || (await readVmwareSettings(host)).hosts.length === 0) return 'restore';
+  const { vm, name } = point.manifest;
+  const move = (await kvmMoves.read(host.engine)).moves.find(({ uuid }) => uuid === vm.uuid);
+  if (preview && move?.phase === 'copying') return 'move';
+  if (move?.phase !== 'starting' || move.point !== name || move.to !== (await nodeNameOf(host)))
+    return 'restore';
+  return move.failover === true ? 'failover' : 'move';
+}
+
+const whileDownMs = 10_000;
+const securedMs = 30_000;
+
+/** Saves the VM on this host's quorum disk. Undefined once a failover would find it there, or if there are no other hosts. */
+async function whyUnsecured(host: Host, uuid: string, timeoutMs: number): Promise<string | undefined> {
+  if (((await clusterHosts(host))?.hosts.length ?? 0) < 2) return undefined;
+  try {
+    return (
+      await host.peers.call(await nodeNameOf(host), 'vm.secured', { uuid, wanted: false }, { timeoutMs })
+    ).reason;
+  } catch (error) {
+    return toErrorInfo(error).message;
+  }
+}
+
+/** Files of the disks that the VM has now and will no longer have. A lost one is not left behind. */
+async function replacedFiles(
+  { images }: Source,
+  present: VmRecord | undefined,
+  { xml, files }: { xml: string; files: readonly DiskFile[] },
+): Promise<string[]> {
+  const isRestored = (target: string): boolean => files.some(({ disk }) => disk.target === target);
+  const staying = disksIn(xml).flatMap(({ target }) => (isRestored(target) ? [] : target));
+  const replaced = (present?.spec.disks ?? []).filter(
+    ({ device, target }) => ['disk', 'lun'].includes(device) && !staying.includes(target),
+  );
+  const paths = replaced.flatMap(({ source }) => pathOf(source) ?? []);
+  const missing = await missingOf(images, paths);
+  return paths.filter((path) => !missing.has(path));
+}
+
+const gone = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `There is no VM ${name} on this host any more, of which single disks could be set back.`,
+    remedy: 'Restore the whole VM, or put the disks into a folder with --into alone.',
+  });
+
+const sameAddresses = 'It keeps the MAC addresses that it has on VMware, so only one of the two may run.';
+
+const nameInUse = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `This host has another VM that is called ${name}.`,
+    remedy: 'Nothing was changed. Rename that one, or choose another host.',
+  });
+
+const hasReturned = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not restored, because it has come to this host since that was ordered.`,
+    remedy: 'Nothing was changed. If its present data is to be replaced, roll it back.',
+  });

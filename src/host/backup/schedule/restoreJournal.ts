@@ -1,0 +1,73 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { type BackupTask, backupTaskSchema } from '../../../contract/backups/backup.ts';
+import { oneAtATime } from '../../../util/queue.ts';
+import { knownCopies } from '../../copies/store.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { notifyInBackground } from '../../notify/send.ts';
+import { mkdir } from '../../util/files.ts';
+import { readJsonIfExists } from '../../util/filesIfThere.ts';
+import { writeStored } from '../../util/storedFile.ts';
+
+const journalSchema = z.object({ tasks: z.array(backupTaskSchema) });
+
+const pathOf = (host: Host): string => join(host.paths.state, 'restores.json');
+
+/**
+ * The restores and imports that were ordered here and have not ended, in a file that outlasts a power cut. They are reported,
+ * not continued: when the host is back, the order may be days old.
+ */
+export class RestoreJournal {
+  /** Those that the previous agent has left. */
+  readonly interrupted: readonly BackupTask[];
+  readonly #host: Host;
+  readonly #queue = oneAtATime();
+  #saved: readonly BackupTask[];
+
+  private constructor(host: Host, interrupted: readonly BackupTask[]) {
+    this.#host = host;
+    this.interrupted = interrupted;
+    this.#saved = interrupted;
+  }
+
+  /** Notifies the admins of what was interrupted. Never rejects. */
+  static async open(host: Host): Promise<RestoreJournal> {
+    const { tasks = [] } = (await readJsonIfExists(pathOf(host), journalSchema).catch(() => undefined)) ?? {};
+    const journal = new RestoreJournal(host, tasks);
+    const record = await knownCopies(host);
+    const self = await nodeNameOf(host);
+    // One that had begun to replace its VM is reported from the record of copies, also if this host never returns.
+    for (const { vm, isImport } of tasks.filter((task) => record.get(task.vm.uuid)?.order?.host !== self)) {
+      notifyInBackground(host, {
+        kind: 'vm-copies',
+        title: `The ${isImport === true ? 'import' : 'restore'} of ${vm.name} on ${self} was interrupted.`,
+        lines: ['That host or its agent was restarted.', 'Begin again if it is still needed.'],
+      });
+    }
+    await journal.save([], false);
+    return journal;
+  }
+
+  /** `isStopping`: what is cancelled now was not cancelled by an admin. Never rejects: a full disk must not prevent a restore. */
+  save(all: readonly BackupTask[], isStopping: boolean): Promise<void> {
+    const cutOff = this.#saved.filter(
+      ({ id }) => isStopping && all.some((task) => task.id === id && task.state === 'cancelled'),
+    );
+    const tasks = [
+      ...cutOff,
+      ...all.filter(({ kind, endedAt }) => kind === 'restore' && endedAt === undefined),
+    ];
+    const isSame =
+      tasks.length === this.#saved.length &&
+      tasks.every((task) => this.#saved.some(({ id }) => id === task.id));
+    this.#saved = tasks;
+    const write = async (): Promise<void> => {
+      if (isSame) return;
+      await mkdir(this.#host.paths.state, { recursive: true, mode: 0o755 });
+      await writeStored(pathOf(this.#host), journalSchema, { tasks });
+    };
+    return this.#queue(write).catch((error: unknown) =>
+      this.#host.log.warn({ error }, 'cannot save the list of ordered restores'),
+    );
+  }
+}

@@ -1,0 +1,83 @@
+import type { ErrorInfo } from '../../contract/errors.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { CopyEntry, CopyOrder, Sighting } from '../../contract/vm/copies.ts';
+import { headsOf, outdatedSince, standingOf, vmxOfCopy } from './entry.ts';
+import { chooseRemedy, generationText, utcTime } from './words.ts';
+/** Undefined for the copy that is the VM, or is about to be. `self`: the Linux host that reports it. */
+export function copyFinding(
+  entry: CopyEntry,
+  { id, host, power }: Sighting,
+  self: string,
+): Finding | undefined {
+  const { uuid, name } = entry;
+  const standing = standingOf(entry, id);
+  const about = {
+    host: self,
+    subject: host === self ? name : `${name} on ${host}`,
+    cause: headsOf(entry).map(generationText).join(' '),
+  };
+  if (standing === 'disputed') {
+    return {
+      ...about,
+      id: 'copy-disputed',
+      severity: 'error',
+      title: `The copy of ${name} on ${host} is not the only one that was made the VM.`,
+      remedy: `Until you decide, none is started, stopped or backed up. For the one with the right data, ${chooseRemedy}`,
+      copy: { id, host, uuid, name },
+    };
+  }
+  if (standing !== 'outdated') return undefined;
+  const outdatedAt = outdatedSince(entry, id);
+  const copy = { id, host, uuid, name, outdatedAt };
+  if (power === 'on') {
+    return {
+      ...about,
+      id: 'copy-outdated-runs',
+      severity: 'error',
+      title: `An outdated copy of ${name} runs on ${host}.`,
+      remedy: `Shut it down at once: ${name} may run twice, and this copy is neither backed up nor protected. To keep it instead, ${chooseRemedy}`,
+      copy,
+    };
+  }
+  return {
+    ...about,
+    id: 'copy-outdated',
+    // VMware's own tools start it with one click, and say nothing.
+    severity: vmxOfCopy(id) === undefined ? 'warning' : 'error',
+    title: `${host} has an outdated copy of ${name}${outdatedAt === undefined ? '' : `, from before ${utcTime(outdatedAt)}`}.`,
+    remedy: `Minime does not start it. Remove it if you do not need its data. To use it instead, ${chooseRemedy}`,
+    copy,
+  };
+}
+
+export function interruptedFinding(
+  { name, current }: CopyEntry,
+  { id, cause, host, next }: CopyOrder,
+): Finding {
+  const unswitched =
+    next === undefined ? `${name} was not replaced.` : `${name} keeps the disks with which it starts next.`;
+  return {
+    id: 'order-interrupted',
+    severity: 'warning',
+    subject: name,
+    title: `The ${cause} of ${name} on ${host} was interrupted.`,
+    cause: `That host or its process has ended. ${current?.id === id ? `The new copy on ${current.copy.host} is the VM.` : unswitched}`,
+    remedy: `Check whether ${name} runs, and begin again if that is still needed. Unfinished disk files may be left in the folder that you chose.`,
+  };
+}
+
+export const unreadableFinding = (
+  host: string,
+  path: string,
+  { message, cause, remedy }: ErrorInfo,
+): Finding => ({
+  id: 'copies-unreadable',
+  severity: 'error',
+  host,
+  subject: path,
+  title: `${host} cannot read ${path}, which says which copy of a VM is the VM.`,
+  cause: [message, cause].filter(Boolean).join(' '),
+  remedy:
+    remedy ??
+    'Another host repairs it if it has the entry. Otherwise remove all other copies of that VM, then this file.',
+});

@@ -1,0 +1,133 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { Sighting } from '../../contract/vm/copies.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { withHost } from '../vmware/hosts/reach.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
+import { type Located, locateCopies } from './locate.ts';
+import { readEntry } from './majority.ts';
+import { mayRunThere } from './words.ts';
+
+/** Whether another copy may become the VM. */
+
+const notReplaced = 'its disks are not replaced';
+/** A start that the record refuses, or that fails, has ended by then. */
+const failingStartMs = 3000;
+
+/** Throws `conflict` if one of these copies runs, or a silent Linux host may run one. */
+export function mustAllBeOff(
+  { name }: NamedVm,
+  self: string,
+  { copies, silent }: Located,
+  consequence: string,
+  remedy: string,
+): void {
+  const running = copies.find((copy) => copy.power === 'on' && copy.silent !== true);
+  if (running !== undefined) {
+    const where = running.host === self ? 'this host' : running.host;
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The VM ${name} runs on ${where}, so ${consequence}.`,
+      remedy,
+    });
+  }
+  if (silent[0] !== undefined) throw mayRunThere(name, silent[0].host, silent[0].cause, consequence);
+}
+
+/** Rejects with `conflict` unless it is confirmed that no Linux host runs the VM. */
+export async function mustBeOff(host: Host, vm: NamedVm, consequence: string): Promise<void> {
+  const found = await locateCopies(host, vm.uuid);
+  const copies = found.copies.filter(({ id }) => vmxOfCopy(id) === undefined);
+  mustAllBeOff(vm, await nodeNameOf(host), { ...found, copies }, consequence, 'Back it up where it runs.');
+}
+
+export interface Replacing {
+  to: 'kvm' | 'vmware';
+  /** The caller shuts down the copy on this host. */
+  mayRunHere?: boolean;
+  /** True if the VM was on VMware once, so that any VMware host may have it. */
+  isOfVmware: boolean;
+  /** A move has dealt with the VMware hosts itself, and the VM is down meanwhile. */
+  isMove?: boolean;
+}
+
+/**
+ * Before a restore in place: rejects with `conflict` if a copy runs, or the VM still exists on another platform or VMware
+ * host. `notes`: what becomes of the other copies, for the preview.
+ */
+export async function mustBeReplaceable(
+  host: Host,
+  vm: NamedVm,
+  { to, mayRunHere = false, isOfVmware, isMove = false }: Replacing,
+): Promise<{ notes: string[]; copies: Sighting[] }> {
+  const self = await nodeNameOf(host);
+  const entry = await readEntry(host, vm);
+  const wasOnVmware = isOfVmware || vmxOfCopy(entry?.current?.copy.id ?? '') !== undefined;
+  const isHere = (copy: Sighting): boolean => copy.host === self && vmxOfCopy(copy.id) === undefined;
+  const locate = async (): Promise<Located> => {
+    const all = await locateCopies(host, vm.uuid, { everyVmwareHost: wasOnVmware && !isMove });
+    return { ...all, copies: all.copies.filter((copy) => !(mayRunHere && isHere(copy))) };
+  };
+  let found = await locate();
+  if (found.copies.some(({ id, power }) => power === 'on' && vmxOfCopy(id) === undefined)) {
+    await host.clock.sleep(failingStartMs);
+    found = await locate();
+  }
+  const others = found.copies.filter((copy) => to === 'vmware' || !isHere(copy));
+  const valid = others.filter(({ id }) => standingOf(entry, id) === 'current');
+  const existing = valid.find(
+    ({ id, silent }) => silent !== true && (to === 'vmware' || vmxOfCopy(id) !== undefined),
+  );
+  if (existing !== undefined && !isMove) throw stillExists(vm.name, existing, to);
+  mustAllBeOff(vm, self, found, notReplaced, 'Shut it down first, or restore it as a new VM.');
+  if (isMove) return { notes: [], copies: found.copies };
+  const isDefinedHere = mayRunHere || found.copies.some(isHere);
+  const notes = [
+    ...valid
+      .filter(({ silent }) => silent !== true)
+      .map(
+        (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
+      ),
+    ...(isDefinedHere ? [] : found.off.map((name) => offLinuxNote(vm.name, name))),
+    ...(await silentVmwareNotes(host, vm, found)),
+  ];
+  return { notes, copies: found.copies };
+}
+
+export const offLinuxNote = (name: string, host: string): string =>
+  `${host} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. It is kept, and does not start unless its autostart was left to libvirt.`;
+
+/**
+ * A VMware host that is silent is the usual reason for a restore, and most have no board to prove that they are off. So the
+ * admin who goes on after these notes declares it. Rejects if one that last ran the VM shows that it lives.
+ */
+export async function silentVmwareNotes(
+  host: Host,
+  { name }: NamedVm,
+  { copies, silentVmware }: Located,
+): Promise<string[]> {
+  for (const copy of copies.filter(({ silent, power }) => silent === true && power !== 'off')) {
+    const { ssh, ping } = await withHost(host, copy.host, ({ vmware }) => vmware.signsOfLife());
+    if (!ssh && !ping) continue;
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${name} may still run on ${copy.host}, so nothing was changed.`,
+      cause: `${copy.host} does not report its VMs, but answers ${ssh ? 'over SSH' : 'a ping'}.`,
+      remedy: `Wait until it reports them, or switch ${copy.host} off.`,
+    });
+  }
+  return silentVmware.map(
+    (other) =>
+      `${other} does not answer. If ${name} is still there, make sure that it stays off: it would run twice. Go on only if ${other} is off. Minime no longer starts that copy, but the host's own autostart may when it boots.`,
+  );
+}
+
+const stillExists = (name: string, { host, power }: Sighting, to: Replacing['to']): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${name} still exists on ${host}, so it is not restored in its place.`,
+    cause:
+      power === 'unknown'
+        ? `${host} cannot read its files now. It may still be in memory, and continue when its storage is back.`
+        : undefined,
+    remedy: `Restore it as a new VM, or remove it from ${host} first.${to === 'kvm' && power !== 'unknown' ? ' To keep its present data, move it to KVM.' : ''}`,
+  });

@@ -1,0 +1,150 @@
+import { MinimeError } from '../../contract/errors.ts';
+import type { CopyDecision, CopyEntry, CopyPreview, NamedCopy, Sighting } from '../../contract/vm/copies.ts';
+import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../copies/entry.ts';
+import { type Located, locateCopies } from '../copies/locate.ts';
+import { readEntry } from '../copies/majority.ts';
+import { withOrder } from '../copies/order.ts';
+import { mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
+import { utcTime } from '../copies/words.ts';
+import { noteEvent } from '../history/note.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { dropCopy } from '../stale-copies/dropCopy.ts';
+import { sync } from '../sync/sync.ts';
+import { withHost } from '../vmware/hosts/reach.ts';
+/** An admin's decision about a copy that is not the VM. For one on KVM, its own host carries it out. */
+
+/** Rejects as the decision would. */
+export async function previewCopyDecision(host: Host, { copy, what }: CopyDecision): Promise<CopyPreview> {
+  const { entry, found, own } = await situationOf(host, copy);
+  const generation = entry.current?.id;
+  if (what === 'discard') {
+    mustBeDiscardable(entry, copy, own);
+    const isLast = !found.copies.some(({ id }) => standingOf(entry, id) === 'current');
+    const notes = [
+      `${copy.host} forgets this copy. ${await filesText(host, copy)}`,
+      ...(isLast
+        ? [`No host that answers has the copy that is the VM. This may be the last one of ${copy.name}.`]
+        : []),
+    ];
+    return { generation, notes };
+  }
+  const lost = headsOf(entry).filter((head) => head.copy.id !== copy.id);
+  const notes = [
+    ...lost.map((head) => {
+      const where = found.copies.find(({ id }) => id === head.copy.id)?.host ?? head.copy.host;
+      const since =
+        standingOf(entry, copy.id) === 'outdated' ? (outdatedSince(entry, copy.id) ?? head.at) : head.at;
+      return `${copy.name} loses all that it has written elsewhere since ${utcTime(since)}. The copy on ${where} becomes outdated, and its disks are kept.`;
+    }),
+    ...(await mustBeAlone(host, copy, found)),
+    'Backups continue with this copy, and their retention deletes the restore points of the other in time.',
+    ...(own.power === 'on' ? [] : ['It stays off until you start it.']),
+  ];
+  return { generation, notes };
+}
+
+export async function decideCopy(
+  host: Host,
+  { copy, what, generation, by }: CopyDecision & { by?: string | undefined },
+): Promise<void> {
+  const { name, uuid } = copy;
+  const check = async (): Promise<Situation> => {
+    const situation = await situationOf(host, copy);
+    if (generation !== undefined && generation !== situation.entry.current?.id)
+      throw refusal(
+        `Another copy of ${name} has become the VM since you looked.`,
+        'Nothing was changed. Look again.',
+      );
+    return situation;
+  };
+  await check();
+  await withOrder(host, { uuid, name }, 'decision about the copies', async (order) => {
+    if (what === 'choose') {
+      const make = async (): Promise<void> => void (await mustBeAlone(host, copy, (await check()).found));
+      return await order.switchTo({ to: { id: copy.id, host: copy.host }, make });
+    }
+    const { entry, own } = await check();
+    mustBeDiscardable(entry, copy, own);
+    await discard(host, copy);
+  });
+  if (what === 'choose' && vmxOfCopy(copy.id) === undefined)
+    await sync(host).catch((error: unknown) => host.log.warn({ error }, 'cannot sync; retrying later'));
+  const text = `${name}: its copy on ${copy.host} was ${what === 'choose' ? 'made the VM' : 'removed'}.`;
+  await noteEvent(host, { kind: 'vm-decided', severity: 'info', text, by });
+}
+
+interface Situation {
+  entry: CopyEntry;
+  found: Located;
+  own: Sighting;
+}
+
+async function situationOf(host: Host, copy: NamedCopy): Promise<Situation> {
+  const entry = await readEntry(host, copy);
+  if (entry?.current === undefined || standingOf(entry, copy.id) === 'current')
+    throw refusal(`The copy of ${copy.name} on ${copy.host} is the VM.`, 'There is nothing to decide.');
+  if (vmxOfCopy(copy.id) === undefined && copy.host !== (await nodeNameOf(host)))
+    throw refusal(`Only ${copy.host} can decide about its copy of ${copy.name}.`, 'Run this command there.');
+  const everyVmwareHost = [copy, ...headsOf(entry).map((head) => head.copy)].some(
+    ({ id }) => vmxOfCopy(id) !== undefined,
+  );
+  const found = await locateCopies(host, copy.uuid, { everyVmwareHost });
+  const own = found.copies.find(
+    (each) => each.id === copy.id && each.host === copy.host && each.silent !== true,
+  );
+  if (own !== undefined) return { entry, found, own };
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `${copy.host} does not report this copy of ${copy.name}.`,
+    remedy: 'It was removed since you looked, or that host does not answer.',
+  });
+}
+
+/** Resolves with notes about hosts that cannot tell. */
+async function mustBeAlone(host: Host, copy: NamedCopy, found: Located): Promise<string[]> {
+  if (found.copies.some((each) => each.id === copy.id && each.host === copy.host && each.power === 'unknown'))
+    throw refusal(`${copy.host} cannot read the files of this copy of ${copy.name}.`, 'Check its datastore.');
+  const others = { ...found, copies: found.copies.filter(({ id }) => id !== copy.id) };
+  mustAllBeOff(
+    copy,
+    '',
+    others,
+    `its copy on ${copy.host} cannot become the VM`,
+    'Shut that one down first.',
+  );
+  return await silentVmwareNotes(host, copy, others);
+}
+
+function mustBeDiscardable(entry: CopyEntry, { id, name, host }: NamedCopy, { power }: Sighting): void {
+  if (standingOf(entry, id) !== 'outdated')
+    throw refusal(`The copy of ${name} on ${host} may be the VM.`, 'Make another copy the VM first.');
+  if (power === 'on') throw refusal(`The outdated copy of ${name} runs on ${host}.`, 'Shut it down first.');
+}
+
+async function filesText(host: Host, { id, uuid }: NamedCopy): Promise<string> {
+  const vmx = vmxOfCopy(id);
+  if (vmx !== undefined) return `Its files stay, in the folder of ${vmx}.`;
+  const { disks = [] } = (await host.hypervisor.vms()).find((vm) => vm.uuid === uuid)?.spec ?? {};
+  const paths = disks.flatMap(({ device, source }) =>
+    device === 'disk' && source !== undefined && 'path' in source ? source.path : [],
+  );
+  return `Its definition is removed. Its disks stay${paths.length === 0 ? '' : `: ${paths.join(', ')}`}. Delete none that the VM still uses.`;
+}
+
+async function discard(host: Host, copy: NamedCopy): Promise<void> {
+  const vmx = vmxOfCopy(copy.id);
+  if (vmx === undefined) {
+    // A failover may just have brought the VM here.
+    const drop = async (): Promise<void> => {
+      const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === copy.uuid);
+      if (vm !== undefined && kvmCopyId(vm.spec.copyMark) === copy.id) await dropCopy(host, copy.uuid);
+    };
+    return await host.exclusively(`start-${copy.uuid}`, () => host.exclusively('sync', drop));
+  }
+  await withHost(host, copy.host, async ({ vmware }) => {
+    for (const vm of (await vmware.state()).vms) if (vm.vmx === vmx) await vmware.unregister(vm.id);
+  });
+}
+
+const refusal = (message: string, remedy: string): MinimeError =>
+  new MinimeError({ kind: 'conflict', message, remedy });
