@@ -14,6 +14,8 @@ export type WatchFolder = (
 
 export interface RoutedFiles extends Files {
   watchFolder: WatchFolder;
+  /** Only where there are no hard links, as on embedded hosts. Like link(2), it rejects with EEXIST if `to` exists. */
+  renameIfFree?: (from: string, to: string) => Promise<void>;
   /** Only if it takes less than to open, measure, read and close the file. */
   readBounded?: (path: string, largest: number) => Promise<Buffer | undefined>;
 }

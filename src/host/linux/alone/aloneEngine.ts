@@ -1,11 +1,11 @@
-import { link, mkdir, rm } from 'node:fs/promises';
+import { link } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hostDocuments } from '../../../contract/cluster/documents.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import type { ClusterEngine, EngineState } from '../../ports/clusterEngine.ts';
 import { diskSteps, temporaryFor } from '../../util/atomicFile.ts';
-import { watchFolder } from '../../util/files.ts';
+import { mkdir, rm, routeTo, watchFolder } from '../../util/files.ts';
 import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
 
 /** `kept` survives a boot. `run` does not, like the run record that its documents are about. */
@@ -33,7 +33,7 @@ export async function createDocumentIn(folder: string, name: string, text: strin
   const temporary = temporaryFor(join(folder, name));
   try {
     await diskSteps.writeAndFlush(temporary, Buffer.from(text));
-    await link(temporary, join(folder, name));
+    await (routeTo(folder)?.renameIfFree ?? link)(temporary, join(folder, name));
     await diskSteps.flushFolder(folder);
     return true;
   } catch (error) {

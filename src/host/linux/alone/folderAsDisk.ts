@@ -1,6 +1,6 @@
-import { mkdir } from 'node:fs/promises';
 import type { Machine } from '../../ports/machine.ts';
 import type { QuorumDisks } from '../../ports/quorumDisks.ts';
+import { mkdir } from '../../util/files.ts';
 
 /**
  * What a host that is alone has in place of a quorum disk. The folder is lost at a boot, and with it the record of which VMs
