@@ -4,6 +4,7 @@ import type { EmbeddedEngine } from './engine/embeddedEngine.ts';
 import type { EsxiWorld } from './esxi/esxiWorld.ts';
 import type { HostFiles } from './files/hostFiles.ts';
 import type { HostAgents } from './hostAgents.ts';
+import type { Installations } from './installations.ts';
 import type { BareHosts } from './linux/bareHosts.ts';
 import type { Boot } from './world/boot.ts';
 import type { Domain } from './world/domains.ts';
@@ -27,6 +28,7 @@ export interface ClusterParts {
   readonly heartbeats: Heartbeats;
   readonly agents: HostAgents;
   readonly hostFiles: HostFiles;
+  readonly installations: Installations;
   readonly bare: BareHosts | undefined;
   host(name: string): EmbeddedHost;
   configOf(host: string): HostConfig;

@@ -16,6 +16,10 @@ export const clusterDescriptionSchema = z.object({
   bare: z.boolean().default(false),
   /** Its one host shows itself as a single host. */
   alone: z.boolean().optional(),
+  /** Its first host is a real single host, without the engine. The others have no Minime. */
+  single: z.boolean().optional(),
+  /** Hosts that have no Minime until they are added. */
+  spare: z.array(name).optional(),
   /** In Pacemaker's order of preference. */
   hosts: z.array(
     z.object({

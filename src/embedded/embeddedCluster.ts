@@ -12,8 +12,9 @@ import { patienceInShutdown, patienceOf } from './files/diskPatience.ts';
 import { HostFiles } from './files/hostFiles.ts';
 import { WorldFolders } from './files/worldFolders.ts';
 import { HostAgents } from './hostAgents.ts';
-import { clusterIdOf, hostConfig } from './hostConfig.ts';
+import { clusterIdOf, singleHostConfig } from './hostConfig.ts';
 import { hostProgram } from './hostProgram.ts';
+import { Installations } from './installations.ts';
 import { BareHosts } from './linux/bareHosts.ts';
 import { agentUnit } from './linux/hostSystem.ts';
 import { resourceAgents } from './resourceAgent.ts';
@@ -49,9 +50,8 @@ export class EmbeddedCluster {
   readonly folders: WorldFolders;
   /** The systems of its hosts, if they come without high availability. */
   readonly bare: BareHosts | undefined;
+  readonly installations: Installations;
   readonly #clusterKey: Buffer;
-  /** Of hosts that nobody had to deploy. */
-  readonly #configs = new Map<string, HostConfig>();
   readonly #powers = new Map<Boot, Power>();
   readonly #route: { stop(): void };
   #programs = 0;
@@ -59,6 +59,7 @@ export class EmbeddedCluster {
   constructor(options: EmbeddedClusterOptions) {
     this.options = options;
     const { description, clock, timing, files, folder } = options;
+    this.installations = new Installations(description);
     this.#clusterKey = createHash('sha256').update(`embedded ${description.name}`).digest();
     for (const described of description.hosts) {
       const host = describedHost(described, description.seed);
@@ -89,12 +90,13 @@ export class EmbeddedCluster {
     this.agents = new HostAgents({
       clock,
       program: (boot) => this.program(boot),
+      configOf: (host) => this.installations.of(host)?.config,
       tell: (host, text) => this.tell(host, text),
     });
     this.engine = new EmbeddedEngine({
       clock,
       timing,
-      hosts: [...this.hosts.keys()],
+      hosts: [...this.hosts.keys()].filter((name) => this.installations.servesCluster(name)),
       connected: (a, b) => this.network.connected(a, b),
       linkUp: (link, a, b) => this.network.linkUp(link, a, b),
       links: linkCount,
@@ -105,7 +107,12 @@ export class EmbeddedCluster {
       resources: resourceAgents(this),
     });
     const runsSbd = (boot: Boot): boolean => this.engine.hasPacemaker(boot);
-    this.heartbeats = new Heartbeats({ clock, hosts: this.hosts, runsSbd });
+    this.heartbeats = new Heartbeats({
+      clock,
+      hosts: this.hosts,
+      runsSbd,
+      installations: this.installations,
+    });
   }
 
   /** Creates its folders, and the disks of its VMs. Must be awaited once, before anything else. */
@@ -151,7 +158,9 @@ export class EmbeddedCluster {
       this.guests.locks.release(name);
       void files.mkdir(join(folder, 'hosts', name, 'run', boot.id), { recursive: true });
       this.bare?.system(name).onBoot(boot);
-      if (this.bare?.system(name).enabled.has(agentUnit) ?? true) this.agents.start(boot);
+      const installed = this.installations.of(name);
+      if (this.bare?.system(name).enabled.has(agentUnit) ?? installed?.hasUnits === true)
+        this.agents.start(boot);
       if (this.bare?.startsEngine(name) ?? true) this.startEngine(boot);
       boot.booted = true;
       this.options.onBooted?.(boot);
@@ -165,9 +174,9 @@ export class EmbeddedCluster {
     });
   }
 
-  /** Does nothing if the engine is running. */
+  /** Does nothing if the engine is running, or the host has none. */
   startEngine(boot: Boot): void {
-    if (!boot.engineUp) this.engine.join(boot);
+    if (!boot.engineUp && this.installations.of(boot.host)?.hasEngine === true) this.engine.join(boot);
   }
 
   /** Stops the engine cleanly, as for an update. */
@@ -190,11 +199,7 @@ export class EmbeddedCluster {
   /** The configuration that the host program of this host reads. */
   configOf(host: string): HostConfig {
     const deployed = this.bare?.system(host).config();
-    const known = deployed ?? this.#configs.get(host);
-    if (known !== undefined) return known;
-    const config = hostConfig(this.options.description.name, [...this.hosts.keys()], host);
-    this.#configs.set(host, config);
-    return config;
+    return deployed ?? this.installations.of(host)?.config ?? singleHostConfig(host, host);
   }
 
   clusterKeyOf(host: string): Buffer {
@@ -224,8 +229,10 @@ export class EmbeddedCluster {
     const { boot } = this.host(name);
     if (boot === undefined) return undefined;
     this.tell(name, how);
-    await this.agents.of(boot)?.leave();
-    await shutDownHost(this.program(boot, patienceInShutdown(clock)).host);
+    if (this.installations.servesCluster(name)) {
+      await this.agents.of(boot)?.leave();
+      await shutDownHost(this.program(boot, patienceInShutdown(clock)).host);
+    } else await this.agents.stop(boot);
     const power = this.powerOf(boot);
     for (const uuid of boot.instances.keys()) power.shutdown(uuid);
     if (boot.instances.size > 0) await sleepOn(clock, timing.guestShutdownMs + 1);
@@ -317,7 +324,7 @@ export class EmbeddedCluster {
     const { boot } = this.host(to);
     if (boot === undefined || from.life.over) return false;
     // Does not depend on the cluster engine of either host.
-    return boot.booted && this.network.hears(to, from.host);
+    return boot.booted && this.network.hears(to, from.host) && this.installations.mayCall(from.host, to);
   }
 
   tell(host: string, text: string): void {

@@ -1,4 +1,6 @@
+import { type HostConfig, isAlone } from '../contract/host-api/manifest.ts';
 import { Agent } from '../host/agent/agent.ts';
+import { holdOwnHomeIfAlone } from '../host/agent/heldHomes.ts';
 import type { WorldClock } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
 import type { Program } from './world/life.ts';
@@ -11,6 +13,8 @@ const missedMs = 35_000;
 export interface HostAgentsOptions {
   clock: WorldClock;
   program: (boot: Boot) => Program;
+  /** Undefined if the host has no Minime. */
+  configOf: (host: string) => HostConfig | undefined;
   tell: (host: string, text: string) => void;
 }
 
@@ -29,9 +33,11 @@ export class HostAgents {
     return boot === undefined ? undefined : this.#running.get(boot)?.agent;
   }
 
-  /** Does nothing if the agent is running, or masked. */
+  /** Does nothing if the agent is running, masked, or not installed. */
   start(boot: Boot): void {
     if (boot.life.over || this.#running.has(boot) || this.#masked.has(boot)) return;
+    const config = this.#options.configOf(boot.host);
+    if (config === undefined) return;
     const program = this.#options.program(boot);
     const tell = (text: string): void => {
       if (!program.life.over) this.#options.tell(boot.host, text);
@@ -52,7 +58,7 @@ export class HostAgents {
       if (!this.#running.delete(boot)) return;
       this.#options.clock.after(restartMs, () => this.start(boot));
     });
-    void agent.begin();
+    void (isAlone(config) ? holdOwnHomeIfAlone(program.host).then(() => agent.begin()) : agent.begin());
   }
 
   /** Stops the agent cleanly. It is not restarted. */

@@ -4,8 +4,13 @@ import { poisonPillDisk, sharedFolder } from './world/sharedStorage.ts';
 
 export const clusterIdOf = (clusterName: string): string => `embedded-${clusterName}`;
 
-/** The configuration that deployment would have written on this host. */
-export function hostConfig(clusterName: string, hosts: readonly string[], host: string): HostConfig {
+/** The configuration that deployment would have written on this host. `machines`: all of the site, which gives them their addresses. */
+export function hostConfig(
+  clusterName: string,
+  hosts: readonly string[],
+  host: string,
+  machines = hosts,
+): HostConfig {
   return {
     format: 1,
     clusterId: clusterIdOf(clusterName),
@@ -20,9 +25,18 @@ export function hostConfig(clusterName: string, hosts: readonly string[], host: 
     dispatch: {
       port: 7790,
       hosts: Object.fromEntries(
-        hosts.map((each, index) => [each, [addressOf(index, 0), addressOf(index, 1)]]),
+        hosts.map((each) => [each, [0, 1].map((link) => addressOf(machines.indexOf(each), link))]),
       ),
     },
     sharedFolders: [`${sharedFolder}/images`],
   };
 }
+
+export const singleHostConfig = (clusterName: string, host: string): HostConfig => ({
+  format: 1,
+  clusterId: clusterIdOf(clusterName),
+  clusterName,
+  nodeName: host,
+  quorumDisks: [],
+  fencing: { method: 'none', devices: [] },
+});

@@ -1,8 +1,11 @@
 import { join } from 'node:path';
 import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/dispatchProtocol.ts';
-import type { HostConfig } from '../contract/host-api/manifest.ts';
+import { type HostConfig, isAlone } from '../contract/host-api/manifest.ts';
+import { aloneFolder, documentsFolder } from '../contract/hostPaths.ts';
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
 import type { Host, Log } from '../host/host.ts';
+import { aloneEngine } from '../host/linux/alone/aloneEngine.ts';
+import { folderAsDisk } from '../host/linux/alone/folderAsDisk.ts';
 import { embeddedBackupWork } from './backup/embeddedBackupWork.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import type { DiskPatience } from './files/diskPatience.ts';
@@ -30,9 +33,14 @@ export function hostProgram(
   const { clock, timing, files, version, onLog } = cluster.options;
   const life = new Life(boot.life);
   const view = cluster.hostFiles.show(name, { life, boot, patience });
-  const isAlone = cluster.options.description.alone === true;
+  const seemsAlone = cluster.options.description.alone === true;
   const deployed = cluster.configOf(boot.host);
-  const config: HostConfig = isAlone ? { ...deployed, fencing: { method: 'none', devices: [] } } : deployed;
+  const config: HostConfig = seemsAlone
+    ? { ...deployed, fencing: { method: 'none', devices: [] } }
+    : deployed;
+  // As on a real host, a program that runs sees when hosts are added or removed.
+  const configNow = (): HostConfig =>
+    seemsAlone || cluster.bare !== undefined ? config : cluster.configOf(boot.host);
   const embedded = cluster.host(boot.host);
   const log =
     (level: 'info' | 'warn' | 'error'): Log['info'] =>
@@ -78,14 +86,16 @@ export function hostProgram(
         clock,
         timing,
         boot,
-        hosts: [...cluster.hosts.keys()],
+        get hosts() {
+          return cluster.installations.knownTo(boot.host);
+        },
         clusterName: config.clusterName,
-        isAlone,
+        isAlone: seemsAlone,
         network: cluster.network,
         engine: cluster.engine,
         isUp: (other) => cluster.host(other).boot?.engineUp === true,
         lacksAgent: (other) => cluster.agents.isMissed(other),
-        inMaintenance: () => cluster.bare?.inMaintenance ?? false,
+        inMaintenance: () => cluster.bare?.inMaintenance ?? cluster.engine.isQuiesced,
       }),
     ),
     quorumDisks: portIn(
@@ -125,9 +135,10 @@ export function hostProgram(
     vmware: cluster.esxi.portFor({
       host: boot.host,
       life,
-      isConnected: () => cluster.network.connected(boot.host, 'the gateway'),
+      isConnected: () =>
+        cluster.network.keepsGateway.has(boot.host) || cluster.network.connected(boot.host, 'the gateway'),
     }),
-    config: () => life.receive(Promise.resolve(config)),
+    config: () => life.receive(Promise.resolve(configNow())),
     clusterKey: () => life.receive(Promise.resolve(cluster.clusterKeyOf(boot.host))),
     agent: {
       startMoves: async () => agent()?.startMoves(),
@@ -147,6 +158,12 @@ export function hostProgram(
     },
     log: { info: log('info'), warn: log('warn'), error: log('error') },
   };
+  if (isAlone(config)) {
+    const own = join(host.paths.run, aloneFolder);
+    const folders = { kept: join(host.paths.state, documentsFolder), run: join(own, documentsFolder) };
+    host.engine = portIn(life, aloneEngine(config, folders));
+    host.quorumDisks = portIn(life, folderAsDisk(host.machine, boot.host, own));
+  }
   return { life, host };
 }
 

@@ -22,6 +22,10 @@ export class SharedDocuments {
     for (const [name, text] of documents) this.#shared.set(name, text);
   }
 
+  forget(isGone: (name: string) => boolean): void {
+    for (const name of this.#shared.keys()) if (isGone(name)) this.#shared.delete(name);
+  }
+
   clear(): void {
     this.#shared.clear();
     this.#copies.clear();

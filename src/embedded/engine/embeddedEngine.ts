@@ -64,7 +64,18 @@ export class EmbeddedEngine {
   readonly sbd: SbdStarts;
   readonly #virtualIps = new VirtualIps();
 
-  constructor(options: EmbeddedEngineOptions) {
+  /** Changed in place, since `Members` has the same list. */
+  readonly #hosts: string[];
+  /** In maintenance mode and without fencing, as while the cluster is removed. */
+  isQuiesced = false;
+
+  constructor(given: EmbeddedEngineOptions) {
+    this.#hosts = [...given.hosts];
+    const options = {
+      ...given,
+      hosts: this.#hosts,
+      configured: () => !this.isQuiesced && given.configured(),
+    };
     this.#options = options;
     const { clock, timing, hosts, connected, poison, tell } = options;
     this.sbd = new SbdStarts(clock);
@@ -95,11 +106,30 @@ export class EmbeddedEngine {
     });
   }
 
+  get hosts(): readonly string[] {
+    return this.#hosts;
+  }
+
+  /** Corosync reloads its list of nodes, and Pacemaker forgets those that are gone. */
+  setHosts(hosts: readonly string[]): void {
+    for (const gone of this.#hosts.filter((host) => !hosts.includes(host))) {
+      this.#standings.forget(gone);
+      this.groups.remove(gone);
+      this.published.forget((name) => name === gone);
+    }
+    this.#hosts.splice(0, this.#hosts.length, ...hosts);
+    this.#members.networkChanged();
+    this.#look();
+  }
+
   /** The engine of this host has started. */
   join(boot: Boot): void {
     boot.engineUp = true;
     boot.engineSince = this.#options.clock.now();
     this.#left.delete(boot.host);
+    // A host that was removed while it was off stays a cluster of its own, without quorum.
+    if (!this.#hosts.includes(boot.host))
+      for (const shared of [this.documents, this.published]) shared.isolate(boot);
     this.sbd.begin(boot);
     this.#members.join(boot);
     boot.life.onEnd(() => this.#after(this.#options.timing.detectionMs));

@@ -40,6 +40,8 @@ interface Group {
   blocked: boolean;
   /** Hosts on which it recently failed to start. */
   refusedBy: Set<Boot>;
+  /** True if its target role is Stopped. */
+  withdrawn?: boolean;
   busy: boolean;
 }
 
@@ -66,19 +68,42 @@ function reasonOf(error: unknown): string {
  */
 export class Groups {
   readonly #options: GroupsOptions;
-  readonly #groups: Group[];
+  readonly #groups: Group[] = [];
   readonly failures: ResourceFailure[] = [];
 
   constructor(options: GroupsOptions) {
     this.#options = options;
-    this.#groups = options.homes.map((home) => ({
-      home,
-      on: undefined,
-      state: 'stopped',
-      blocked: false,
-      refusedBy: new Set(),
-      busy: false,
-    }));
+    for (const home of options.homes) this.add(home);
+  }
+
+  /** Takes effect at the next `settle`. */
+  add(home: string): void {
+    const known = this.#groups.find((group) => group.home === home);
+    if (known !== undefined) known.withdrawn = false;
+    else
+      this.#groups.push({
+        home,
+        on: undefined,
+        state: 'stopped',
+        blocked: false,
+        refusedBy: new Set(),
+        busy: false,
+      });
+  }
+
+  /** Stops a group, and starts it nowhere. */
+  withdraw(home: string): void {
+    for (const group of this.#groups) if (group.home === home) group.withdrawn = true;
+    this.settle();
+  }
+
+  remove(home: string): void {
+    const group = this.#groups.find((each) => each.home === home);
+    if (group === undefined) return;
+    group.withdrawn = true;
+    this.#gone(group);
+    this.#forgetFailures(group);
+    this.#groups.splice(this.#groups.indexOf(group), 1);
   }
 
   /** The host on which the group is started or starting. */
@@ -162,7 +187,7 @@ export class Groups {
     if (on !== undefined && (on.life.over || group.state === 'stopped')) this.#gone(group);
     if (group.blocked) return undefined;
     if (group.state === 'stopping') return () => this.#stop(group, 'its stop was tried again');
-    const able = candidates().filter((boot) => !group.refusedBy.has(boot));
+    const able = candidates().filter((boot) => group.withdrawn !== true && !group.refusedBy.has(boot));
     const wanted =
       able.find(({ host }) => host === home) ?? able.find((boot) => boot === group.on) ?? able[0];
     if (group.on === undefined) return wanted === undefined ? undefined : () => this.#start(group, wanted);

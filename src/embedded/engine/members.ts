@@ -76,7 +76,8 @@ export class Members {
       if (!boot.engineUp || fenced || this.#silence.isDeadSince(boot, heardUntil)) this.#up.delete(host);
     }
     const { up } = this;
-    for (const boot of [...this.#views.keys()]) if (!up.includes(boot)) this.#views.delete(boot);
+    for (const boot of [...this.#views.keys()])
+      if (this.#up.get(boot.host) !== boot) this.#views.delete(boot);
     const sides = sidesOf(up, (a, b) => {
       const silent = this.#silence.isSince(a, b, heardUntil);
       // Hosts whose connection broke only a moment ago still consider each other members.

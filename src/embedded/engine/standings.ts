@@ -37,6 +37,10 @@ export class HostStates {
     return [...this.#standings].filter(([, { state }]) => state === 'unfenced').map(([host]) => host);
   }
 
+  forget(host: string): void {
+    this.#standings.delete(host);
+  }
+
   /** After the whole cluster was down, no host knows anything about the others. */
   forgetAll(): void {
     this.#standings.clear();

@@ -2,7 +2,7 @@ import { dirname, join, sep } from 'node:path';
 import type { Files, OpenFile } from '../../host/ports/files.ts';
 import type { RoutedFiles } from '../../host/util/files.ts';
 import { readBoundedFrom } from '../../host/util/readBounded.ts';
-import { never } from '../world/life.ts';
+import { Life, never } from '../world/life.ts';
 import { quorumDiskBytes, type SharedDisk, usedBytes } from '../world/sharedStorage.ts';
 import { type Access, type Place, type Viewer, withDiskFault } from './diskFault.ts';
 import { fileError } from './fileError.ts';
@@ -46,6 +46,9 @@ export class HostFiles implements RoutedFiles {
   /** Callbacks of all programs that watch a folder, by the real path of the folder. */
   readonly #watches = new Map<string, Set<() => void>>();
 
+  /** Real paths that `renameIfFree` is about to create. */
+  readonly #claimed = new Set<string>();
+
   constructor(options: HostFilesOptions) {
     this.#options = options;
   }
@@ -86,6 +89,21 @@ export class HostFiles implements RoutedFiles {
       readBoundedFrom(this.#options.files, place.path, largest),
     );
   }
+
+  readonly renameIfFree = (from: string, to: string): Promise<void> =>
+    this.#at(to, 'change', 'link', async ({ path, viewer }) => {
+      if (this.#claimed.has(path)) throw fileError('EEXIST', 'link', to);
+      this.#claimed.add(path);
+      const claim = new Life(viewer.life);
+      claim.onEnd(() => this.#claimed.delete(path));
+      try {
+        if ((await this.#options.files.stat(path).catch(() => undefined)) !== undefined)
+          throw fileError('EEXIST', 'link', to);
+        await this.rename(from, to);
+      } finally {
+        claim.end();
+      }
+    });
 
   readdir(path: string): Promise<string[]> {
     return this.#at(path, 'read', 'scandir', (place) => this.#options.files.readdir(place.path));

@@ -104,7 +104,7 @@ export class EmbeddedMachine implements Machine {
 
   async space(folder: string): Promise<{ size: number; free: number }> {
     const isFull = folder === sharedFolder && this.#guests.storageFull;
-    return { size: storageBytes, free: isFull ? 0 : storageBytes * 0.6 };
+    return { size: storageBytes, free: isFull ? 0 : Math.round(storageBytes * 0.6) };
   }
 
   async thinPools(): Promise<[]> {

@@ -11,6 +11,20 @@ import { SharedSections } from '../../host/api/consoles/sharedSections.ts';
 import { checkParams, type Handler } from '../../host/api/register.ts';
 import type { Host } from '../../host/host.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
+import type { Boot } from '../world/boot.ts';
+
+const unreachable = (host: string): MinimeError =>
+  new MinimeError({ kind: 'unreachable', message: `${host} does not answer.`, host });
+
+export const isUp = (cluster: EmbeddedCluster, name: string): boolean =>
+  cluster.host(name).boot?.booted === true;
+
+/** Throws `unreachable` if the host is not up. */
+export function bootOf(cluster: EmbeddedCluster, name: string): Boot {
+  const { boot } = cluster.host(name);
+  if (boot?.booted !== true) throw unreachable(name);
+  return boot;
+}
 
 /** Runs a program on a host, as over SSH. Rejects with `unreachable` if the host is not up, or dies meanwhile. */
 export function onHost<T>(
@@ -19,16 +33,11 @@ export function onHost<T>(
   work: (host: Host) => Promise<T>,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const lost = (): void =>
-      reject(new MinimeError({ kind: 'unreachable', message: `${name} does not answer.`, host: name }));
-    const { boot } = cluster.host(name);
-    if (boot?.booted !== true || boot.life.over) {
-      lost();
-      return;
-    }
     // The program stays, like the console's connection: a call may leave work behind.
-    const { host, life } = cluster.program(boot);
-    void work(host).then(resolve, reject).finally(life.onEnd(lost));
+    const { host, life } = cluster.program(bootOf(cluster, name));
+    void work(host)
+      .then(resolve, reject)
+      .finally(life.onEnd(() => reject(unreachable(name))));
   });
 }
 
@@ -40,6 +49,7 @@ export function consoleCall<K extends HostCallName>(
   params: HostCallParams<K>,
 ): Promise<HostCallResult<K>> {
   return onHost(cluster, hostName, async (host) => {
+    if (cluster.installations.of(hostName) === undefined) throw unreachable(hostName);
     const handlers = consoleHandlers(host, new SharedSections(host), () => undefined);
     // Each handler takes and returns what the schemas of its own call describe.
     const handler = handlers[name] as Handler<unknown, unknown>;

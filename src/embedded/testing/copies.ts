@@ -69,6 +69,16 @@ export function writeData(cluster: EmbeddedCluster, uuid: string, next: () => nu
   }
 }
 
+/** One entry for each process of the VM. Reads no disk. */
+export const hostsRunning = (cluster: EmbeddedCluster, uuid: string): string[] => [
+  ...registrations(cluster).flatMap(({ host, config, run }) =>
+    config?.uuid === uuid && run?.phase === 'running' ? host.name : [],
+  ),
+  ...[...cluster.hosts.values()].flatMap(({ name, boot }) =>
+    boot?.instances.has(uuid) === true ? name : [],
+  ),
+];
+
 /** Every disk that exists and that a definition of this VM has named. */
 export const copiesOf = (cluster: EmbeddedCluster, uuid: string): Copy[] => [
   ...esxiCopies(cluster, uuid),

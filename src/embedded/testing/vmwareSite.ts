@@ -9,6 +9,7 @@ import type {
   BackupWorkParams,
   BackupWorkResult,
 } from '../../contract/backups/backupWork.ts';
+import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { HostCallName, HostCallParams, HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
@@ -30,8 +31,9 @@ import { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { EsxiDescription } from '../esxi/description.ts';
 import { labTiming, type Timing } from '../timing.ts';
 import { consoleCall, onHost } from './consoleCall.ts';
-import { type Copy, copiesOf, pointsOf, writeData } from './copies.ts';
+import { type Copy, copiesOf, hostsRunning, pointsOf, writeData } from './copies.ts';
 import { addEsxi } from './esxi.ts';
+import { Membership } from './membership.ts';
 import { MemoryFiles } from './memoryFiles.ts';
 import { VirtualClock } from './virtualClock.ts';
 
@@ -52,6 +54,10 @@ export interface SiteDescription
   linux?: {
     /** Default: n1 to n3. */
     hosts?: string[];
+    /** Further machines, without Minime. */
+    spare?: string[];
+    /** Only the first has Minime, as a single host. */
+    single?: boolean;
     vms?: z.input<typeof clusterDescriptionSchema>['vms'];
   };
   timing?: Partial<Timing>;
@@ -79,6 +85,7 @@ const idOf = (vm: string): string => vmUuidSchema.safeParse(vm).data ?? uuidOf(v
 export class VmwareSite {
   readonly clock = new VirtualClock();
   readonly cluster: EmbeddedCluster;
+  readonly membership: Membership;
   /** The subjects of all e-mails. */
   readonly mails: string[] = [];
   /** The same with their bodies. `at`: by `clock.elapsed`. */
@@ -89,10 +96,15 @@ export class VmwareSite {
   #written = 0;
 
   private constructor(storage: string, description: SiteDescription) {
-    const { hosts = ['n1', 'n2', 'n3'], vms = [] } = description.linux ?? {};
+    const { hosts = ['n1', 'n2', 'n3'], spare = [], single, vms = [] } = description.linux ?? {};
     this.#storage = storage;
     this.cluster = new EmbeddedCluster({
-      description: clusterDescriptionSchema.parse({ hosts: hosts.map((name) => ({ name })), vms }),
+      description: clusterDescriptionSchema.parse({
+        hosts: [...hosts, ...spare].map((name) => ({ name })),
+        spare,
+        single,
+        vms,
+      }),
       clock: this.clock,
       timing: { ...labTiming, ...description.timing },
       files: new MemoryFiles(() => this.clock.now()),
@@ -111,6 +123,7 @@ export class VmwareSite {
       },
       onLog: (entry) => description.onLog?.(entry),
     });
+    this.membership = new Membership(this.cluster);
   }
 
   static async run(description: SiteDescription, test: (site: VmwareSite) => Promise<void>): Promise<void> {
@@ -129,6 +142,10 @@ export class VmwareSite {
 
   get esxi(): EmbeddedCluster['esxi'] {
     return this.cluster.esxi;
+  }
+
+  get members(): string[] {
+    return this.membership.hosts;
   }
 
   host(name = 'n1'): Host {
@@ -184,11 +201,13 @@ export class VmwareSite {
     throw new Error(`the task ${id} of ${host} does not end`);
   }
 
-  /** What the hosts that are up show to a console. */
+  /** What the members that are up show to a console. */
   async problems(): Promise<Finding[]> {
-    const up = [...this.cluster.hosts.values()].filter(({ boot }) => boot?.booted === true);
-    const all = await this.outcome(Promise.all(up.map(({ name }) => this.call(name, 'status', {}))));
-    return all.flatMap(problemsOf);
+    const of = (name: string): Promise<Finding[]> =>
+      this.call(name, 'status', {}).then(problemsOf, (error: unknown) =>
+        toErrorInfo(error).kind === 'unreachable' ? [] : Promise.reject(error),
+      );
+    return (await this.outcome(Promise.all(this.members.map(of)))).flat();
   }
 
   /** Each copy of the VM that executes now writes a new number to its disk. Returns those numbers. */
@@ -203,7 +222,7 @@ export class VmwareSite {
   }
 
   runsOn(vm: string): string[] {
-    return this.copies(vm).flatMap(({ runsOn }) => runsOn);
+    return hostsRunning(this.cluster, idOf(vm));
   }
 
   points(vm: string): ReturnType<typeof pointsOf> {
@@ -286,6 +305,11 @@ export class VmwareSite {
     if (description.hosts?.length === 0) await this.wait(15);
     else {
       addEsxi(cluster, description);
+      if (description.linux?.single === true) {
+        for (const [name, text] of cluster.engine.documents.all())
+          await this.host().engine.createDocument(name, text);
+        cluster.engine.forget();
+      }
       await this.until(
         ({ keeper }) => keeper?.hosts.every(({ state }) => state !== undefined) === true,
       ).catch(() => undefined);

@@ -8,6 +8,7 @@ import { sharedFolder } from './sharedStorage.ts';
 export interface HeartbeatsOptions {
   clock: WorldClock;
   hosts: ReadonlyMap<string, EmbeddedHost>;
+  installations: { knownTo(host: string): string[]; servesCluster(host: string): boolean };
   runsSbd: (boot: Boot) => boolean;
 }
 
@@ -39,6 +40,11 @@ export class Heartbeats {
     if (last !== undefined) last.since -= stoppedAfterMs;
   }
 
+  /** Its file is deleted. */
+  forget(host: string): void {
+    this.#last.delete(host);
+  }
+
   cutOff(host: string): void {
     this.stops(host);
     this.#cutOff.add(host);
@@ -58,7 +64,7 @@ export class Heartbeats {
   heardBy(reader: string): Heard[] {
     const peers = this.cables.flatMap((ends) => (ends.includes(reader) ? ends : []));
     return [
-      ...[...this.#options.hosts.keys()].map((host) => this.#onStorage(reader, host)),
+      ...this.#options.installations.knownTo(reader).map((host) => this.#onStorage(reader, host)),
       ...peers.filter((host) => host !== reader).map((host) => this.#onCable(host)),
     ];
   }
@@ -83,7 +89,9 @@ export class Heartbeats {
 
   #running(host: string): Boot | undefined {
     const boot = this.#options.hosts.get(host)?.boot;
-    return boot?.booted === true && !boot.life.over ? boot : undefined;
+    return boot?.booted === true && !boot.life.over && this.#options.installations.servesCluster(host)
+      ? boot
+      : undefined;
   }
 
   #writer(host: string): Boot | undefined {

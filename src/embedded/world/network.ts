@@ -15,6 +15,8 @@ export function placeOf(address: string): { index: number; link: number } | unde
 
 /** Which hosts can reach each other, and over which links. */
 export class Network {
+  /** Hosts that still reach the ESXi hosts while they are split off. */
+  readonly keepsGateway = new Set<string>();
   /** The side of each host in a partition. Hosts without an entry are all on the same side. */
   readonly #sides = new Map<string, number>();
   readonly #cutLinks = new Set<string>();
