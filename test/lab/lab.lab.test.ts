@@ -8,6 +8,7 @@ import { must, run } from './command.ts';
 import { Lab } from './lab.ts';
 import { mountsBelow } from './leftovers.ts';
 import { withLock } from './lock.ts';
+import { setsWithSysTime } from './machine/capabilities.ts';
 import { groupProcesses, signal } from './machine/cgroups.ts';
 import { labDirectory, labPassword, lockPath, machineName } from './names.ts';
 import { readState } from './state.ts';
@@ -51,6 +52,13 @@ describe('bare hosts', () => {
     expect((await sudo('admin')).exitCode).not.toBe(0);
     expect(await sudo('admin', `${labPassword}\n`)).toMatchObject({ exitCode: 0, stdout: '0\n' });
     expect((await sudo('guest', `${labPassword}\n`)).exitCode).not.toBe(0);
+  });
+
+  // Never test this by setting the time: a failure would change the clock of this machine.
+  test('have no process that may set the clock, however it came in', async () => {
+    const status = ['cat', '/proc/1/status', '/proc/self/status'];
+    expect(setsWithSysTime(await lab.exec('n1', status))).toEqual([]);
+    expect(setsWithSysTime((await ssh('n1', 'root', status.join(' '))).stdout)).toEqual([]);
   });
 
   test('differ in machine id and host key', async () => {

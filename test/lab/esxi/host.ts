@@ -17,6 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
 import { type CommandResult, commandFailed, run } from '../command.ts';
 import { type GuestRecord, readRecords } from '../guests.ts';
+import { withoutSysTime } from '../machine/capabilities.ts';
 import { makeGroup, readIfThere, signal } from '../machine/cgroups.ts';
 import { machineName } from '../names.ts';
 import { GuestDatabase } from '../real-guest/database.ts';
@@ -105,7 +106,7 @@ export class EsxiHost {
 
   /** Runs a program as an admin at the host's console would, without the network. */
   async run(argv: readonly string[]): Promise<CommandResult> {
-    const enter = ['nsenter', `--target=${await this.#init()}`, '--mount', '--pid'];
+    const enter = [...withoutSysTime, 'nsenter', `--target=${await this.#init()}`, '--mount', '--pid'];
     return await run([...enter, 'env', '-i', 'PATH=/bin', '/usr/sbin/chroot', this.file(''), ...argv]);
   }
 
@@ -276,6 +277,7 @@ export class EsxiHost {
     if (await this.isPowered()) return;
     const place = this.#place;
     const argv = [
+      ...withoutSysTime,
       ...['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'],
       ...[join(import.meta.dirname, 'system/boot.sh'), this.#site, this.name, process.execPath],
     ];

@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { must, run } from '../command.ts';
 import { Lab } from '../lab.ts';
 import { Bmcs } from '../machine/bmc.ts';
+import { setsWithSysTime } from '../machine/capabilities.ts';
 import { labPassword } from '../names.ts';
 import { EsxiSite } from './site.ts';
 
@@ -36,6 +37,7 @@ test('a simulated host has its own address in a lab, and a management controller
     (await run(['busybox', 'ping', '-c', '1', '-W', '2', host.address])).exitCode === 0;
   expect(await greeting(22)).toContain('SSH-2.0');
   expect(await greeting(902)).toContain('220 VMware');
+  expect(setsWithSysTime(await host.exec(['cat', '/proc/1/status', '/proc/self/status']))).toEqual([]);
   await host.isolate();
   expect(await answersPing()).toBe(false);
   await host.heal();

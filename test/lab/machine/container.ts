@@ -16,6 +16,7 @@ import {
   sharedPath,
   switchPath,
 } from '../names.ts';
+import { withoutSysTime } from './capabilities.ts';
 import { groupProcesses, makeGroup, readIfThere, removeGroup, signal } from './cgroups.ts';
 
 const bootTimeoutMs = stallLimitS * 1000;
@@ -39,6 +40,8 @@ export async function powerOn(lab: string, host: string, image: Image): Promise<
     '--console=pipe',
     `--network-namespace-path=${directory}/netns`,
     '--capability=all',
+    // The clock is this machine's.
+    '--drop-capability=CAP_SYS_TIME',
     // The launcher of the agent needs the second one.
     '--system-call-filter=@mount pidfd_getfd',
     '--resolv-conf=off',
@@ -161,7 +164,7 @@ export async function execIn(
     });
   }
   const environment = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root' };
-  return await run(['nsenter', `--target=${init}`, '--all', ...argv], {
+  return await run([...withoutSysTime, 'nsenter', `--target=${init}`, '--all', ...argv], {
     env: { ...environment, LANG: 'C.UTF-8', ...options.env },
     host,
     ...options,

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withoutSysTime } from './capabilities.ts';
 import { initProcess } from './container.ts';
 
 /** The port at which a host has its cable to `peer`: /dev/ttyUSB2 for n2. */
@@ -19,8 +20,18 @@ export function laySerialCable(lab: string, one: string, other: string): { pull(
     while (!isPulled) {
       const init = await initProcess(lab, host);
       if (init !== undefined && !isPulled) {
-        const argv = [`--target=${init}`, '--all', 'perl', '-e', script, serialPortTo(peer)];
-        const end = spawn('nsenter', argv, { stdio: ['pipe', 'pipe', 'ignore'] });
+        const [program, ...options] = withoutSysTime;
+        const argv = [
+          ...options,
+          'nsenter',
+          `--target=${init}`,
+          '--all',
+          'perl',
+          '-e',
+          script,
+          serialPortTo(peer),
+        ];
+        const end = spawn(program, argv, { stdio: ['pipe', 'pipe', 'ignore'] });
         ends.set(host, end);
         // The host has lost its power.
         end.stdin.on('error', () => undefined);
