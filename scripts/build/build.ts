@@ -1,10 +1,11 @@
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { build as esbuild } from 'esbuild';
+import type { Plugin } from 'vite';
 import { buildHostProgram } from './hostProgram.ts';
 import { licensesOf } from './licenses.ts';
 import { withBuildLock } from './lock.ts';
-import { inputsHash, isCurrent, markCurrent } from './stamp.ts';
+import { isCurrent, markCurrent } from './stamp.ts';
 import { root, type Target, targets } from './targets.ts';
 
 /** ssh2 and ws work without these. */
@@ -18,14 +19,12 @@ export async function buildOutdated(quiet: boolean): Promise<boolean> {
   await withBuildLock(join(root, 'out/.build.lock'), say, async () => {
     for (const target of targets) {
       try {
-        const hash = await inputsHash(root, target);
-        if (await isCurrent(root, target, hash)) continue;
+        if (await isCurrent(root, target)) continue;
         if (!announced) say('Building Minime. This can take a minute.');
         announced = true;
-        const started = performance.now();
-        await buildTarget(target);
-        await markCurrent(root, target, hash);
-        say(`build: ${target.name} in ${((performance.now() - started) / 1000).toFixed(1)} s`);
+        const started = Date.now();
+        await markCurrent(root, target, await buildTarget(target), started);
+        say(`build: ${target.name} in ${((Date.now() - started) / 1000).toFixed(1)} s`);
       } catch (error) {
         allCurrent = false;
         process.stderr.write(
@@ -37,25 +36,27 @@ export async function buildOutdated(quiet: boolean): Promise<boolean> {
   return allCurrent;
 }
 
-/** Replaces the output only once the build is complete. */
-async function buildTarget(target: Target): Promise<void> {
-  if (target.builder === 'hostProgram') {
-    await buildHostProgram(join(root, 'out', target.name, target.made));
-    return;
-  }
+/** Replaces the output only once the build is complete. Resolves with the modules that the bundler has read. */
+async function buildTarget(target: Target): Promise<string[]> {
   const output = join(root, 'out', target.name);
+  if (target.builder === 'hostProgram') return await buildHostProgram(join(output, target.made));
   const directory = join(root, `out/.building-${target.name}`);
-  const made = join(directory, target.made);
-  if (target.builder === 'webShell') await bundle('electron/web/server.ts', made, 'esm');
-  else if (target.builder === 'command') await bundle('scripts/start/minime.ts', made, 'esm');
-  // CommonJS, so it can run as a worker from any folder, even from inside an archive.
-  else if (target.builder === 'embeddedProgram') await bundle('src/embedded/main.ts', made, 'cjs');
-  else await buildForElectron(target, directory);
+  const modules = await buildInto(target, directory);
   await rm(output, { recursive: true, force: true });
   await rename(directory, output);
+  return modules;
 }
 
-async function buildForElectron({ name }: Target, directory: string): Promise<void> {
+function buildInto(target: Target, directory: string): Promise<string[]> {
+  const made = join(directory, target.made);
+  if (target.builder === 'webShell') return bundle('electron/web/server.ts', made, 'esm');
+  if (target.builder === 'command') return bundle('scripts/start/minime.ts', made, 'esm');
+  // CommonJS, so it can run as a worker from any folder, even from inside an archive.
+  if (target.builder === 'embeddedProgram') return bundle('src/embedded/main.ts', made, 'cjs');
+  return buildForElectron(target, directory);
+}
+
+async function buildForElectron({ name }: Target, directory: string): Promise<string[]> {
   // With any other value, such as that of a test, Vite bundles React's development build.
   process.env.NODE_ENV = 'production';
   // Loading these takes longer than finding out that nothing is out of date.
@@ -66,7 +67,19 @@ async function buildForElectron({ name }: Target, directory: string): Promise<vo
   const { config } = await resolveConfig({ root, logLevel: 'warn' }, 'build', 'production');
   const section = config?.[name as 'main' | 'preload' | 'renderer'];
   if (section === undefined) throw new Error(`electron.vite.config.ts says nothing of ${name}`);
-  await viteBuild({ ...section, build: { ...section.build, outDir: directory, emptyOutDir: true } });
+  let modules: string[] = [];
+  const listModules: Plugin = {
+    name: 'list-modules',
+    buildEnd() {
+      modules = [...this.getModuleIds()];
+    },
+  };
+  await viteBuild({
+    ...section,
+    plugins: [section.plugins, listModules],
+    build: { ...section.build, outDir: directory, emptyOutDir: true },
+  });
+  return modules;
 }
 
 /** Bundled packages expect these names of CommonJS. */
@@ -75,7 +88,7 @@ const require = createRequireOfBundle(import.meta.url);
 const __dirname = import.meta.dirname;`;
 
 /** Bundles a program with all packages that it uses, so an installed Minime needs none but the keyring's addon. */
-async function bundle(entry: string, outfile: string, format: 'esm' | 'cjs'): Promise<void> {
+async function bundle(entry: string, outfile: string, format: 'esm' | 'cjs'): Promise<string[]> {
   const { metafile } = await esbuild({
     absWorkingDir: root,
     entryPoints: [entry],
@@ -91,8 +104,7 @@ async function bundle(entry: string, outfile: string, format: 'esm' | 'cjs'): Pr
     metafile: true,
     logLevel: 'warning',
   });
-  await writeFile(
-    join(dirname(outfile), 'licenses.md'),
-    await licensesOf(root, Object.keys(metafile.inputs)),
-  );
+  const modules = Object.keys(metafile.inputs);
+  await writeFile(join(dirname(outfile), 'licenses.md'), await licensesOf(root, modules));
+  return modules;
 }

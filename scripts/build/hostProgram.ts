@@ -15,14 +15,14 @@ const onlyEnglish: Plugin = {
 
 /**
  * Bundles the host program into the one file that is copied to hosts, for the distribution's Node. Tests build other
- * versions of it.
+ * versions of it. Resolves with its modules.
  */
 export async function buildHostProgram(
   output: string,
   { version = currentVersion, plugins = [] }: { version?: string; plugins?: readonly Plugin[] } = {},
-): Promise<void> {
+): Promise<string[]> {
   await mkdir(dirname(output), { recursive: true });
-  await build({
+  const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: ['src/host/main.ts'],
     outfile: `${output}.new`,
@@ -41,8 +41,10 @@ export async function buildHostProgram(
     define: { VMCL_VERSION: JSON.stringify(version) },
     legalComments: 'none',
     plugins: [onlyEnglish, ...plugins],
+    metafile: true,
     logLevel: 'warning',
   });
   // A reader that copies the file meanwhile gets either the old or the new one.
   await rename(`${output}.new`, output);
+  return Object.keys(metafile.inputs);
 }

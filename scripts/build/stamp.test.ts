@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { inputsHash, isCurrent, markCurrent } from './stamp.ts';
+import { isCurrent, markCurrent } from './stamp.ts';
 import type { Target } from './targets.ts';
 
 const target: Target = {
@@ -13,7 +13,9 @@ const target: Target = {
 };
 let root: string;
 const write = (path: string, text: string) => writeFile(join(root, path), text);
-const current = async () => await isCurrent(root, target, await inputsHash(root, target));
+const current = async () => await isCurrent(root, target);
+const modules = () => ['bundled.ts', join(root, 'rules.yml?raw'), 'node:fs', '\0virtual'];
+const mark = (startedAt = Date.now() + 1) => markCurrent(root, target, modules(), startedAt);
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'minime-stamp-'));
@@ -22,7 +24,9 @@ beforeEach(async () => {
   await write('source/inner/a.ts', '1');
   await write('config.json', '{}');
   await write('out/web/server.js', 'built');
-  await markCurrent(root, target, await inputsHash(root, target));
+  await write('bundled.ts', '1');
+  await write('rules.yml', '1');
+  await mark();
 });
 afterEach(() => rm(root, { recursive: true }));
 
@@ -35,6 +39,8 @@ test('a target built from these inputs is current', async () => expect(await cur
 
 test.for([
   ['an input has changed', 'source/inner/a.ts', '2'],
+  ['a source that only the bundler names has changed', 'bundled.ts', '2'],
+  ['one that it names with a query has changed', 'rules.yml', '2'],
   ['an input was added', 'source/b.ts', ''],
   ['a configuration has changed', 'config.json', '{ }'],
   ['the output is another than was built', 'out/web/server.js', 'from elsewhere'],
@@ -50,6 +56,11 @@ test('a target is not current after an input was renamed', async () => {
   expect(await current()).toBe(false);
 });
 
+test('a target is not current if a source was saved during its build', async () => {
+  await mark(0);
+  expect(await current()).toBe(false);
+});
+
 test('tests do not count as inputs', async () => {
   await write('source/a.test.ts', '');
   expect(await current()).toBe(true);
@@ -57,5 +68,5 @@ test('tests do not count as inputs', async () => {
 
 test('a build without output is not marked as current', async () => {
   await rm(join(root, 'out/web/server.js'));
-  await expect(markCurrent(root, target, 'x')).rejects.toThrow('left no server.js');
+  await expect(mark()).rejects.toThrow('left no server.js');
 });

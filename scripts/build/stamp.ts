@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, type Stats, statSync } from 'node:fs';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import type { Target } from './targets.ts';
 
 /** Hashes the paths and contents of all inputs of a target, except tests. */
@@ -14,21 +14,48 @@ export async function inputsHash(root: string, target: Pick<Target, 'inputs'>): 
 }
 
 /**
- * True if the output was made from these inputs and has not changed since: `electron-vite dev` writes there
- * too.
+ * True if neither the inputs, nor the sources of the last build, nor the output have changed: `electron-vite dev` writes
+ * there too. A new source needs an import in an old one, so it is noticed as well.
  */
-export async function isCurrent(root: string, target: Target, hash: string): Promise<boolean> {
+export async function isCurrent(root: string, target: Target): Promise<boolean> {
   const stamp = stampFile(root, target);
   if (!existsSync(stamp)) return false;
-  return (await readFile(stamp, 'utf8')) === `${hash} ${await outputHash(root, target)}`;
+  const [hashes, ...sources] = (await readFile(stamp, 'utf8')).split('\n');
+  return hashes === (await hashesOf(root, target, sources));
 }
 
-export async function markCurrent(root: string, target: Target, hash: string): Promise<void> {
+/** `modules`: as the bundler names them. `startedAt`: when the build began, in Unix milliseconds. */
+export async function markCurrent(
+  root: string,
+  target: Target,
+  modules: readonly string[],
+  startedAt: number,
+): Promise<void> {
   if (!existsSync(join(root, 'out', target.name, target.made))) {
     throw new Error(`the build of ${target.name} left no ${target.made}`);
   }
-  await writeFile(stampFile(root, target), `${hash} ${await outputHash(root, target)}`);
+  // The lock file stands for the packages.
+  const sources = modules
+    .map((id) => relative(root, resolve(root, id.replace(/\?.*| with \{.*/, ''))))
+    .filter((path) => !path.includes('node_modules') && statIfThere(join(root, path))?.isFile());
+  const hashes = await hashesOf(root, target, sources);
+  const files = await Promise.all([...target.inputs, ...sources].map((path) => listFiles(root, path)));
+  // The bundler may have read such a file before it was saved.
+  const wasEdited = (file: string): boolean => {
+    const at = statIfThere(join(root, file))?.mtimeMs ?? 0;
+    return at > startedAt && at <= Date.now() + 1;
+  };
+  await writeFile(
+    stampFile(root, target),
+    files.flat().some(wasEdited) ? '' : [hashes, ...sources].join('\n'),
+  );
 }
+
+/** Bundlers also name modules that are no files, some with a zero byte. */
+const statIfThere = (path: string): Stats | undefined => (existsSync(path) ? statSync(path) : undefined);
+
+const hashesOf = async (root: string, target: Target, sources: readonly string[]): Promise<string> =>
+  `${await inputsHash(root, { inputs: [...target.inputs, ...sources] })} ${await outputHash(root, target)}`;
 
 const stampFile = (root: string, { name }: Target) => join(root, 'out', `.${name}.stamp`);
 

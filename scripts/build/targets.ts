@@ -6,7 +6,7 @@ export const root = join(import.meta.dirname, '../..');
 export interface Target {
   name: 'main' | 'preload' | 'renderer' | 'web' | 'cli' | 'host' | 'embedded';
   builder: 'electronVite' | 'webShell' | 'command' | 'hostProgram' | 'embeddedProgram';
-  /** Files and folders, relative to the project. Their content decides whether the output is current. */
+  /** What the output depends on besides the sources that the bundler reports: files and folders, relative to the project. */
   inputs: readonly string[];
   /** A file that exists in the output only after a finished build. */
   made: string;
@@ -19,53 +19,50 @@ const common = [
   'tsconfig.base.json',
   'scripts/build.mjs',
   'scripts/build',
-  'src/contract',
-  'src/planner',
-  'src/provision',
-  'src/util',
 ];
 
 export const targets: readonly Target[] = [
   {
     name: 'main',
     builder: 'electronVite',
-    inputs: ['electron', 'electron.vite.config.ts', ...common],
+    inputs: ['electron.vite.config.ts', ...common],
     made: 'main.js',
   },
   {
     name: 'preload',
     builder: 'electronVite',
-    inputs: ['electron/preload.ts', 'electron/shell', 'electron.vite.config.ts', ...common],
+    inputs: ['electron.vite.config.ts', ...common],
     made: 'preload.cjs',
   },
   {
     name: 'renderer',
     builder: 'electronVite',
+    // Vite does not list the style sheets that others import.
     inputs: ['src/ui', 'electron.vite.config.ts', ...common],
     made: 'index.html',
   },
   {
     name: 'web',
     builder: 'webShell',
-    inputs: ['electron/web', 'electron/console', ...common],
+    inputs: common,
     made: 'server.js',
   },
   {
     name: 'cli',
     builder: 'command',
-    inputs: ['scripts/start', 'electron/web/options.ts', ...common],
+    inputs: common,
     made: 'minime.js',
   },
   {
     name: 'host',
     builder: 'hostProgram',
-    inputs: ['src/host', ...common],
+    inputs: common,
     made: 'vmcl.cjs',
   },
   {
     name: 'embedded',
     builder: 'embeddedProgram',
-    inputs: ['src/embedded', 'src/host', ...common],
+    inputs: common,
     made: 'embedded.cjs',
   },
 ];
