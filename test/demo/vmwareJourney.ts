@@ -2,6 +2,7 @@ import { size } from '../../src/util/words.ts';
 import type { EsxiHost } from '../lab/esxi/host.ts';
 import type { Committed, GuestDatabase } from '../lab/real-guest/database.ts';
 import { linux, repository, VmwareLab } from '../lab/vmware/vmwareLab.ts';
+import { LabConsole } from '../support/labConsole.ts';
 import { waitUntil } from '../support/progress.ts';
 import { detail, duration, labName, step } from './steps.ts';
 import { travel } from './travel.ts';
@@ -50,7 +51,9 @@ async function moveToKvm(site: VmwareLab, host: EsxiHost): Promise<void> {
 
 await travel(async (app) => {
   const site = await step('Start one Linux host and two simulated ESXi hosts with the free licence', () =>
-    VmwareLab.start(labName, { hosts: 2, switches: { freeLicence: true } }, app),
+    VmwareLab.start(labName, { hosts: 2, switches: { freeLicence: true } }, (lab) =>
+      LabConsole.open(lab, app),
+    ),
   );
   const [e1, e2] = [site.site.host('e1'), site.site.host('e2')];
   await step('Add the ESXi hosts, and let each prove itself', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { trialVm } from '../../src/host/linux/libvirt/trial/mark.ts';
 import { waitUntil } from '../support/progress.ts';
+import type { EsxiHost } from './esxi/host.ts';
 import type { GuestRecord } from './guests.ts';
 import type { Lab } from './lab.ts';
 
@@ -27,11 +28,16 @@ export const hostsRunning = async (lab: Lab, vm: string): Promise<string[]> =>
  * Checks that the VM still writes, and that no second instance has ever written to its disk: ticks have no
  * duplicates or gaps, and boots do not overlap. Resolves with its boots, oldest first.
  */
-export async function bootsOf(lab: Lab, vm: string): Promise<string[]> {
-  const before = (await lab.guests.records(vm)).at(-1)?.tick ?? 0;
+export const bootsOf = (lab: Lab, vm: string): Promise<string[]> => bootsIn(vm, () => lab.guests.records(vm));
+
+export const bootsOnEsxi = (host: EsxiHost, vm: string): Promise<string[]> =>
+  bootsIn(vm, () => host.records(vm));
+
+async function bootsIn(vm: string, read: () => Promise<GuestRecord[]>): Promise<string[]> {
+  const before = (await read()).at(-1)?.tick ?? 0;
   let records: GuestRecord[] = [];
   const hasWritten = async (): Promise<boolean> => {
-    records = await lab.guests.records(vm);
+    records = await read();
     return (records.at(-1)?.tick ?? 0) > before;
   };
   // A guest writes once a second.

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { version as current } from '../../package.json' with { type: 'json' };
 import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
 import { type ClusterEvent, isSameEvent } from '../../src/contract/cluster/events.ts';
@@ -26,10 +26,10 @@ import {
   retiredPath,
   retiredUnit,
 } from './update/earlierCluster.ts';
-import { buildEarlierRelease, earlier, earlierProgram } from './update/earlierRelease.ts';
+import { buildEarlierRelease, earlierReleases, programOf } from './update/earlierRelease.ts';
 
 /**
- * The earlier release deploys a cluster, and this one updates it, one host first. Meanwhile hosts of both releases
+ * An earlier release deploys a cluster, and this one updates it, one host first. Meanwhile hosts of both releases
  * fail, each time with a host of the other release as owner of the failover. Each test continues the one before.
  */
 const name = process.env.MINIME_LAB ?? 'update';
@@ -41,27 +41,6 @@ let lab: Lab;
 let console_: LabConsole;
 let cluster: EarlierCluster;
 let hasFailed = false;
-
-beforeAll(async () => {
-  await buildHostProgram('out/host/vmcl.cjs');
-  await buildEarlierRelease();
-  lab = await Lab.fresh({ name, hosts: hostNames.length });
-  cluster = await deployEarlier(lab);
-  await addRetiredUnit(lab, 'n1');
-  console_ = await LabConsole.open(lab);
-  await console_.addHosts();
-  await console_.until('the hosts are healthy', (now) => isHealthy(now, hostNames.length));
-  await console_.confirmMembers();
-});
-afterEach(async ({ task }) => {
-  if (task.result?.state !== 'fail' || hasFailed) return;
-  hasFailed = true;
-  console.log(await hostLogs(lab, begun));
-});
-afterAll(async () => {
-  await console_?.close();
-  await Lab.down(name);
-});
 
 async function expectVersions(versions: string[], offersUpdate: boolean): Promise<void> {
   const shown = async () => {
@@ -173,73 +152,98 @@ const update = async () =>
 const review = async (): Promise<string> =>
   (await console_.call('deploy.reviewUpdate', { clusterId: cluster.clusterId })).id;
 
-let before: { settings: Awaited<ReturnType<typeof settings>>; events: ClusterEvent[] };
-
-test('hosts of the earlier release get a history and backups, and the update is offered', async () => {
-  await lose('n3');
-  await backUp();
-  await expectVersions([earlier.version, earlier.version, earlier.version], true);
-  before = { settings: await settings(), events: await eventsOf('n1') };
-  expect(before.settings[0]).toMatchObject({
-    policy: { revision: 1 },
-    backups: { jobs: [{ name: 'Nightly' }] },
+describe.each(earlierReleases)('a cluster of $commit', (earlier) => {
+  beforeAll(async () => {
+    failovers.length = 0;
+    points.clear();
+    await buildHostProgram('out/host/vmcl.cjs');
+    await buildEarlierRelease(earlier);
+    lab = await Lab.fresh({ name, hosts: hostNames.length });
+    cluster = await deployEarlier(lab, earlier);
+    await addRetiredUnit(lab, 'n1');
+    console_ = await LabConsole.open(lab);
+    await console_.addHosts();
+    await console_.until('the hosts are healthy', (now) => isHealthy(now, hostNames.length));
+    await console_.confirmMembers();
   });
-  expect(before.events).not.toEqual([]);
-});
+  afterEach(async ({ task }) => {
+    if (task.result?.state !== 'fail' || hasFailed) return;
+    hasFailed = true;
+    console.log(await hostLogs(lab, begun));
+  });
+  afterAll(async () => {
+    await console_?.close();
+    await Lab.down(name);
+  });
 
-test('one host is updated, and continues its backups', async () => {
-  const running = await guests();
-  // The program on n2 cannot be replaced while it is a mount point, so the update ends there.
-  await lab.exec('n2', ['mount', '--bind', hostPaths.program, hostPaths.program]);
-  expect(await update()).toMatchObject({ state: 'failed', error: { host: 'n2' } });
-  await expectVersions([current, earlier.version, earlier.version], true);
-  expect(await guests()).toEqual(running);
-  await backUp();
-});
+  let before: { settings: Awaited<ReturnType<typeof settings>>; events: ClusterEvent[] };
 
-test('an old host fails, and the updated one restarts its VMs', async () => {
-  expect(await lose('n2')).toEqual(['n1']);
-  await expectVersions([current, earlier.version, earlier.version], true);
-});
+  test('hosts of the earlier release get a history and backups, and the update is offered', async () => {
+    await lose('n3');
+    await backUp();
+    await expectVersions([earlier.version, earlier.version, earlier.version], true);
+    before = { settings: await settings(), events: await eventsOf('n1') };
+    expect(before.settings[0]).toMatchObject({
+      policy: { revision: 1 },
+      backups: { jobs: [{ name: 'Nightly' }] },
+    });
+    expect(before.events).not.toEqual([]);
+  });
 
-test('the updated host fails, and old ones restart its VMs and continue their backups', async () => {
-  expect(await lose('n1')).toEqual(['n2']);
-  await backUp();
-  await expectVersions([current, earlier.version, earlier.version], true);
-});
+  test('one host is updated, and continues its backups', async () => {
+    const running = await guests();
+    // The program on n2 cannot be replaced while it is a mount point, so the update ends there.
+    await lab.exec('n2', ['mount', '--bind', hostPaths.program, hostPaths.program]);
+    expect(await update()).toMatchObject({ state: 'failed', error: { host: 'n2' } });
+    await expectVersions([current, earlier.version, earlier.version], true);
+    expect(await guests()).toEqual(running);
+    await backUp();
+  });
 
-test('the rest is updated, and what the release no longer has is removed', async () => {
-  const running = await guests();
-  const { state, error } = await update();
-  expect({ state, error }).toEqual({ state: 'done' });
-  await expectVersions([current, current, current], false);
-  expect(await guests()).toEqual(running);
-  const unit = await lab.exec('n1', ['systemctl', 'show', '--property=LoadState,ActiveState', retiredUnit]);
-  expect(unit.trim().split('\n').sort()).toEqual(['ActiveState=inactive', 'LoadState=not-found']);
-  expect(await lab.exec('n1', ['cat', hostPaths.manifest])).not.toContain(retiredPath);
-});
+  test('an old host fails, and the updated one restarts its VMs', async () => {
+    expect(await lose('n2')).toEqual(['n1']);
+    await expectVersions([current, earlier.version, earlier.version], true);
+  });
 
-test('nothing stored is lost, and the backup machine works with its old program', async () => {
-  await expect.poll(settings).toMatchObject(before.settings);
-  // Of an event that several hosts have noted, a host may keep another's entry by now.
-  const events = await eventsOf('n1');
-  expect(before.events.filter((old) => !events.some((event) => isSameEvent(event, old)))).toEqual([]);
-  expect(failovers).toHaveLength(3);
-  for (const id of failovers) {
-    const { record } = await console_.call('history.get', { clusterId: cluster.clusterId, id });
-    expect(record.times.ended).toBeDefined();
-  }
-  await backUp();
-  for (const { folder } of cluster.repositories)
-    await lab.exec('n1', [hostPaths.command, 'backup', 'verify', '--repository', folder]);
-  const there = await lab.exec(backupMachine, ['sh', '-c', 'cat /root/.minime/vmcl*.cjs']);
-  expect(there === (await readFile(earlierProgram, 'utf8')), 'it has the old program').toBe(true);
-});
+  test('the updated host fails, and old ones restart its VMs and continue their backups', async () => {
+    expect(await lose('n1')).toEqual(['n2']);
+    await backUp();
+    await expectVersions([current, earlier.version, earlier.version], true);
+  });
 
-test('the update is offered again once a file differs, within one version', async () => {
-  await lab.exec('n3', ['tee', '--append', hostPaths.program], { stdin: '\n' });
-  await console_.call('hosts.connect', { hostId: console_.hostIds.get('n3') ?? '' });
-  await expectVersions([current, current, current], true);
-  expect(await update()).toMatchObject({ state: 'done' });
-  await expectVersions([current, current, current], false);
+  test('the rest is updated, and what the release no longer has is removed', async () => {
+    const running = await guests();
+    const { state, error } = await update();
+    expect({ state, error }).toEqual({ state: 'done' });
+    await expectVersions([current, current, current], false);
+    expect(await guests()).toEqual(running);
+    const unit = await lab.exec('n1', ['systemctl', 'show', '--property=LoadState,ActiveState', retiredUnit]);
+    expect(unit.trim().split('\n').sort()).toEqual(['ActiveState=inactive', 'LoadState=not-found']);
+    expect(await lab.exec('n1', ['cat', hostPaths.manifest])).not.toContain(retiredPath);
+  });
+
+  test('nothing stored is lost, and the backup machine works with its old program', async () => {
+    await expect.poll(settings).toMatchObject(before.settings);
+    // Of an event that several hosts have noted, a host may keep another's entry by now.
+    const events = await eventsOf('n1');
+    expect(before.events.filter((old) => !events.some((event) => isSameEvent(event, old)))).toEqual([]);
+    expect(failovers).toHaveLength(3);
+    for (const id of failovers) {
+      const { record } = await console_.call('history.get', { clusterId: cluster.clusterId, id });
+      expect(record.times.ended).toBeDefined();
+    }
+    await backUp();
+    for (const { folder } of cluster.repositories)
+      await lab.exec('n1', [hostPaths.command, 'backup', 'verify', '--repository', folder]);
+    const there = await lab.exec(backupMachine, ['sh', '-c', 'cat /root/.minime/vmcl*.cjs']);
+    expect(there === (await readFile(programOf(earlier), 'utf8')), 'it has the old program').toBe(true);
+  });
+
+  test('the update is offered again once a file differs, within one version', async () => {
+    await lab.exec('n3', ['tee', '--append', hostPaths.program], { stdin: '\n' });
+    await console_.call('hosts.connect', { hostId: console_.hostIds.get('n3') ?? '' });
+    await expectVersions([current, current, current], true);
+    expect(await update()).toMatchObject({ state: 'done' });
+    await expectVersions([current, current, current], false);
+  });
 });

@@ -4,6 +4,7 @@ import { waitUntil } from '../support/progress.ts';
 import type { EsxiHost } from './esxi/host.ts';
 import { Bmcs } from './machine/bmc.ts';
 import { sharedMountPoint } from './names.ts';
+import { bootsOnEsxi } from './runningGuests.ts';
 import { linux, VmwareLab } from './vmware/vmwareLab.ts';
 
 /** QEMU guests on simulated ESXi hosts, whose locks last as long as on VMFS. The cases build on each other. */
@@ -12,16 +13,7 @@ let site: VmwareLab;
 let e1: EsxiHost;
 let e2: EsxiHost;
 
-/** Its boots, oldest first. Fails if two copies have ever written to its disk. */
-async function bootsOn(host: EsxiHost, vm: string): Promise<number> {
-  const before = (await host.records(vm)).length;
-  await waitUntil(`${vm} writes on ${host.name}`, async () => (await host.records(vm)).length > before);
-  const records = await host.records(vm);
-  expect(records.map(({ tick }) => tick)).toEqual(records.map((_, index) => index + 1));
-  const boots = records.map(({ boot }) => boot).filter((boot, index, all) => boot !== all[index - 1]);
-  expect(new Set(boots).size).toBe(boots.length);
-  return boots.length;
-}
+const bootsOn = async (host: EsxiHost, vm: string): Promise<number> => (await bootsOnEsxi(host, vm)).length;
 
 beforeAll(async () => {
   site = await VmwareLab.start('vmware', { hosts: 2 });

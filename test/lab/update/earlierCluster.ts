@@ -7,7 +7,7 @@ import { stateOf, waitUntil } from '../../support/progress.ts';
 import { wizardDefaults } from '../../support/wizardDefaults.ts';
 import type { Lab } from '../lab.ts';
 import { sharedMountPoint } from '../names.ts';
-import { openEarlierConsole } from './earlierRelease.ts';
+import { type EarlierRelease, openEarlierConsole } from './earlierRelease.ts';
 
 export const homes = { n1: 'db', n2: 'web', n3: 'files' };
 /** It has a copy of the program in root's home folder, which no update touches. */
@@ -22,8 +22,8 @@ export interface EarlierCluster {
 }
 
 /** The earlier release deploys the hosts, and sets a policy, notifications and backups. */
-export async function deployEarlier(lab: Lab): Promise<EarlierCluster> {
-  const old = await openEarlierConsole(lab);
+export async function deployEarlier(lab: Lab, earlier: EarlierRelease): Promise<EarlierCluster> {
+  const old = await openEarlierConsole(lab, earlier);
   const state = async (): Promise<string> => {
     const { hosts, operations } = await old.snapshot();
     return stateOf({ hosts, operations });

@@ -9,17 +9,26 @@ import { must } from '../command.ts';
 import type { Lab } from '../lab.ts';
 import { withLock } from '../lock.ts';
 
-/** The release that hosts are updated from. */
-export const earlier = { version: '0.1.0', commit: 'c0663645' };
+export interface EarlierRelease {
+  commit: string;
+  /** What its program reports. */
+  version: string;
+}
 
-const folder = `/var/cache/minime-releases/${earlier.commit}`;
-export const earlierProgram = join(folder, 'out/host/vmcl.cjs');
+/** Release 0.3.0, which got its number after this commit. */
+export const lastRelease: EarlierRelease = { commit: 'e3a17aab', version: '0.2.0' };
+/** The releases that hosts are updated from. */
+export const earlierReleases: EarlierRelease[] = [{ commit: 'c0663645', version: '0.1.0' }, lastRelease];
+
+const folderOf = ({ commit }: EarlierRelease): string => `/var/cache/minime-releases/${commit}`;
+export const programOf = (earlier: EarlierRelease): string => join(folderOf(earlier), 'out/host/vmcl.cjs');
 /** Beside its source, since it finds the host program and the host files from there. */
 const consoleBundle = 'test/support/labConsole.mjs';
 
 /** Builds the host program and the console core of that release from the Git history, once for each machine. */
-export async function buildEarlierRelease(): Promise<void> {
-  const waiting = (): void => console.error(`Waiting for another process that builds ${earlier.version}.`);
+export async function buildEarlierRelease(earlier: EarlierRelease): Promise<void> {
+  const folder = folderOf(earlier);
+  const waiting = (): void => console.error(`Waiting for another process that builds ${earlier.commit}.`);
   await withLock(`${folder}.lock`, waiting, async () => {
     if (existsSync(folder)) return;
     const building = `${folder}.building`;
@@ -54,9 +63,9 @@ export async function buildEarlierRelease(): Promise<void> {
   });
 }
 
-/** The console of that release. Its waits have fixed limits: the last argument, in milliseconds. */
-export async function openEarlierConsole(lab: Lab): Promise<LabConsole> {
-  const url = pathToFileURL(join(folder, consoleBundle)).href;
+/** The console of that release. In 0.1.0, its waits have fixed limits: the last argument, in milliseconds. */
+export async function openEarlierConsole(lab: Lab, earlier: EarlierRelease): Promise<LabConsole> {
+  const url = pathToFileURL(join(folderOf(earlier), consoleBundle)).href;
   const bundle = (await import(url)) as { LabConsole: typeof LabConsole };
   return await bundle.LabConsole.open(lab);
 }

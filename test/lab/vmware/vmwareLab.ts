@@ -4,7 +4,7 @@ import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
 import type { ProbeReport } from '../../../src/contract/vmware/probe.ts';
 import type { Manifest } from '../../../src/host/backup/targets/repository/points/manifest.ts';
-import { LabConsole, type MinimeVersion } from '../../support/labConsole.ts';
+import { LabConsole } from '../../support/labConsole.ts';
 import { waitUntil } from '../../support/progress.ts';
 import type { CommandResult } from '../command.ts';
 import type { EsxiHost } from '../esxi/host.ts';
@@ -31,10 +31,10 @@ export class VmwareLab {
   static async start(
     name: string,
     { machines = 0, ...options }: SiteOptions & { machines?: number },
-    app?: MinimeVersion,
+    openConsole = (lab: Lab): Promise<LabConsole> => LabConsole.open(lab),
   ): Promise<VmwareLab> {
     const lab = await Lab.fresh({ name, hosts: 1 + machines });
-    const console_ = await LabConsole.open(lab, app);
+    const console_ = await openConsole(lab);
     try {
       await console_.addHosts([linux]);
       const { operationId } = await console_.call('deploy.alone', {
