@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
-import { inOrderOfUrgency } from './choose.ts';
+import { inOrderOfUrgency, planned, suitesOfTurn, whileTimeLasts } from './choose.ts';
 import { runProcess } from './process.ts';
 import { runSuite } from './runSuite.ts';
-import { build, longSuites } from './suites.ts';
+import { build, longSuites, type Suite } from './suites.ts';
 import { finish, named, whatCanRun } from './summary.ts';
 import type { Counts } from './vitestReport.ts';
 
@@ -37,29 +37,47 @@ const command = new Command('npm run test:full --')
       .join(', ')}`,
   )
   .option('--seed <number>', 'of the random disasters; by default a new one', wholeNumber)
-  .option('--seconds <number>', 'run only suites that fit into this time, the most urgent first', wholeNumber)
+  .option(
+    '--seconds <number>',
+    'run the suite whose turn it is, then those that fit into this time',
+    wholeNumber,
+  )
+  .option('--turn <number>', 'with --seconds; by default the number of commits', wholeNumber)
+  .option('--plan', 'only print which suites would run')
   .option('--passed <number>', 'add tests that passed earlier to the last line', wholeNumber)
   .parse();
-const options = command.opts<{ seed?: number; seconds?: number; passed?: number }>();
+const options = command.opts<{
+  seed?: number;
+  seconds?: number;
+  passed?: number;
+  turn?: number;
+  plan?: true;
+}>();
 const { seed = randomInt(1, 2 ** 31), seconds = Number.POSITIVE_INFINITY, passed = 0 } = options;
 
 const { possible, leftOut } = await whatCanRun(named(longSuites(seed), command.args));
+const turn = options.turn ?? Number(await git('rev-list', '--count', 'HEAD'));
 const suites = Number.isFinite(seconds)
-  ? inOrderOfUrgency(possible, await recentlyChanged(), Number(await git('rev-list', '--count', 'HEAD')))
+  ? inOrderOfUrgency(possible, await recentlyChanged(), turn)
   : possible;
+
+const names = (some: readonly Suite[]): string => some.map(({ name }) => name).join(', ');
+if (Number.isFinite(seconds)) console.log(`Turn ${turn}: ${names(suitesOfTurn(possible, turn))}.`);
+if (options.plan) {
+  console.log(`If each takes its usual time, these run: ${names(planned(suites, seconds))}.`);
+  console.log(`They are tried in this order: ${names(suites)}.`);
+  process.exit(0);
+}
 
 const results: Counts[] = [{ passed, failed: 0, skipped: 0, failures: [], slowest: [] }];
 results.push(await runSuite({ name: 'build', needs: [], runs: [build] }));
-const noTime: string[] = [];
-for (const suite of suites) {
-  if (process.uptime() + suite.minutes * 60 > seconds) {
-    noTime.push(suite.name);
-    continue;
-  }
+const noTime = new Set(suites);
+for (const suite of whileTimeLasts(suites, () => seconds - process.uptime())) {
+  noTime.delete(suite);
   console.log(
     `...    ${suite.name}, about ${suite.minutes} min${suite.name.endsWith('random') ? `, --seed ${seed}` : ''}`,
   );
   results.push(await runSuite(suite));
 }
-if (noTime.length > 0) console.log(`No time was left for: ${noTime.join(', ')}.`);
+if (noTime.size > 0) console.log(`No time was left for: ${names([...noTime])}.`);
 finish(results, leftOut);

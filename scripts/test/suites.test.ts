@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inOrderOfUrgency } from './choose.ts';
+import { inOrderOfUrgency, isGuarding, minutesOf, planned, suitesOfTurn, turns } from './choose.ts';
 import { busySteps, longSuites, timedSteps } from './suites.ts';
 
 const suites = longSuites(1);
@@ -19,16 +20,49 @@ test('suites guard only folders that exist', () => {
   expect(suites.flatMap(({ guards }) => guards).filter((path) => !existsSync(path))).toEqual([]);
 });
 
-const order = (changed: string[], turn: number) =>
-  inOrderOfUrgency(suites, changed, turn).map(({ name }) => name);
-
-test('CI begins with the suites that guard a changed file, and with those whose own file changed', () => {
-  expect(order(['src/ui/main.tsx'], 5)[0]).toBe('screens');
-  expect(order(['test/lab/outages.lab.test.ts'], 5)[0]).toBe('outages');
-  expect(order(['src/uix/main.tsx'], 0)).toEqual(suites.map(({ name }) => name));
+test('every folder of the product is guarded by a suite', () => {
+  const unguarded = ['bin', 'electron', 'packaging', 'resources', 'src']
+    .flatMap((top) => readdirSync(top, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name).replaceAll('\\', '/'))
+    .filter((file) => !/\.test\.|\/testing\//.test(file) && !suites.some((suite) => isGuarding(suite, file)));
+  expect([...new Set(unguarded.map(dirname))]).toEqual([]);
 });
 
-test('every suite comes first in its turn', () => {
-  const firsts = suites.map((_, turn) => order([], turn)[0]);
-  expect(new Set(firsts).size).toBe(suites.length);
+/** Of CI's 60 minutes, after the slowest `npm test`. */
+const minutesLeft = 45;
+const everything = suites.flatMap(({ guards }) => guards);
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+
+test.each([1, 2, 3, 10, 30])(
+  'runs that are %i commits apart reach every suite in one rotation, and in time',
+  (step) => {
+    for (const changed of [[], ['src/host/failover/x.ts'], everything]) {
+      const runs = range(turns).map((run) =>
+        planned(inOrderOfUrgency(suites, changed, 1000 + run * step), minutesLeft * 60),
+      );
+      expect(new Set(runs.flat()).size).toBe(suites.length);
+      expect(Math.max(...runs.map(minutesOf))).toBeLessThanOrEqual(minutesLeft);
+    }
+  },
+);
+
+test('with no time left, one suite runs all the same, and each gets that place', () => {
+  const runs = range(turns * suites.length).map((turn) => planned(inOrderOfUrgency(suites, [], turn), 0));
+  expect(runs.filter((run) => run.length !== 1)).toEqual([]);
+  expect(new Set(runs.flat()).size).toBe(suites.length);
+});
+
+test.each([
+  ['src/ui/main.tsx', 'screens'],
+  ['test/lab/outages.lab.test.ts', 'outages'],
+])('after a change of %s, only those whose turn it is come before %s', (file, name) => {
+  for (const turn of range(turns)) {
+    const order = inOrderOfUrgency(suites, [file], turn).map((suite) => suite.name);
+    expect(order.slice(0, suitesOfTurn(suites, turn).length + 1)).toContain(name);
+  }
+});
+
+test('a guard does not cover a folder whose name only begins with it', () => {
+  expect(suites.filter((suite) => isGuarding(suite, 'src/uix/main.tsx'))).toEqual([]);
 });

@@ -61,7 +61,13 @@ export const timedSteps: readonly Suite[] = [
 export const labImage: Run = npx('tsx', 'test/lab/cli.ts', 'image');
 
 const deploying = ['electron/console/deploy', 'src/provision', 'resources/host'];
-const failingOver = ['src/host/failover', 'src/host/vm-start', 'src/host/agent', 'src/host/linux/pacemaker'];
+const failingOver = [
+  'src/host/failover',
+  'src/host/recovery',
+  'src/host/vm-start',
+  'src/host/agent',
+  'src/host/linux/pacemaker',
+];
 const backingUp = ['src/host/backup', 'src/host/api/cli/backup'];
 
 /** `seed`: of the random disasters. */
@@ -77,7 +83,19 @@ export const longSuites = (seed: number): LongSuite[] => [
       },
     ],
     minutes: 6,
-    guards: [...failingOver, 'src/planner', 'src/embedded', 'src/host/migration', 'test/scenarios'],
+    guards: [
+      ...failingOver,
+      'src/planner',
+      'src/embedded',
+      'src/host/migration',
+      'test/scenarios',
+      'src/host/stale-copies',
+      'src/host/survey',
+      'src/host/history',
+      'src/host/policy',
+      'src/host/copies',
+      'src/util',
+    ],
   },
   {
     name: 'vmware-random',
@@ -91,14 +109,31 @@ export const longSuites = (seed: number): LongSuite[] => [
       },
     ],
     minutes: 3,
-    guards: ['src/host/vmware/recovery', 'src/planner/vmware', 'src/embedded/esxi', 'test/esxi-disasters'],
+    guards: [
+      'src/host/vmware/recovery',
+      'src/planner/vmware',
+      'src/embedded/esxi',
+      'test/esxi-disasters',
+      'src/host/recovery',
+      'src/host/copies',
+    ],
   },
   {
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],
     minutes: 4,
-    guards: ['src/embedded', 'electron/console/embedded', 'test/embedded'],
+    guards: [
+      'src/embedded',
+      'electron/console/embedded',
+      'test/embedded',
+      'electron/console/backups',
+      'electron/console/failover',
+      'electron/console/vms',
+      'resources/prometheus',
+      'src/host/api/monitoring',
+      'test/released',
+    ],
   },
   {
     name: 'screens',
@@ -121,6 +156,9 @@ export const longSuites = (seed: number): LongSuite[] => [
       'electron/main.ts',
       'electron/preload.ts',
       'test/electron-double',
+      'electron/console/secrets',
+      'electron/console/settings',
+      'electron/console/files',
     ],
   },
   {
@@ -182,7 +220,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['lab'],
     runs: [lab('deployment')],
     minutes: 9,
-    guards: [...deploying, 'test/lab/deployment'],
+    guards: [...deploying, 'test/lab/deployment', 'electron/console/clusters', 'electron/console/operations'],
   },
   {
     name: 'single-host',
@@ -201,6 +239,15 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/ui/features/vm-view',
       'electron/console/streams',
       'test/e2e/console',
+      'electron/console/inventory',
+      'electron/console/prompts',
+      'electron/console/ssh',
+      'electron/console/support',
+      'electron/console/clock.ts',
+      'electron/console/core.ts',
+      'electron/console/dataFiles.ts',
+      'electron/console/dispatch.ts',
+      'electron/console/events.ts',
     ],
   },
   {
@@ -217,6 +264,16 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/host/backup/schedule',
       'electron/console/sessions',
       'test/lab/host-program',
+      'src/host/load',
+      'src/host/ports',
+      'src/host/run-files',
+      'src/host/util',
+      'src/host/host.ts',
+      'src/host/linuxCommands.ts',
+      'src/host/linuxHost.ts',
+      'src/host/main.ts',
+      'src/host/tools.ts',
+      'src/host/vmcl.ts',
     ],
   },
   {
@@ -229,7 +286,12 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/host/migration',
       'src/host/vm-actions',
       'src/host/notify',
+      'src/host/virtual-ips',
       'test/lab/failover',
+      'src/host/stale-copies',
+      'src/host/survey',
+      'src/host/history',
+      'electron/console/host-power',
     ],
   },
   {
@@ -250,6 +312,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/host/linux/libvirt/needs',
       'resources/host',
       'test/lab/witnesses',
+      'src/host/protection',
     ],
   },
   {
@@ -290,6 +353,9 @@ export const longSuites = (seed: number): LongSuite[] => [
       'src/host/vmware/hosts',
       'src/host/backup/sources/vmware',
       'src/host/backup/restore/vmware',
+      'src/host/adapters',
+      'src/host/recovery',
+      'electron/console/vmware',
     ],
   },
   {
@@ -315,9 +381,9 @@ export const longSuites = (seed: number): LongSuite[] => [
   },
   {
     name: 'update',
-    needs: ['lab', 'sshd'],
-    runs: [lab('update')],
-    minutes: 6,
+    needs: ['system', 'lab', 'sshd'],
+    runs: [lab('update', 'updateAlone')],
+    minutes: 17,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
