@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { type BackupTask, backupTaskSchema } from '../../../contract/backups/backup.ts';
 import { oneAtATime } from '../../../util/queue.ts';
+import { isOrderedHere } from '../../copies/order.ts';
 import { knownCopies } from '../../copies/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { notifyInBackground } from '../../notify/send.ts';
@@ -34,14 +35,18 @@ export class RestoreJournal {
   static async open(host: Host): Promise<RestoreJournal> {
     const { tasks = [] } = (await readJsonIfExists(pathOf(host), journalSchema).catch(() => undefined)) ?? {};
     const journal = new RestoreJournal(host, tasks);
-    const record = await knownCopies(host);
     const self = await nodeNameOf(host);
-    // One that had begun to replace its VM is reported from the record of copies, also if this host never returns.
-    for (const { vm, isImport } of tasks.filter((task) => record.get(task.vm.uuid)?.order?.host !== self)) {
+    for (const { vm, isImport } of tasks) {
+      // An order that has died is reported from the record of copies. One whose process outlives the agent ends unreported.
+      const lives = await isOrderedHere(host, vm.uuid).catch(() => true);
+      if (!lives && (await knownCopies(host)).get(vm.uuid)?.order?.host === self) continue;
       notifyInBackground(host, {
         kind: 'vm-copies',
         title: `The ${isImport === true ? 'import' : 'restore'} of ${vm.name} on ${self} was interrupted.`,
-        lines: ['That host or its agent was restarted.', 'Begin again if it is still needed.'],
+        lines: [
+          'That host or its agent was restarted.',
+          `Look at ${vm.name}, and begin again if that is still needed.`,
+        ],
       });
     }
     await journal.save([], false);

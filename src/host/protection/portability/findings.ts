@@ -268,8 +268,7 @@ function judgeAutostart({ autostart }: Vm): Draft[] {
       id: 'vm-autostart',
       severity: 'warning',
       title: 'libvirt starts the VM automatically when this host boots.',
-      cause:
-        'After a failure it may by then run on another host; only the lock on its disk keeps it from running twice.',
+      cause: 'After a failover or a restore it may by then run on another host, and so run twice.',
       remedy: 'Switch autostart off: virsh autostart --disable VM.',
     },
   ];
