@@ -73,6 +73,21 @@ const readiness: ReadinessCondition[] = [
   { kind: 'guest-agent', timeoutS: 30 },
 ];
 
+/** Any further switch has a draw of its own, so that adding one changes nothing else in a numbered disaster. */
+const firstSwitches: (keyof EsxiSwitches)[] = [
+  'lockedVmxIsInvalid',
+  'asksIfMoved',
+  'onWhileAsking',
+  'invalidWithoutStorage',
+  'answersLostLock',
+  'marksCleanShutdown',
+  'marksPowerOff',
+  'slowNfsLocks',
+  'lateChanges',
+  'hardStopResetsTracking',
+  'freeLicenceReads',
+];
+
 /** The same seed and number always give the same disaster. */
 export function disasterOf(seed: number, number: number): Disaster {
   const draw = drawsOf(0, uuidOf(`${seed} ${number}`));
@@ -107,7 +122,10 @@ export function disasterOf(seed: number, number: number): Disaster {
       vms,
     },
     switches: Object.fromEntries(
-      Object.keys(defaultSwitches).map((name) => [name, draw() < 0.5]),
+      [...new Set([...firstSwitches, ...Object.keys(defaultSwitches)])].map((name, index) => [
+        name,
+        (index < firstSwitches.length ? draw : drawsOf(0, uuidOf(`${seed} ${number} ${name}`)))() < 0.5,
+      ]),
     ) as EsxiSwitches,
     boards: hosts.filter(() => draw() < 0.5),
     bootMs: oneOf([35_000, 60_000, 120_000]),

@@ -2,15 +2,21 @@ import type { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
 import type { EsxiHost, Vm } from '../../src/embedded/esxi/model.ts';
 import { GiB } from '../../src/util/units.ts';
 import type { Disaster, DisasterVm, Fault } from './disaster.ts';
+import { type Excuse } from './excuses.ts';
 import type { Keepers } from './keepers.ts';
 
 interface Wish {
   /**
-   * `either`: its autostart is on, or nobody can know that it was shut down. `be reported`: it has crashed, and the keeper
+   * `either`: nobody can know that it was shut down, or a host has booted that may have its autostart.
+   * `be reported`: it has crashed, and the keeper
    * cannot be sure of that, or it has too often.
    */
   to: 'run' | 'stay off' | 'either' | 'be reported';
   since: number;
+  /** Set while this host, which has booted, owes it its autostart. */
+  startsOn?: EsxiHost | undefined;
+  /** Set if a boot may start it. */
+  hasBooted?: true;
   /** Set until the keeper has had the time to see what was done on this host. */
   unseenOn?: EsxiHost | undefined;
 }
@@ -25,6 +31,9 @@ const unseen = ({ to }: Wish): Wish['to'] =>
 const hasLocks = ({ settings }: DisasterVm): boolean => Object.keys(settings).length === 0;
 const writes = ({ run }: Vm): boolean => (run?.writers.length ?? 0) > 0;
 const hasStorage = ({ mounts }: EsxiHost): boolean => mounts.every(({ accessible }) => accessible);
+
+const canAutostart = (host: EsxiHost): boolean =>
+  host.power === 'on' && hasStorage(host) && !host.maintenance;
 
 /** Knows what the admin wants, and judges by what really happens on the hosts. It never reads the keeper's journal. */
 export class Judge {
@@ -42,6 +51,9 @@ export class Judge {
   /** When the keeper could last see each VM run, with time to spare. */
   readonly #seenAt = new Map<string, number>();
   readonly #crashes: string[] = [];
+  readonly #hostsOff = new Set<EsxiHost>();
+  readonly #excuses = new Set<Excuse>();
+  #needsOldMail = false;
   #isWhole = true;
 
   constructor(disaster: Disaster, esxi: EsxiWorld, keepers: Keepers) {
@@ -49,13 +61,15 @@ export class Judge {
     this.#esxi = esxi;
     this.#keepers = keepers;
     for (const vm of disaster.site.vms)
-      this.#wishes.set(vm, { to: vm.running ? 'run' : vm.autostart ? 'either' : 'stay off', since: 0 });
+      this.#wishes.set(vm, { to: vm.running ? 'run' : 'stay off', since: 0 });
   }
 
   look(): void {
     const now = this.#esxi.clock.elapsed();
     const { apiLimitMs, connectMs } = this.#esxi.timing;
     for (const host of this.#esxi.hosts.values()) {
+      if (host.power !== 'on') this.#hostsOff.add(host);
+      else if (this.#hostsOff.delete(host)) this.#booted(host);
       const waitsUntil = Math.max(now, this.#waitsUntil.get(host) ?? 0);
       if (this.#isInSight(host)) {
         if (!this.#inSightSince.has(host)) this.#inSightSince.set(host, waitsUntil);
@@ -71,14 +85,21 @@ export class Judge {
       const inSightSince = wish.unseenOn && this.#inSightSince.get(wish.unseenOn);
       if (now - Math.max(wish.since, inSightSince ?? now) > noticeMs) wish.unseenOn = undefined;
       const entry = this.#esxi.registrations(vm.name).find(writes);
+      if (wish.startsOn !== undefined && (entry !== undefined || !canAutostart(wish.startsOn)))
+        wish.startsOn = undefined;
       if (entry === undefined) continue;
+      if (wish.to === 'either' && wish.hasBooted !== true)
+        this.#excuses.add('a shutdown that no keeper could see is undone');
+      if (wish.to === 'either' && this.#isKnown(entry)) this.#wishes.set(vm, { to: 'run', since: now });
       if (this.#isKnown(entry)) this.#seenAt.set(vm.name, now - noticeMs);
       if (wish.to !== 'stay off') continue;
       // Only a power-on tests a lock. If the VM is shut down between the look at its mark and the end of that, it starts.
       const { by, askedAt = now } = entry.run?.start ?? {};
       const { sshMs, vimCmdMs } = this.#esxi.timing;
-      if (by === 'port' && askedAt <= wish.since + sshMs + vimCmdMs) wish.to = 'either';
-      else this.#wrong.add(`${vm.name} was shut down, and runs again`);
+      if (by === 'port' && askedAt <= wish.since + sshMs + vimCmdMs) {
+        wish.to = 'either';
+        this.#excuses.add('a shutdown during the try of its lock is undone');
+      } else this.#wrong.add(`${vm.name} was shut down, and runs again`);
     }
   }
 
@@ -117,7 +138,7 @@ export class Judge {
     if (hard) this.#esxi.powerOffVm(name, entry.host.name);
     else this.#esxi.shutDownVm(name, entry.host.name);
     this.#wishes.set(vm, {
-      to: vm.autostart || !(isKnown || (isMarked && runsSince === 0)) ? 'either' : 'stay off',
+      to: isKnown || (isMarked && runsSince === 0) ? 'stay off' : 'either',
       since: now,
       unseenOn: isMarked ? undefined : entry.host,
     });
@@ -148,29 +169,32 @@ export class Judge {
     if (host.power !== 'on' || host.hostdHangs || !running.every(writes)) return false;
     for (const vm of running) this.shutDown(vm.name);
     // The admin wants nothing to run there, so a VM that has just crashed is not missed either.
-    for (const wish of this.#wishes.values()) if (wish.unseenOn === host) wish.to = 'either';
+    for (const wish of this.#wishes.values()) {
+      if (wish.unseenOn !== host) continue;
+      if (unseen(wish) === 'be reported')
+        this.#excuses.add('a crash just before the admin stops all VMs is not reported');
+      wish.to = 'either';
+    }
     return true;
   }
 
   /** Every wanted VM runs, or cannot, and a notification says so. */
   whileBroken(): string[] {
+    this.#needsOldMail = false;
     return this.#wanted().flatMap((vm) => {
       if (this.#esxi.registrations(vm.name).some(writes)) return [];
       const last = this.#esxi.record.writers.findLast((writer) => writer.vm === vm.name);
       const ranOn = this.#esxi.host(last?.host ?? vm.host);
       if (this.#wishes.get(vm)?.to === 'run' && this.#couldRun(vm, ranOn))
         return `${vm.name} is down, although it could run`;
-      const { mails, problems } = this.#keepers;
+      const { mails } = this.#keepers;
       // After a run that the keeper could not see, its last mail still holds, if the console still says the same.
       const seenAt = this.#seenAt.get(vm.name) ?? 0;
-      const isMailed = mails.some(({ at, text }) => at >= seenAt && text.includes(vm.name));
-      if (isMailed && problems.some(({ title }) => title.includes(vm.name))) return [];
-      // Of a host that lives, or may, nothing more can be known.
-      const isHidden = (host: EsxiHost): boolean =>
-        !this.#isInSight(host) &&
-        (host.power !== 'off' || host !== ranOn) &&
-        mails.some(({ text }) => text.includes(`${host.name} does not answer`));
-      return isHidden(ranOn) ? [] : `${vm.name} is down, and no notification says so`;
+      const mail = mails.findLast(({ at, text }) => at >= seenAt && text.includes(vm.name));
+      if (mail === undefined || !this.#isNamed(vm.name))
+        return `${vm.name} is down, and no notification says so`;
+      this.#needsOldMail ||= mail.at < (last?.from ?? 0);
+      return [];
     });
   }
 
@@ -178,9 +202,11 @@ export class Judge {
   afterRepair(): string[] {
     const booting = [...this.#esxi.hosts.values()].filter(({ power }) => power !== 'on');
     if (booting.length > 0) return booting.map(({ name }) => `${name} is not on`);
-    return [...this.#wishes].flatMap(([{ name }, { to }]) => {
+    return [...this.#wishes].flatMap(([{ name }, { to, startsOn }]) => {
       const entries = this.#esxi.registrations(name);
       if (to === 'run' && !entries.some(writes)) return `${name} is down after the repair`;
+      if (startsOn !== undefined && !this.#isNamed(name))
+        return `${name} has autostart, and is down after the boot of ${startsOn.name}`;
       if (entries.length !== 1) return `${name} has ${entries.length} entries after the repair`;
       return entries.some((entry) => entry.run !== undefined && !writes(entry)) ? `${name} is halted` : [];
     });
@@ -195,6 +221,38 @@ export class Judge {
       ...this.#wrong,
       ...this.#outOfOrder(),
     ];
+  }
+
+  /** Call it last. */
+  excuses(): Excuse[] {
+    if (this.#needsOldMail) this.#excuses.add('only the mail from before its last run names a VM');
+    for (const [{ name }, { hasBooted }] of this.#wishes)
+      if (hasBooted === true && !this.#esxi.registrations(name).some(writes))
+        this.#excuses.add('autostart is not checked, since the boot was disturbed');
+    return [...this.#excuses];
+  }
+
+  /** A VM with autostart that was off must start now, unless something keeps ESXi itself from starting it. */
+  #booted(host: EsxiHost): void {
+    for (const [{ name, autostart }, wish] of this.#wishes) {
+      const entries = this.#esxi.registrations(name);
+      if (!autostart || unseen(wish) !== 'either' || !entries.some((entry) => entry.host === host)) continue;
+      wish.to = 'either';
+      wish.hasBooted = true;
+      if (entries.length === 1 && !this.#isHindered(name)) wish.startsOn = host;
+    }
+  }
+
+  #isHindered(name: string): boolean {
+    return this.#disaster.faults.some(
+      ({ kind, vm }) => vm === name && ['start asks', 'start fails', 'vmx damaged'].includes(kind),
+    );
+  }
+
+  #isNamed(name: string): boolean {
+    return this.#keepers.problems.some(
+      ({ id, title }) => id !== 'vmware-autostart-stuck' && title.includes(name),
+    );
   }
 
   #wanted(): DisasterVm[] {
@@ -227,11 +285,7 @@ export class Judge {
     const isWell = (host: EsxiHost): boolean =>
       this.#isInSight(host) && hasStorage(host) && host.sshOn && !host.maintenance;
     const hosts = [...this.#esxi.hosts.values()];
-    const isHindered = faults.some(
-      ({ kind, vm: name }) =>
-        kind === 'planned stop' ||
-        (name === vm.name && ['start asks', 'start fails', 'vmx damaged'].includes(kind)),
-    );
+    const isHindered = this.#isHindered(vm.name) || faults.some(({ kind }) => kind === 'planned stop');
     if (isHindered || vm.datastore === 'local' || !hosts.every((host) => isGone(host) || isWell(host)))
       return false;
     const all = this.#disaster.site.vms.reduce((sum, { memory }) => sum + memory * GiB, 2 * GiB);
@@ -263,6 +317,8 @@ export class Judge {
               : ready?.kind === 'guest-agent' && high.tools
                 ? this.#esxi.timing.toolsMs
                 : 0;
+          if (isSlow && second.askedAt < first.at + waitMs)
+            this.#excuses.add('a tier is asked for early under slow NFS');
           return (isSlow ? second.at : second.askedAt) < first.at + waitMs
             ? `${low.name} started before ${high.name} was ready`
             : [];

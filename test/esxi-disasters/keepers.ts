@@ -10,6 +10,7 @@ import { Life, never } from '../../src/embedded/world/life.ts';
 import type { Host } from '../../src/host/host.ts';
 import { setNotifications } from '../../src/host/notify/settings.ts';
 import { setPolicy } from '../../src/host/policy/policy.ts';
+import { setFlag } from '../../src/host/run-files/flags.ts';
 import type { StatusFile } from '../../src/host/run-files/statusFile.ts';
 import type { VmwareStatus } from '../../src/host/run-files/vmwareStatus.ts';
 import { routeFiles } from '../../src/host/util/files.ts';
@@ -39,7 +40,7 @@ export class Keepers {
   readonly mails: { at: number; text: string }[] = [];
   /** What consoles show. */
   problems: readonly Finding[] = [];
-  /** What the keeper has thrown. */
+  /** What the keeper has thrown, and changes of phase that it calls defects. */
   readonly crashes: string[] = [];
   /** Where the keeper runs, or last ran. */
   name = 'n1';
@@ -81,6 +82,8 @@ export class Keepers {
     const hosts = [...esxi.hosts.keys()];
     for (const folder of ['disk', ...this.#names.flatMap((name) => [`${name}/run`, `${name}/state`])])
       await this.#files.mkdir(`${root}/${folder}`, { recursive: true });
+    // As each agent does once it has fetched the record of copies.
+    for (const name of this.#names) await setFlag(this.#host(name, this.#site), 'copies-current');
     await vmwareSettings.change(admin.engine, () => ({
       home: 'n1',
       hosts: hosts.map((name) => ({ ...esxi.addressOf(name), probe: probeOf(esxi, name) })),
@@ -121,6 +124,10 @@ export class Keepers {
     const now = <T>(work: () => T): Promise<T> => (life.over ? never() : Promise.resolve(work()));
     const log = ({ error }: { error?: Error }, text: string): void =>
       this.#log(`${name}: ${text} ${error?.message ?? ''}`);
+    const logError: typeof log = (fields, text) => {
+      log(fields, text);
+      if (fields.error?.message.startsWith('A VM cannot go from')) this.crashes.push(text);
+    };
     const inTurn = oneAtATime();
     const parts = {
       clock: {
@@ -157,7 +164,7 @@ export class Keepers {
         run: `${root}/${name}/run`,
         history: `${root}/${name}/history`,
       },
-      log: { info: () => undefined, warn: log, error: log },
+      log: { info: log, warn: log, error: logError },
     };
     return parts as unknown as Host;
   }

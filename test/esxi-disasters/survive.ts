@@ -6,6 +6,7 @@ import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
 import { confirmOff, planStop } from '../../src/host/vmware/recovery/admin.ts';
 import { minuteMs } from '../../src/util/units.ts';
 import type { Disaster, Fault } from './disaster.ts';
+import { type Excuse } from './excuses.ts';
 import { Judge } from './judge.ts';
 import { Keepers } from './keepers.ts';
 
@@ -13,7 +14,9 @@ import { Keepers } from './keepers.ts';
 const patienceMs = 30 * minuteMs;
 
 /** Lets the faults happen, waits for the outcome, repairs everything, and waits again. `wrong`: the broken rules. */
-export async function survive(disaster: Disaster): Promise<{ wrong: string[]; log: string[] }> {
+export async function survive(
+  disaster: Disaster,
+): Promise<{ wrong: string[]; log: string[]; excuses: Excuse[] }> {
   const clock = new VirtualClock();
   const log: string[] = [];
   const note = (text: string): void => void log.push(`${(clock.elapsed() / 1000).toFixed(1)} ${text}`);
@@ -73,7 +76,7 @@ export async function survive(disaster: Disaster): Promise<{ wrong: string[]; lo
       return judge.afterRepair();
     };
     if (wrong.length === 0) wrong.push(...(await outcome(afterRepair, 20_000)));
-    return { wrong: [...judge.always(), ...wrong], log };
+    return { wrong: [...judge.always(), ...wrong], log, excuses: judge.excuses() };
   } finally {
     keepers.close();
   }

@@ -117,7 +117,7 @@ it('fences a host for a VM without locks, although the .vmx of another is damage
     Object.assign(file ?? {}, { bytes: Buffer.alloc(0) });
     esxi.setStorage('e1', false);
     esxi.set('e1', { connected: false });
-    await wait(180);
+    await wait(380);
     expect([esxi.host('e1').power, esxi.runsOn('web')]).toEqual(['off', ['e2']]);
     expect(mails()).toContain('Its .vmx is damaged');
   });

@@ -232,6 +232,11 @@ export const dispatchCalls = {
   'copies.find': { params: uuid, result: z.object({ copies: z.array(sightingSchema).max(1000) }) },
   /** Whether a process of this host carries out an order for this VM. */
   'copies.working': { params: uuid, result: z.object({ working: z.boolean() }) },
+  /** The state of the keeper of VMware hosts, or this host's copy of it. No `signed` if its version is `known`. */
+  'vmware.keeperState': {
+    params: z.object({ known: z.string().max(64) }),
+    result: z.object({ isKeeper: z.boolean(), version: z.string().max(64), signed: z.string().optional() }),
+  },
   /** Whether an ESXi host of the cluster answers this host. */
   'vmware.life': {
     params: z.object({ name: z.string().max(63) }),

@@ -81,7 +81,7 @@ export const vmwareSectionSchema = z.object({
   moves: z.array(kvmMoveSchema),
   /** Present only on the host that looks after the VMware hosts now. */
   keeper: keeperViewSchema.optional(),
-  /** Problems of the VMware hosts, their VMs and moves. Other hosts than the keeper report only tools that they lack. */
+  /** Problems of the VMware hosts, their VMs and moves. Other hosts than the keeper report only tools that they lack, and a missing keeper. */
   problems: z.array(findingSchema),
 });
 export type VmwareSection = z.infer<typeof vmwareSectionSchema>;

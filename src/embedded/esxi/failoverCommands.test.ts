@@ -94,7 +94,7 @@ it('fences an isolated host before its VM starts on KVM', () =>
     expect(esxi.host('e1').power).toBe('off');
     expect((await site.phase('web', 'moved'))?.error).toBeUndefined();
     await site.wait(10);
-    expect(site.mails.join()).toContain('all its VMs are running');
+    expect(site.mails.join()).toContain('All VMs of e1 that should be running are running again');
   }));
 
 it('notifies of each loss of storage, and starts VMs past a host without SSH', () =>

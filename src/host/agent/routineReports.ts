@@ -5,6 +5,9 @@ import type { Host } from '../host.ts';
 import { notifyInBackground, sendPing } from '../notify/send.ts';
 import { readChannels } from '../notify/settings.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { alarmedHosts } from '../recovery/alarm.ts';
+import { readStandbyProblems } from '../run-files/vmwareStatus.ts';
+import { vmwareSettings } from '../vmware/hosts/settings.ts';
 import { backupSummary, type HostBackups } from './backupSummary.ts';
 
 const askTimeoutMs = 10_000;
@@ -35,7 +38,7 @@ export class RoutineReports {
     const backups = await askForBackups(host, state);
     if (summary !== undefined) await sendSummary(host, summary, backups);
     if (ping === undefined) return;
-    const trouble = await troubleOf(host, backups);
+    const trouble = (await troubleOf(host, backups)) ?? (await vmwareTroubleOf(host));
     if (trouble === undefined) await sendPing(host, ping.url);
     else if (trouble !== this.#lastTrouble) host.log.warn({ trouble }, 'withholding the ping');
     this.#lastTrouble = trouble;
@@ -57,18 +60,28 @@ const askForBackups = ({ peers, log }: Host, { members }: EngineState): Promise<
 
 /** Why not all is well. Undefined if it is. A host in maintenance may be off. */
 async function troubleOf({ engine }: Host, backups: readonly HostBackups[]): Promise<string | undefined> {
-  const alarms = await engine.documents(hostDocuments.alarm(''));
+  const alarms = await alarmedHosts({ engine });
   const maintained = await engine.documents(hostDocuments.maintenance(''));
   for (const { host, status } of backups) {
     if (status === undefined && !maintained.has(hostDocuments.maintenance(host)))
       return `${host} does not report`;
-    if (alarms.has(hostDocuments.alarm(host))) return `VMs of ${host} are down`;
+    if (alarms.has(host)) return `VMs of ${host} are down`;
     const lacking = status?.vms.find((vm) =>
       concernsOf(vm).some((concern) => concern === 'missing' || concern === 'damaged'),
     );
     if (lacking !== undefined) return `${lacking.name} has no good recent backup`;
   }
   return undefined;
+}
+
+async function vmwareTroubleOf(host: Host): Promise<string | undefined> {
+  const [{ hosts }, alarms, [noKeeper]] = await Promise.all([
+    vmwareSettings.read(host.engine),
+    alarmedHosts(host),
+    readStandbyProblems(host),
+  ]);
+  const alarmed = hosts.find(({ name }) => alarms.has(name));
+  return noKeeper?.title ?? (alarmed && `${alarmed.name} does not answer, or VMs of it are down`);
 }
 
 /** The document of the summary that is due, unless it was sent. One that was missed is caught up. */

@@ -43,7 +43,7 @@ export function whatVmsWaitFor(
 }
 
 /** Hosts on which Pacemaker keeps starting the agent in vain. They keep their quorum disks, and do nothing with them. */
-const withoutAgent = ({ failures, members }: EngineState, now: number): Set<string> =>
+export const withoutAgent = ({ failures, members }: EngineState, now: number): Set<string> =>
   new Set(
     failures
       .filter(({ resource, at = 0 }) => resource.startsWith('vmcl-agent-') && now - at < stillFailsMs)

@@ -1,10 +1,12 @@
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { CopiesWatch } from './copiesWatch.ts';
+import { KeeperStandby } from '../vmware/standby.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
+import { withoutAgent } from './waitsFor.ts';
 
 export interface WatchOptions {
   /** May answer from its last known state. */
@@ -36,6 +38,7 @@ export function beginWatches(
   const copies = new CopiesWatch(host, shown, self);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
   const reports = new RoutineReports(host, self);
+  const standby = new KeeperStandby(host, self, (state) => withoutAgent(state, host.clock.now()));
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
   };
@@ -47,6 +50,7 @@ export function beginWatches(
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
+    every(10_000, 'check the keeper of the VMware hosts', () => standby.poll()),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
   ];

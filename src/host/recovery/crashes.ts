@@ -1,7 +1,7 @@
 import type { StartAttempt } from '../../contract/cluster/failover.ts';
 
 /** Only crashes within this time count. */
-const rememberedMs = 3600_000;
+export const rememberedMs = 3600_000;
 const firstPauseMs = 15_000;
 
 export interface PastEnds {

@@ -17,3 +17,12 @@ export const vmwareStatusFile = (host: Host): StatusFile<VmwareStatus> =>
 
 export const readVmwareStatus = async (host: Host): Promise<VmwareStatus> =>
   (await readJsonIfExists(join(host.paths.run, vmwareStatusName), statusSchema)) ?? notKeeper;
+
+/** What any Linux host has to report about the keeper. */
+export const standbyStatusName = 'vmware-standby.json';
+
+export const standbyStatusFile = (host: Host): StatusFile<VmwareStatus> =>
+  new StatusFile(host, standbyStatusName);
+
+export const readStandbyProblems = async (host: Host): Promise<VmwareStatus['problems']> =>
+  (await readJsonIfExists(join(host.paths.run, standbyStatusName), statusSchema))?.problems ?? [];

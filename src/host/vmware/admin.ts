@@ -1,8 +1,12 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
+import { firstOf } from '../../util/words.ts';
+import { isOutdatedOnVmware } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
+import { heldAutostarts } from './hosts/autostart.ts';
 import { ownFolder, ownSnapshots, usableDatastores } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
@@ -69,6 +73,7 @@ export async function removeVmwareHost(
       `Failover is on for ${name}.`,
       'Switch it off first, so that its VMs get their autostart back.',
     );
+  if (known.protected === true) await changeHost(host, name, { protected: undefined });
   if (known.board !== undefined) await keepBoards(host, { [name]: null });
   const isUndone = await withHost(host, known, undo).then(
     () => true,
@@ -87,9 +92,41 @@ export async function removeVmwareHost(
   await noteEvent(host, { kind: 'vmware', severity: isUndone ? 'info' : 'warning', by, text });
 }
 
+const autostartPatienceMs = 45_000;
+
+/** Waits, for as long as the keeper gets on with it, until VMs have their autostart back and outdated copies have none. */
+async function awaitAutostarts({ host, known, vmware }: Reached): Promise<void> {
+  let progress = { left: Number.POSITIVE_INFINITY, at: 0 };
+  for (;;) {
+    const [state, held, copies] = await Promise.all([
+      vmware.state(),
+      heldAutostarts.read(host.engine),
+      knownCopies(host),
+    ]);
+    const left = state.vms
+      .filter(
+        (vm) =>
+          vm.valid &&
+          (isOutdatedOnVmware(copies, vm) ? vm.autostart : held.vms.some(({ vmx }) => vmx === vm.vmx)),
+      )
+      .map(({ name }) => name);
+    if (left.length === 0) return;
+    if (left.length < progress.left) progress = { left: left.length, at: host.clock.elapsed() };
+    if (host.clock.elapsed() - progress.at > autostartPatienceMs)
+      throw new MinimeError({
+        kind: 'busy',
+        message: `Minime still has to set the autostart of ${firstOf(left, 10)} on ${known.name}.`,
+        remedy:
+          'Fix the problems of that host, and try again. Or remove it by force, and set it in the Host Client.',
+      });
+    await host.clock.sleep(1000);
+  }
+}
+
 /** Afterwards nobody could remove what is left. */
 async function undo(reached: Reached): Promise<void> {
   const { vmware, known, prefix } = reached;
+  await awaitAutostarts(reached);
   const state = await vmware.state();
   const busy = state.vms.find((vm) => ownSnapshots(prefix, vm).length > 0 || vm.vmx.includes(`/${prefix}`));
   const left = busy === undefined ? [] : [busy.name];

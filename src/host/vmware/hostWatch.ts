@@ -6,7 +6,7 @@ import type { Reached } from './hosts/reach.ts';
 import type { KeptFiles } from './keptFiles.ts';
 import { type Leftover, Leftovers } from './leftovers.ts';
 
-const lookEveryMs = 3000;
+const pollEveryMs = 3000;
 const choresEveryMs = 2 * minuteMs;
 
 /** Follows one VMware host, in loops of its own, so that a slow host holds up no other. */
@@ -50,7 +50,11 @@ export class HostWatch {
   async refresh(): Promise<VmwareState> {
     const askedAt = this.reached.host.clock.elapsed();
     const state = await this.reached.vmware.state();
-    if (askedAt >= this.answeredAt) [this.state, this.silent, this.answeredAt] = [state, undefined, askedAt];
+    if (askedAt >= this.answeredAt) {
+      this.state = state;
+      this.silent = undefined;
+      this.answeredAt = askedAt;
+    }
     return state;
   }
 
@@ -84,7 +88,7 @@ export class HostWatch {
         };
       }
       this.isAsked = true;
-      await pause(host.clock, lookEveryMs, { signal });
+      await pause(host.clock, pollEveryMs, { signal });
     }
   }
 
@@ -100,6 +104,9 @@ export class HostWatch {
     ]);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) this.choreError = toErrorInfo(failure.reason);
-    else if (isDue) [this.choreError, this.copiedAt] = [undefined, clock.now()];
+    else if (isDue) {
+      this.choreError = undefined;
+      this.copiedAt = clock.now();
+    }
   }
 }

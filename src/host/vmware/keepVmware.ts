@@ -10,7 +10,7 @@ import { VmwareKeeper } from './keeper.ts';
 import { keeperDisk } from './keptFiles.ts';
 import { Arrivals } from './moves/arrivals.ts';
 
-const lookEveryMs = 2000;
+const reconcileEveryMs = 2000;
 
 /**
  * The work for VMware that belongs to the quorum disk of `home`, until `signal` is aborted. So Pacemaker elects, fences
@@ -28,7 +28,7 @@ export async function keepVmware(
   void aborted(signal).then(wake);
   let keeper: VmwareKeeper | undefined;
   /** True if there is nothing to do until a document changes. */
-  const look = async (): Promise<boolean> => {
+  const reconcile = async (): Promise<boolean> => {
     const settings = await vmwareSettings.read(host.engine);
     if (settings.home === '') return true;
     const { moves } = await kvmMoves.read(host.engine);
@@ -41,23 +41,20 @@ export async function keepVmware(
     }
     if (keeper === undefined) {
       const disk = await keeperDisk(host, home);
-      // What it kept as a single host would be stale if it were alone again.
-      const own = join(host.paths.state, 'vmware');
-      if (disk !== undefined && disk.folder !== own) await rm(own, { recursive: true, force: true });
       keeper = disk && new VmwareKeeper(host, disk, status, wake);
     }
-    await keeper?.look(settings, moves);
+    await keeper?.reconcile(settings, moves);
     return false;
   };
   try {
     while (!signal.aborted) {
       const woken = new Promise<void>((resolve) => (ring = resolve));
-      const isIdle = await look().catch((error: unknown) => {
+      const isIdle = await reconcile().catch((error: unknown) => {
         // The watches go on while the engine does not answer.
         if (toErrorInfo(error).kind === 'unreachable') return false;
         throw error;
       });
-      await (isIdle ? woken : pause(host.clock, lookEveryMs, { woken }));
+      await (isIdle ? woken : pause(host.clock, reconcileEveryMs, { woken }));
     }
   } finally {
     watch.stop();

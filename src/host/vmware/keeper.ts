@@ -6,6 +6,7 @@ import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
+import { endAlarm } from '../recovery/alarm.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import { notKeeper, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
@@ -15,21 +16,14 @@ import { HostWatch } from './hostWatch.ts';
 import { KeptFiles } from './keptFiles.ts';
 import { Departures } from './moves/departures.ts';
 import { Prober } from './prober.ts';
+import { ProblemNotifier } from './problemNotifier.ts';
 import { EsxiFailover } from './recovery/failover.ts';
 import { keeperView } from './view.ts';
 
 const surveyEveryMs = 2 * minuteMs;
 
-/** The admin has chosen these, or the failover notifies of them. */
-const untold = new Set(['vmware-version', 'vmware-keeper-alone', 'vmware-stop-planned', 'vmware-vms-down']);
-
-/** VMs are down while these last, so each time is news. */
-const outages = new Set(['vmware-storage-lost', 'vmware-vm-asks']);
-
 const addressOf = ({ address, sshPort, apiPort, hostKey, certificate, setUpAt }: KnownVmwareHost): string =>
   JSON.stringify([address, sshPort, apiPort, hostKey, certificate, setUpAt]);
-const keyOf = ({ id, host, subject, title }: Finding): string =>
-  `${id} ${host} ${outages.has(id) ? title : subject}`;
 
 /** Looks after all VMware hosts of the cluster, while this host has the quorum disk of their home. */
 export class VmwareKeeper {
@@ -40,8 +34,7 @@ export class VmwareKeeper {
   readonly #prober: Prober;
   readonly #departures: Departures;
   #onKvm: { at: number; vms: ReadonlyMap<string, string> } = { at: Number.NEGATIVE_INFINITY, vms: new Map() };
-  /** Until when each problem is no news, by `clock.elapsed`. */
-  readonly #told = new Map<string, number>();
+  readonly #notifier: ProblemNotifier;
   #vmCount = -1;
   readonly #wake: () => void;
   #failover: EsxiFailover | undefined;
@@ -51,13 +44,16 @@ export class VmwareKeeper {
     this.#disk = disk;
     this.#status = status;
     this.#wake = wake;
+    this.#notifier = new ProblemNotifier(host);
     this.#prober = new Prober(host);
     this.#departures = new Departures(host, wake);
   }
 
   /** Waits for no VMware host. Must be called every few seconds, and when the documents change. */
-  async look(settings: VmwareSettings, moves: readonly KvmMove[]): Promise<void> {
+  async reconcile(settings: VmwareSettings, moves: readonly KvmMove[]): Promise<void> {
     const { clock } = this.#host;
+    // First, since the watches begin with the last states that this inherits.
+    this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
     const watches = await this.#follow(settings.hosts);
     this.#prober.look(
       watches.flatMap(({ reached: { known }, live: state }) => (state === undefined ? [] : { known, state })),
@@ -74,7 +70,6 @@ export class VmwareKeeper {
         isFailingOver: (name, vmx) => this.#failover?.handles(name, vmx) === true,
         now: clock.now(),
       });
-    this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
     const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
     const { hosts, problems } = view();
     problems.push(...found);
@@ -82,7 +77,7 @@ export class VmwareKeeper {
       keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.kvm.points },
       problems,
     });
-    this.#tell(problems);
+    await this.#notifier.reconcile(problems, watches);
     const count = hosts.reduce((sum, { state }) => sum + (state?.vms.length ?? 0), 0);
     // A job for all VMs shows the new ones at once.
     if (count !== this.#vmCount && this.#vmCount >= 0)
@@ -108,6 +103,7 @@ export class VmwareKeeper {
       this.#watches.delete(name);
       this.#prober.forget(name);
       await watch.stop();
+      await endAlarm(this.#host, name);
       await rm(join(this.#disk.folder, name), { recursive: true, force: true });
     }
   }
@@ -143,29 +139,5 @@ export class VmwareKeeper {
       ({ defined }) => (this.#onKvm.vms = settled(defined)),
       (error: unknown) => this.#host.log.info({ error }, 'cannot ask the Linux hosts for their VMs'),
     );
-  }
-
-  /** Notifies of each problem once, and again only if it was gone for an hour, or is an outage. */
-  #tell(problems: readonly Finding[]): void {
-    const now = this.#host.clock.elapsed();
-    for (const [key, until] of this.#told) if (now > until) this.#told.delete(key);
-    const [first, ...more] = problems.filter(
-      (problem) => !untold.has(problem.id) && !this.#told.has(keyOf(problem)),
-    );
-    const present = new Set(problems.map(keyOf));
-    for (const [key, until] of this.#told)
-      if (until === Number.POSITIVE_INFINITY && !present.has(key)) this.#told.delete(key);
-    for (const problem of problems)
-      this.#told.set(
-        keyOf(problem),
-        outages.has(problem.id) ? Number.POSITIVE_INFINITY : now + 60 * minuteMs,
-      );
-    if (first === undefined) return;
-    const lines = [first.cause, first.remedy, ...more.slice(0, 30).map(({ title }) => title)];
-    notifyInBackground(this.#host, {
-      kind: 'vmware',
-      title: first.title,
-      lines: lines.filter((line) => line !== undefined),
-    });
   }
 }

@@ -6,6 +6,7 @@ import { isAlone } from '../../contract/host-api/manifest.ts';
 import { limits } from '../../contract/limits.ts';
 import { type VmwareState, type VmwareVm, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../util/queue.ts';
+import { isOn, parseVmx } from '../../vmware/vmx.ts';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { makeFolder } from '../quorum-disk/room.ts';
@@ -15,7 +16,7 @@ import { namesIn } from '../util/filesIfThere.ts';
 import { isProbeVm } from './hosts/ownThings.ts';
 import type { Reached } from './hosts/reach.ts';
 
-const stateFile = 'state.json';
+export const stateFile = 'state.json';
 const keptStateSchema = z.object({ format: z.literal(1), state: vmwareStateSchema });
 const copySchema = z.object({
   format: z.literal(1),
@@ -36,8 +37,14 @@ export async function keeperDisk(host: Host, home: string): Promise<DiskKey | un
   return { ...disk, folder: join(isAlone(await host.config()) ? host.paths.state : disk.folder, 'vmware') };
 }
 
-export const hasNoLocks = (vmx: Buffer): boolean =>
-  /^[ \t]*disk\.locking[ \t]*=[ \t]*"?(false|no|0)\b/im.test(vmx.toString('latin1'));
+/** A file that cannot be understood starts no VM. */
+export function hasNoLocks(vmx: Buffer): boolean {
+  try {
+    return !isOn(parseVmx(vmx), 'disk.locking', true);
+  } catch {
+    return false;
+  }
+}
 
 const withoutLoad = (state: VmwareState): string =>
   JSON.stringify(state, (key, value: unknown) =>

@@ -1,9 +1,12 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { MinimeError } from '../../../contract/errors.ts';
+import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
 import { allTold } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
+import { readVmwareSettings } from '../../vmware/hosts/settings.ts';
+import { confirmOff } from '../../vmware/recovery/admin.ts';
 import { adminHere } from './admin.ts';
 import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
@@ -31,7 +34,11 @@ export function addFencing(
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
       );
       await mustBeTyped(target);
-      await confirmFence(host, target, await adminHere(host));
+      const by = await adminHere(host);
+      // What keeps the list from being read must not keep a Linux host from being confirmed.
+      const { hosts } = await readVmwareSettings(host).catch(() => noVmware);
+      if (hosts.some(({ name }) => name === target)) await confirmOff(host, { target, by });
+      else await confirmFence(host, target, by);
       output.write(`${target} counts as fenced.\n`);
       await allTold(host);
       finish(exitCodes.done);

@@ -5,7 +5,7 @@ import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
 import { folderLocksFile } from '../../run-files/folderLocks.ts';
 import { isStartingVms } from '../../run-files/starting.ts';
-import { vmwareStatusName } from '../../run-files/vmwareStatus.ts';
+import { standbyStatusName, vmwareStatusName } from '../../run-files/vmwareStatus.ts';
 import { collectEvents } from '../../sync/collectEvents.ts';
 import { mkdir, watchFolder } from '../../util/files.ts';
 import type { SectionReaders } from '../sectionReaders.ts';
@@ -57,7 +57,7 @@ const collectAfterMs = settleMs + 1000;
  */
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
   if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
-  if (file === vmwareStatusName) return ['vmware'];
+  if (file === vmwareStatusName || file === standbyStatusName) return ['vmware'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];

@@ -37,8 +37,8 @@ export interface ObservedVm {
 }
 
 /**
- * The VMs of this host, and those that it cannot start for a failed one. Leaves out VMs whose state is unknown:
- * they may well be running.
+ * The VMs of this host, of the VMware hosts that it looks after, and those that it cannot start for a failed one.
+ * Leaves out VMs whose state is unknown: they may well be running.
  */
 export function observedVms(status: HostStatus): ObservedVm[] {
   const all = new Map<string, ObservedVm>();
@@ -48,11 +48,28 @@ export function observedVms(status: HostStatus): ObservedVm[] {
     const isWanted = isRunning || state === 'crashed' || (pause !== undefined && isStuck(pause));
     all.set(uuid, { uuid, name, isWanted, isRunning });
   }
+  for (const vm of vmwareVms(status))
+    if (vm.isRunning || all.get(vm.uuid)?.isWanted !== true) all.set(vm.uuid, vm);
   for (const { uuid, name } of problemsOf(status).flatMap(({ down }) => down ?? [])) {
     all.set(uuid, { uuid, name, isWanted: true, isRunning: all.get(uuid)?.isRunning ?? false });
   }
   return [...all.values()];
 }
+
+/** A VM that is halted by a question, or has lost its storage, is on and does not run. */
+const vmwareVms = ({ sections }: HostStatus): ObservedVm[] =>
+  (sections.vmware?.keeper?.hosts ?? []).flatMap(({ state, silent }) => {
+    if (state === undefined || silent !== undefined) return [];
+    const lost = state.datastores.filter(({ accessible }) => !accessible);
+    return state.vms
+      .filter(({ valid }) => valid)
+      .map(({ uuid, name, power, needs, findings }) => {
+        const isHalted =
+          findings.some(({ id }) => id === 'vmware-vm-asks') ||
+          lost.some(({ id }) => needs?.datastores.includes(id));
+        return { uuid, name, isWanted: power === 'on', isRunning: power === 'on' && !isHalted };
+      });
+  });
 
 /** The VMs that a failure of this host would stop. Empty on a host that is alone. */
 export const vmsToProtect = (status: HostStatus): Vm[] =>

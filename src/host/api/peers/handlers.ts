@@ -32,6 +32,7 @@ import { noteHomeEarly } from '../../vm-start/noteHome.ts';
 import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
 import { withHost } from '../../vmware/hosts/reach.ts';
+import { answerKeeperState } from '../../vmware/keeperState.ts';
 
 type Handlers = {
   [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;
@@ -103,6 +104,7 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     'copies.write': ({ signed }) => answerWrite(host, signed),
     'copies.find': async ({ uuid }) => ({ copies: await copiesSeenHere(host, uuid) }),
     'copies.working': async ({ uuid }) => ({ working: await isOrderedHere(host, uuid) }),
+    'vmware.keeperState': ({ known }) => answerKeeperState(host, known),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'backup.status': async () => {
       const status = await readBackupStatus(host);

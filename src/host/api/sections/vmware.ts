@@ -4,7 +4,7 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
-import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
+import { readStandbyProblems, readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { kvmMoves, vmwareSettings } from '../../vmware/hosts/settings.ts';
 
 export async function readVmwareSection(host: Host): Promise<VmwareSection> {
@@ -22,6 +22,7 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
       keeper,
       problems: [
         ...problems,
+        ...(await readStandbyProblems(host)),
         ...(await missingTools(host, settings)),
         ...(keeper === undefined ? [] : moves.flatMap(problemOf)),
       ],

@@ -14,10 +14,11 @@ import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { keptVms } from '../hosts/keptVms.ts';
 import { withHost } from '../hosts/reach.ts';
+import { dropRestarts } from '../hosts/restarts.ts';
 import { changeHost, knownHost, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
 import { boardOf, keepBoards } from './bmc.ts';
 import { giveOrder } from './orders.ts';
-import { minuteText } from './toKvm.ts';
+import { rehearseLoss } from './rehearse.ts';
 
 const refuse = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message, remedy });
@@ -168,6 +169,7 @@ export async function decideDown(
       message: 'One of these is not a VM of an ESXi host that stays down.',
       remedy: 'Look at the problems again.',
     });
+  if (what === 'leave-off') await dropRestarts(host, uuids);
   await giveOrder(host, { kind: what, uuids });
   const text = `${down.map(({ name }) => name).join(', ')}: ${what === 'try-again' ? 'start requested' : 'left off'}.`;
   await noteEvent(host, { kind: 'vm-decided', severity: 'info', by, text });
@@ -176,12 +178,8 @@ export async function decideDown(
 export async function rehearseEsxi(host: Host, target: string): Promise<Rehearsal> {
   await mustKeepVmware(host);
   const known = await mustBeProtected(host, target);
-  const [settings, { keeper, problems }, { policy }] = await Promise.all([
-    vmwareSettings.read(host.engine),
-    readVmwareStatus(host),
-    policyForFailover(host),
-  ]);
-  const made = plan({ ...vmwarePlanInput({ settings, keeper }, policy), failed: [target] });
+  const { keeper = { hosts: [], progress: {} }, problems } = await readVmwareStatus(host);
+  const { vms, plan } = await rehearseLoss(host, keeper, target);
   const began = host.clock.elapsed();
   const board =
     known.board === undefined
@@ -190,35 +188,15 @@ export async function rehearseEsxi(host: Host, target: string): Promise<Rehearsa
           () => [],
           (error: unknown) => [findingOf(error, { id: 'drill-no-fencing', severity: 'error', host: target })],
         );
-  const vms = made.vms.map((vm): RehearsedVm => {
-    const { uuid, name } = vm;
-    if (vm.outcome === 'start')
-      return { uuid, name, outcome: 'starts', host: vm.host, reasons: yieldedTexts(vm), problems: [] };
-    const [choice, at] = [vm.cause === 'rule' ? undefined : settings.toKvm?.[uuid], keeper?.points?.[uuid]];
-    const reasons = [staysDownText(vm), ...vm.refused.map(refusalText)];
-    if (choice === undefined || at === undefined) return { uuid, name, outcome: 'stays-down', reasons };
-    const noRoom = problems.find(
-      ({ id, host: about, subject }) => id === 'vmware-no-room' && about === target && subject === name,
-    );
-    if (noRoom !== undefined)
-      return {
-        uuid,
-        name,
-        outcome: 'stays-down',
-        reasons: [...reasons, `${noRoom.title} ${noRoom.cause ?? ''}`],
-      };
-    const loss = `Once ${target} is confirmed to be off, it starts on KVM, and loses what it wrote after ${minuteText(at)}.`;
-    return { uuid, name, outcome: 'starts', host: choice.to, reasons: [...reasons, loss] };
-  });
   const off =
-    keeper?.hosts.find(({ name }) => name === target)?.state?.vms.filter(({ power }) => power !== 'on') ?? [];
+    keeper.hosts.find(({ name }) => name === target)?.state?.vms.filter(({ power }) => power !== 'on') ?? [];
   return {
     target,
     by: await nodeNameOf(host),
     at: host.clock.now(),
     vms,
     notWanted: off.length,
-    plan: made,
+    plan,
     took: { survey: 0, disk: 0, checks: Math.round(host.clock.elapsed() - began) },
     findings: [
       ...board,
@@ -242,7 +220,8 @@ export async function beginEsxiDrill(
   if (obstacle !== undefined) throw refuse(obstacle.title, obstacle.remedy ?? 'Remove that cause first.');
   if ((await mustBeProtected(host, target)).board === undefined)
     throw refuse(`${target} has no management board.`, 'Enter its board, or cut its power by hand.');
-  const [board, began] = [await boardOf(host, target), host.clock.elapsed()];
+  const board = await boardOf(host, target);
+  const began = host.clock.elapsed();
   await giveOrder(host, {
     kind: 'drill',
     host: target,

@@ -1,7 +1,8 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
-import { datastoreOf, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { isOn, parseVmx } from '../../../vmware/vmx.ts';
+import { registerOnVmware, startOnVmware } from '../../copies/gate.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { hasNoLocks } from '../keptFiles.ts';
 import { entryIn, hasLostLock, runsWell } from './observation.ts';
@@ -9,14 +10,18 @@ import type { Facts, PendingVm, Stale } from './state.ts';
 
 /**
  * `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks.
- * `leftMark`: the start that failed may have left the mark of a clean shutdown.
+ * `mark`: what a start that failed has left in the `.vmx`.
  */
 export type Result =
   | { kind: 'started' }
   | { kind: 'shut-down' }
   | { kind: 'on-kvm'; host: string }
   | { kind: 'unlocked' }
-  | { kind: 'locked' | 'invalid' | 'damaged' | 'failed' | 'open'; reason: string; leftMark?: boolean };
+  | {
+      kind: 'locked' | 'invalid' | 'damaged' | 'failed' | 'open';
+      reason: string;
+      mark?: Mark | 'unread' | undefined;
+    };
 
 export interface Gate {
   /** True if no earlier attempt can have told this host to start the VM. */
@@ -52,7 +57,7 @@ export async function attempt(watch: HostWatch, vm: PendingVm, gate: Gate): Prom
     await gate.check();
     await vmware.takeOver?.(vm.vmx, gate.fenced());
     wasAsked = true;
-    await vmware.start(entry.id);
+    await startOnVmware(watch.reached, { ...vm, id: entry.id });
     await watch.refresh();
     return { kind: 'started' };
   } catch (error) {
@@ -62,10 +67,14 @@ export async function attempt(watch: HostWatch, vm: PendingVm, gate: Gate): Prom
       kind === 'cancelled' || (wasAsked && ['timeout', 'unreachable', 'conflict'].includes(kind));
     const reason = `${message} ${cause}`.trim();
     if (kind === 'busy' || isOpen) return { kind: kind === 'busy' ? 'locked' : 'open', reason };
-    const leftMark = wasAsked && (await markOf(watch, vm).catch(() => 'clean')) === 'clean';
-    return { kind: 'failed', reason, leftMark };
+    const mark = wasAsked ? await markOf(watch, vm).catch(() => 'unread' as const) : undefined;
+    return { kind: 'failed', reason, mark };
   }
 }
+
+/** How long the locks of a dead host usually last, with time to spare. */
+export const lockLapseMs = (state: VmwareState | undefined, vmx: string): number =>
+  (state && datastoreOf(state, vmx))?.type === 'vmfs' ? 30_000 : 150_000;
 
 /** A host may be unable to read a `.vmx` until the lock of its dead holder has lapsed. */
 async function validEntry(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<VmwareVm> {
@@ -74,7 +83,7 @@ async function validEntry(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<
   for (;;) {
     const state = await watch.refresh();
     const entry = entryIn(state, vm.vmx);
-    const patienceMs = datastoreOf(state, vm.vmx)?.type === 'vmfs' ? 30_000 : 150_000;
+    const patienceMs = lockLapseMs(state, vm.vmx);
     if (
       entry !== undefined &&
       !hasLostLock(entry) &&
@@ -83,7 +92,7 @@ async function validEntry(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<
       return entry;
     if (entry?.valid === false) await host.clock.sleep(vm.nextTry === undefined ? 200 : 5000);
     await gate.check();
-    if (entry === undefined) await vmware.register(vm.vmx);
+    if (entry === undefined) await registerOnVmware(watch.reached, vm);
     else if (hasLostLock(entry)) await vmware.powerOff(entry.id);
     else await vmware.reload(entry.id);
   }
@@ -120,23 +129,4 @@ function markIn(bytes: Buffer): Mark {
   } catch {
     return 'none';
   }
-}
-
-/** Unregisters a stale entry. A copy that has its locks, or needs none, is never powered off: its data may be the good ones. */
-export async function clean(
-  watch: HostWatch,
-  { vm, isOnKvm }: Stale,
-  check: () => Promise<void>,
-): Promise<void> {
-  const { vmware } = watch.reached;
-  const state = await watch.refresh();
-  const entry = entryIn(state, vm.vmx);
-  if (entry === undefined || runsWell(state, entry)) return;
-  const mayRun = !entry.valid || entry.power === 'on' || entry.question !== undefined;
-  const isGuarded = isOnKvm !== true && vm.needs?.unlocked !== true;
-  await check();
-  if (mayRun && (isGuarded || entry.power !== 'on')) await vmware.powerOff(entry.id);
-  await check();
-  await vmware.unregister(entry.id);
-  await watch.refresh();
 }

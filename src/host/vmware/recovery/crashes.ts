@@ -1,10 +1,14 @@
 import { hasPassed } from '../../../contract/vmware/probe.ts';
+import { pause } from '../../../util/time.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { nextRestartAt } from '../../recovery/crashes.ts';
-import type { Observation } from './observation.ts';
+import { nextRestartAt, rememberedMs } from '../../recovery/crashes.ts';
+import { type HostWatch } from '../hostWatch.ts';
+import { markOf } from './attempt.ts';
+import { entryIn, type Observation } from './observation.ts';
 import type { Ended, FailoverState, PendingVm } from './state.ts';
 
-const rememberedMs = 60 * minuteMs;
+/** The `.vmx` of a VM that went off is asked for this long. */
+const markMs = 30_000;
 
 /**
  * What becomes of a VM that went off without the mark of a clean shutdown. That means a crash only on a host whose probe
@@ -30,4 +34,23 @@ export function afterEnd(
   if (at !== undefined) return { crashed: true, nextTry: at > now ? at : undefined };
   const often = times.length === 1 ? 'once' : `${times.length} times`;
   return { held: `It has crashed ${often} within an hour, so it is no longer restarted.` };
+}
+
+/** Finds out whether a VM that went off was shut down. Never rejects. */
+export async function readMark(
+  failover: FailoverState,
+  ended: Ended,
+  watch: HostWatch,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock } = watch.reached.host;
+  try {
+    const mark = await markOf(watch, ended.vm);
+    // A VM that an admin has started again has no such mark either.
+    if (mark !== 'clean' && entryIn(await watch.refresh(), ended.vm.vmx)?.power === 'off') ended.mark = mark;
+    else failover.ended = failover.ended.filter((each) => each !== ended);
+  } catch {
+    if (clock.now() - ended.at > markMs) ended.mark = 'unread';
+    else await pause(clock, 5000, { signal });
+  }
 }

@@ -3,43 +3,50 @@ import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import type { PlanVm } from '../../../planner/input.ts';
-import { plan } from '../../../planner/plan.ts';
+import { plan as makePlan } from '../../../planner/plan.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
 import { placesOf } from '../../../planner/vmware/places.ts';
 import { siteHosts, vmwarePlanInput } from '../../../planner/vmware/planInput.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { lastOpenTier, type TierMember } from '../../recovery/tiers.ts';
 import { asksIfMoved, entryIn, hasStorage, isMoving, type Observation, runsWell } from './observation.ts';
-import { entryOf, type FailoverState, type PendingVm, recordEntryOf } from './state.ts';
+import { entryOf, type FailoverState, type HostEntry, type PendingVm, recordEntryOf } from './state.ts';
 
 /** `fence`: it can start once these hosts are off. */
 export type Verdict =
   | { kind: 'start'; host: string }
   | { kind: 'kvm' }
-  | { kind: 'fence'; hosts: string[]; why: Why }
+  | { kind: 'fence'; hosts: string[]; why: Why; forKvm: boolean }
   | { kind: 'down'; why: Why; reasons?: string[] };
 
 /** KVM loses data, so an ESXi host that is in doubt, or on which a start has failed, gets this long. */
 const kvmPatienceMs = 3 * minuteMs;
+
+/** A host whose locks nobody could try may only have lost its management network. A switch has rebooted by then. */
+const unprovenLossMs = 5 * minuteMs;
 
 /** What is to become of each VM that is down, in restart order. A VM that has to wait keeps its room. Pure. */
 export function decide(
   failover: FailoverState,
   observation: Observation,
   views: VmwareHostView[],
-): { made: Plan; verdicts: Map<PendingVm, Verdict> } {
+  failed: string[] = [],
+): { plan: Plan; verdicts: Map<PendingVm, Verdict> } {
   const { settings, policy, statuses, now } = observation;
   const site = { settings, keeper: { hosts: views, progress: {} } };
-  const [all, input] = [siteHosts(site), vmwarePlanInput(site, policy)];
+  const all = siteHosts(site);
+  const input = vmwarePlanInput(site, policy);
   const down = restartOrder(policy, failover.down).flatMap(({ vm }) =>
-    isMoving(observation, vm) || vm.toKvm === true ? [] : vm,
+    isMoving(observation, vm) || vm.phase === 'to-kvm' ? [] : vm,
   );
   const isLive = (name: string | null): boolean => statuses.get(name ?? '')?.live !== undefined;
   const pinnedHost = new Map(down.map((vm) => [vm, vm.target ?? homeFor(observation, vm)]));
   const toPlan = down
-    .filter(({ held }) => held === undefined)
+    .filter(({ phase }) => phase !== 'held')
     .map((vm): PlanVm => {
       const { id: uuid, name, memory, vcpus } = vm;
-      const [host, home] = [pinnedHost.get(vm), all.find((each) => each.name === vm.from)];
+      const host = pinnedHost.get(vm);
+      const home = all.find((each) => each.name === vm.from);
       if (host !== undefined || home === undefined)
         return { uuid, name, memory, vcpus, host: host ?? null, starting: true };
       const { unprotected, hosts } = placesOf(vm, home, all, entryOf(failover, vm.from)?.off !== undefined);
@@ -55,7 +62,7 @@ export function decide(
       const cpuPercent = cpuMhz * mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz;
       return { uuid, name, memory, vcpus, cpuPercent, host: null, unprotected, excludedHosts };
     });
-  const made = plan({
+  const plan = makePlan({
     hosts: input.hosts.map((host) =>
       isLive(host.name) ? host : { ...host, unavailable: 'it does not answer' },
     ),
@@ -64,12 +71,12 @@ export function decide(
       ...toPlan,
     ],
     policy,
-    failed: [],
+    failed,
   });
   const verdictOf = (vm: PendingVm): Verdict => {
     if (vm.held !== undefined)
       return { kind: 'down', why: { cause: vm.held, remedy: 'Start it, or leave it off.' } };
-    const planned = made.vms.find(({ uuid }) => uuid === vm.id);
+    const planned = plan.vms.find(({ uuid }) => uuid === vm.id);
     const host = pinnedHost.get(vm) ?? (planned?.outcome === 'start' ? planned.host : undefined);
     if (vm.target !== undefined) return { kind: 'start', host: vm.target };
     const twin = twinOf(observation, vm);
@@ -82,7 +89,7 @@ export function decide(
       }
     );
   };
-  return { made, verdicts: new Map(down.map((vm) => [vm, verdictOf(vm)])) };
+  return { plan, verdicts: new Map(down.map((vm) => [vm, verdictOf(vm)])) };
 }
 
 /** A host that is back starts its own VMs, whatever thresholds and rules say. */
@@ -128,11 +135,13 @@ function requireFencing(
   );
   if (hosts.length === 0) return undefined;
   const cause = `It could run twice: nothing proves that ${hosts.join(' and ')} is off, and no lock can tell.`;
-  return {
-    kind: 'fence',
-    hosts,
-    why: { cause, remedy: 'Bring that host back, or switch it off and confirm that.' },
-  };
+  const withBoards = hosts.filter((host) => {
+    const known = statuses.get(host)?.known;
+    return known?.board !== undefined && known.stopped === undefined;
+  });
+  const warning = ` Unless a lock shows that it lives, Minime cuts the power of ${withBoards.join(' and ')} after ${unprovenLossMs / minuteMs} minutes of silence. To prevent that, plan a stop of it.`;
+  const remedy = `Bring that host back, or switch it off and confirm that.${withBoards.length > 0 ? warning : ''}`;
+  return { kind: 'fence', hosts, why: { cause, remedy }, forKvm: target === undefined };
 }
 
 function lastResort(
@@ -182,46 +191,52 @@ export function waitsForTier(
   const { tier } = recordEntryOf(failover, vm);
   const isPatient = now - (turns.get(vm)?.since ?? now) < minuteMs;
   const isAhead = (other: PendingVm): boolean =>
-    (other.target !== undefined && other.nextTry === undefined) ||
-    (vm.locked === true &&
-      other.locked === true &&
+    (other.phase === 'starting' && other.nextTry === undefined) ||
+    (vm.obstacle === 'lock' &&
+      other.obstacle === 'lock' &&
       other.incident === vm.incident &&
       (isPatient || turns.has(other)));
-  if (failover.down.some((other) => isAhead(other) && recordEntryOf(failover, other).tier < tier))
-    return true;
-  const started = failover.incidents
-    .flatMap(({ record }) => record.vms)
-    .filter(({ outcome }) => outcome === 'running');
-  return started.some(({ uuid, host = '', runningAt = 0, tier: its }) => {
-    const readiness = policy.tiers[its]?.readiness;
-    if (its >= tier || readiness === undefined || readiness.kind === 'started') return false;
-    if (readiness.kind === 'delay') return now - runningAt < readiness.seconds * 1000;
-    const there = statuses.get(host)?.live?.vms.find((each) => each.uuid === uuid);
-    return there?.hasTools === false && now - runningAt < readiness.timeoutS * 1000;
-  });
+  const ahead = new Set(failover.down.filter(isAhead).map(({ incident, id }) => `${incident} ${id}`));
+  const members = failover.incidents.flatMap(({ record }) =>
+    record.vms
+      .filter((other) => other.tier < tier)
+      .map(({ uuid, outcome, host = '', runningAt = 0, tier: its }): TierMember => {
+        if (outcome !== 'running') return { tier: its, holdsBack: ahead.has(`${record.id} ${uuid}`) };
+        const there = statuses.get(host)?.live?.vms.find((each) => each.uuid === uuid);
+        return {
+          tier: its,
+          holdsBack: false,
+          up: { since: runningAt, hasAnswered: there?.hasTools !== false },
+        };
+      }),
+  );
+  return tier > lastOpenTier(members, policy, now);
 }
 
 /**
- * A board cuts the power only once no lock says that the host lives: every VM that a lock guards has started elsewhere,
- * or cannot be tried. And only for a reason: a VM waits for it, or a copy may run on without its storage. Pure.
+ * A BMC cuts the power only while no lock says that the host lives. It does so at once if another host has taken over a
+ * lock, since a copy may run on without its storage. If no lock could be tried, it waits, and needs a VM that waits for it. Pure.
  */
 export function isToBeFenced(
   failover: FailoverState,
-  { statuses }: Observation,
+  { statuses, now }: Observation,
   verdicts: ReadonlyMap<PendingVm, Verdict>,
-  name: string,
+  { name, lostAt = now }: HostEntry,
 ): boolean {
+  if (statuses.get(name)?.known.stopped !== undefined) return false;
   // A VM that waits for an admin's answer has taken over its locks. "Moved or copied?" may come before that.
   const asks = ({ target = '', vmx, nextTry }: PendingVm): boolean => {
     const entry = entryIn(statuses.get(target)?.live, vmx);
     return nextTry !== undefined && entry?.question !== undefined && !asksIfMoved(entry);
   };
-  const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm) && vm.damaged !== true);
-  if (own.some(([vm, { kind }]) => kind === 'start' || vm.locked === true)) return false;
-  return (
-    [...verdicts.values()].some((verdict) => verdict.kind === 'fence' && verdict.hosts.includes(name)) ||
-    failover.incidents.some(({ record }) =>
-      record.vms.some(({ home, outcome }) => home === name && outcome === 'running'),
-    )
+  const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm) && vm.obstacle !== 'damage');
+  if (own.some(([vm, { kind }]) => kind === 'start' || vm.obstacle === 'lock')) return false;
+  const hasLostLocks = failover.incidents.some(
+    ({ record: { failed, times, vms } }) =>
+      failed.includes(name) && times.detected === lostAt && vms.some(({ outcome }) => outcome === 'running'),
   );
+  const isAwaited = [...verdicts.values()].some(
+    (verdict) => verdict.kind === 'fence' && verdict.hosts.includes(name),
+  );
+  return hasLostLocks || (isAwaited && now - lostAt >= unprovenLossMs);
 }

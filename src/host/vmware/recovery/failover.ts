@@ -3,14 +3,22 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import type { VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
+import { knownCopies } from '../../copies/store.ts';
+import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
 import { activityWriter } from '../../run-files/activity.ts';
+import { heldAutostarts } from '../hosts/autostart.ts';
+import { pendingRestarts } from '../hosts/restarts.ts';
 import { kvmMoves, vmwareSettings } from '../hosts/settings.ts';
 import type { HostWatch } from '../hostWatch.ts';
+import { inheritKeeperState } from '../keeperState.ts';
+import { Autostarts } from './autostart.ts';
+import { readMark } from './crashes.ts';
 import { decide, isToBeFenced } from './decide.ts';
 import { FailureDetector } from './failureDetector.ts';
+import { Fencer } from './fencer.ts';
 import { failoverFindings } from './findings.ts';
 import { Journal } from './journal.ts';
 import { KvmOutlook } from './kvmOutlook.ts';
@@ -18,7 +26,10 @@ import { hostsRunning, type Observation } from './observation.ts';
 import { observe } from './observe.ts';
 import { failoverOrders, obey } from './orders.ts';
 import { Reports } from './reports.ts';
-import { Work } from './work.ts';
+import { StaleEntries } from './staleEntries.ts';
+import { Starter } from './starter.ts';
+import { isHandled } from './state.ts';
+import { Steps } from './steps.ts';
 
 const isFailedTry = ({ failover, phase }: KvmMove): boolean => failover === true && phase === 'failed';
 
@@ -28,12 +39,15 @@ export class EsxiFailover {
   readonly #host: Host;
   readonly #journal: Journal;
   readonly #detector: FailureDetector;
-  readonly #work: Work;
+  readonly #steps: Steps;
+  readonly #starter: Starter;
+  readonly #fencer: Fencer;
+  readonly #staleEntries: StaleEntries;
+  readonly #autostarts: Autostarts;
   readonly #reports: Reports;
   readonly #show: ReturnType<typeof activityWriter>;
   readonly #ownUuid: string | undefined;
   readonly #began: number;
-  #statuses: Observation['statuses'] = new Map();
 
   private constructor(host: Host, journal: Journal, ownUuid: string | undefined, wake: () => void) {
     this.#host = host;
@@ -41,7 +55,11 @@ export class EsxiFailover {
     this.#ownUuid = ownUuid;
     this.kvm = new KvmOutlook(host);
     this.#detector = new FailureDetector(host, wake);
-    this.#work = new Work(host, journal, wake);
+    this.#steps = new Steps(host, wake);
+    this.#starter = new Starter(host, journal, this.#steps);
+    this.#fencer = new Fencer(host, journal.failover, this.#steps);
+    this.#staleEntries = new StaleEntries(journal.failover, this.#steps);
+    this.#autostarts = new Autostarts(host, journal.failover, this.#steps, ownUuid);
     this.#reports = new Reports(host);
     this.#show = activityWriter(host, 'vmware');
     this.#began = host.clock.elapsed();
@@ -55,6 +73,7 @@ export class EsxiFailover {
         host,
         disk,
         hosts.map(({ name }) => name),
+        await inheritKeeperState(host, disk),
       ),
       (await host.machine.identity()).dmiUuid,
       wake,
@@ -68,21 +87,21 @@ export class EsxiFailover {
     watches: readonly HostWatch[],
     views: () => VmwareHostView[],
   ): Promise<Finding[]> {
-    const [host, journal, work] = [this.#host, this.#journal, this.#work];
+    const host = this.#host;
+    const journal = this.#journal;
     const { failover } = journal;
-    const isIdle =
-      failover.hosts.length +
-        failover.stale.length +
-        failover.autostart.length +
-        failover.incidents.length +
-        moves.length ===
-      0;
-    if (isIdle && !settings.hosts.some((known) => known.protected)) return [];
-    const [self, cluster, { policy }, { orders }] = await Promise.all([
+    const [copies, { vms: held }] = await Promise.all([knownCopies(host), heldAutostarts.read(host.engine)]);
+    this.#autostarts.adopt(held);
+    const isIdle = [failover.hosts, failover.stale, failover.autostart, failover.incidents, moves].every(
+      ({ length }) => length === 0,
+    );
+    if (isIdle && copies.size === 0 && !settings.hosts.some((known) => known.protected)) return [];
+    const [self, cluster, { policy }, { orders }, { restarts }] = await Promise.all([
       nodeNameOf(host),
       clusterHosts(host),
       policyForFailover(host),
       failoverOrders.read(host.engine),
+      pendingRestarts.read(host.engine),
     ]);
     const { id: clusterId = '', hosts: members = [] } = cluster ?? {};
     const statuses = new Map(
@@ -96,44 +115,31 @@ export class EsxiFailover {
       policy,
       moves,
       statuses,
-      busy: work.busy,
+      restarts,
+      copies,
+      log: host.log,
+      busy: this.#steps.busy,
       runningOnKvm: this.kvm.running,
       newId: randomUUID,
     };
-    const watchOf = (name: string): HostWatch | undefined =>
-      watches.find(({ reached }) => reached.known.name === name);
-    this.#statuses = statuses;
+    const byName = new Map(watches.map((watch) => [watch.reached.known.name, watch]));
     obey(failover, observation, orders);
     observe(failover, observation);
     // A new keeper first hears where the VMs run.
     const hasHeard = watches.every(({ isAsked }) => isAsked) || host.clock.elapsed() - this.#began > 15_000;
-    const { made, verdicts = new Map() } =
+    const { plan, verdicts = new Map() } =
       hasHeard && failover.down.length > 0 ? decide(failover, observation, views()) : {};
-    for (const [vm, verdict] of verdicts) work.carryOut(observation, vm, verdict, watchOf);
-    work.giveTurns(observation, verdicts.keys());
+    this.#starter.reconcile(observation, verdicts, byName);
     const runsOn = [...statuses].find(([, { state }]) =>
       state?.vms.some(({ uuid, power }) => uuid === this.#ownUuid && power === 'on'),
     )?.[0];
-    for (const entry of failover.hosts) {
-      const isQuiet = (): boolean => this.#statuses.get(entry.name)?.isQuiet === true;
-      if (
-        entry.lostAt !== undefined &&
-        entry.off === undefined &&
-        isQuiet() &&
-        statuses.get(entry.name)?.known.board !== undefined
-      )
-        work.fence(
-          entry,
-          entry.name !== runsOn && isToBeFenced(failover, observation, verdicts, entry.name),
-          isQuiet,
-        );
-    }
-    work.readMarks(watchOf);
-    if (hasHeard) work.cleanUp(observation, watchOf);
-    for (const watch of watches) work.keepAutostart(observation, watch);
-    this.#reports.reconcile(failover, observation, members, made);
+    this.#fencer.reconcile(observation, verdicts, runsOn);
+    this.#readMarks(byName);
+    if (hasHeard) this.#staleEntries.reconcile(observation, byName);
+    const findings = this.#autostarts.reconcile(observation, held, byName);
+    this.#reports.reconcile(failover, observation, members, plan);
     this.kvm.reconcile(failover, observation);
-    const findings = failoverFindings(failover, observation, { members, runsOn, kvm: this.kvm });
+    findings.push(...failoverFindings(failover, observation, { members, runsOn, kvm: this.kvm }));
     const obeyed = [...failover.obeyed];
     await this.#show(
       failover.incidents.flatMap(({ record }) => (record.times.ended === undefined ? record.id : [])),
@@ -143,6 +149,7 @@ export class EsxiFailover {
       await failoverOrders.change(host.engine, (all) => ({
         orders: all.orders.filter(({ id }) => !obeyed.includes(id)),
       }));
+    await this.#endPlannedStops(observation);
     await this.#redirectMoves(observation);
     if (moves.some(isFailedTry)) await this.#dropFailedMoves(observation);
     return journal.problem === undefined ? findings : [...findings, journal.problem];
@@ -150,16 +157,41 @@ export class EsxiFailover {
 
   /** True if the failover is starting this VM, or will remove its entry from that host. */
   handles(host: string, vmx: string): boolean {
-    const { down, stale } = this.#journal.failover;
-    return (
-      down.some((vm) => vm.vmx === vmx) || stale.some((each) => each.host === host && each.vm.vmx === vmx)
-    );
+    return isHandled(this.#journal.failover, host, vmx);
   }
 
   async stop(): Promise<void> {
-    this.#work.stop();
+    this.#steps.stop();
+    this.#starter.stop();
     this.#reports.stop();
     await Promise.all([this.#journal.close(), this.#show([], [])]);
+  }
+
+  #readMarks(watches: ReadonlyMap<string, HostWatch>): void {
+    const { failover } = this.#journal;
+    for (const ended of failover.ended) {
+      const watch = watches.get(ended.host);
+      const what = `read ${ended.vm.vmx}`;
+      if (watch !== undefined)
+        this.#steps.run({ key: what, what }, () => readMark(failover, ended, watch, this.#steps.signal));
+    }
+  }
+
+  /** A planned stop that nobody ends would leave its host without failover. Maintenance mode outlasts several reboots. */
+  async #endPlannedStops({ statuses }: Observation): Promise<void> {
+    for (const { name, awayInStop } of this.#journal.failover.hosts) {
+      const { known, live } = statuses.get(name) ?? {};
+      if (awayInStop === undefined || known?.stopped?.at !== awayInStop || live?.maintenance !== false)
+        continue;
+      await vmwareSettings.change(this.#host.engine, (all) => ({
+        ...all,
+        hosts: all.hosts.map((each) =>
+          each.name === name && each.stopped?.at === awayInStop ? { ...each, stopped: undefined } : each,
+        ),
+      }));
+      const text = `The planned stop of ${name} has ended: it is back.`;
+      await noteEvent(this.#host, { kind: 'vmware', severity: 'info', text });
+    }
   }
 
   /** Once the state has their failure, the failover reports it. */

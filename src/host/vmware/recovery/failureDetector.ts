@@ -47,7 +47,15 @@ export class FailureDetector {
         });
     }
     const isQuiet = live === undefined && silentMs >= suspicionMs;
-    return { known: reached.known, state, live, unlocked, isQuiet, showsLife: seen.lives };
+    return {
+      known: reached.known,
+      state,
+      live,
+      unlocked,
+      isQuiet,
+      showsLife: seen.lives,
+      silentSince: watch.silent?.since,
+    };
   }
 
   async #check(

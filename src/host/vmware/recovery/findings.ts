@@ -3,7 +3,7 @@ import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
 import type { KvmOutlook } from './kvmOutlook.ts';
 import { hostsRunning, type Observation } from './observation.ts';
-import { type FailoverState, recordEntryOf } from './state.ts';
+import { type Facts, type FailoverState, recordEntryOf } from './state.ts';
 
 interface Keeper {
   /** The Linux hosts. */
@@ -43,7 +43,7 @@ export function failoverFindings(
         'vmware-stop-planned',
         host,
         `A stop of ${host} is planned, so its VMs do not fail over.`,
-        'End the planned stop when it is back.',
+        'It ends when the host is back and out of maintenance mode, or when you end it.',
       );
     for (const { uuid, name } of wanted)
       if (points !== undefined && settings.toKvm?.[uuid] !== undefined && points[uuid] === undefined)
@@ -65,6 +65,7 @@ export function failoverFindings(
           cause: noRoom.get(uuid),
           remedy: 'Make room on a Linux host that can read its repository, or lower the memory threshold.',
         });
+    found.push(...unseenVms(observation, host, wanted));
     const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));
     if (cutOff.length > 0) {
       const title = `${host} has lost the storage of ${firstOf(cutOff, 10)}.`;
@@ -118,4 +119,38 @@ export function failoverFindings(
     });
   }
   return found;
+}
+
+/** By then, the VMs of a dead host are in a failover, which reports them. */
+const unseenMs = 45_000;
+
+/** The VMs of a silent host that does not fail over. */
+function unseenVms({ statuses, now }: Observation, host: string, wanted: readonly Facts[]): Finding[] {
+  const { silentSince = now, known, showsLife } = statuses.get(host) ?? {};
+  if (wanted.length === 0 || now - silentSince < unseenMs) return [];
+  const names = firstOf(
+    wanted.map(({ name }) => name),
+    10,
+  );
+  const finding = {
+    id: 'vmware-vms-unseen',
+    severity: 'error',
+    host,
+    title: `${host} does not answer, so its VMs may be down: ${names}.`,
+  } as const;
+  if (known?.stopped !== undefined)
+    return [
+      {
+        ...finding,
+        cause: 'They were last seen running. A stop of that host is planned, so they do not fail over.',
+        remedy: 'Bring it back, or end the planned stop.',
+      },
+    ];
+  const cause =
+    showsLife === true
+      ? 'It still answers SSH or ping, so they do not fail over.'
+      : 'Minime reaches neither another VMware host nor its gateway, so they do not fail over.';
+  return [
+    { ...finding, cause, remedy: `Check these VMs, the network, and the management agent of ${host}.` },
+  ];
 }

@@ -1,3 +1,4 @@
+import { nextStamp } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { oneAtATime } from '../../../util/queue.ts';
 import { withTimeout } from '../../../util/time.ts';
@@ -5,10 +6,17 @@ import type { Host } from '../../host.ts';
 import { makeFolder } from '../../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../quorum-disk/signedFile.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { emptyState, type FailoverState, storedStateSchema } from './state.ts';
+import {
+  emptyState,
+  type FailoverState,
+  fromStored,
+  type StoredState,
+  storedStateSchema,
+  toStored,
+} from './state.ts';
 
 /** No host's folder can have this name. */
-const file = '_failover.json';
+export const journalFile = '_failover.json';
 
 /** The state on the quorum disk. */
 export class Journal {
@@ -18,28 +26,39 @@ export class Journal {
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #saved: string;
+  #stamp: number | undefined;
   #next: Promise<boolean> | undefined;
   #isClosed = false;
 
-  private constructor(host: Host, disk: DiskKey, failover: FailoverState) {
+  private constructor(host: Host, disk: DiskKey, { stamp, ...failover }: FailoverState) {
+    this.#stamp = stamp;
     this.#host = host;
     this.#disk = disk;
     this.failover = failover;
-    this.#saved = JSON.stringify(failover);
+    this.#saved = JSON.stringify(toStored(failover));
   }
 
-  /** One that is not trusted begins anew, from the hosts' last states. */
-  static async open(host: Host, disk: DiskKey, names: string[]): Promise<Journal> {
-    const found = await readSigned(disk, file, 'vmware', storedStateSchema);
+  /**
+   * `inherited`: a copy that is newer than the file. Without one, a file that is not trusted begins anew, from the last
+   * states of the hosts with these `names`.
+   */
+  static async open(
+    host: Host,
+    disk: DiskKey,
+    names: string[],
+    inherited: StoredState | undefined,
+  ): Promise<Journal> {
+    const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
     if ('cause' in found) host.log.error({ cause: found.cause }, 'cannot use the journal of the ESXi hosts');
-    // What was read may be shared with a cache.
-    return new Journal(
+    const stored = inherited ?? (found.state === 'good' ? found.value : undefined);
+    const unheard = found.state === 'missing' ? undefined : names;
+    const journal = new Journal(
       host,
       disk,
-      found.state === 'good'
-        ? (JSON.parse(JSON.stringify(found.value)) as FailoverState)
-        : { ...emptyState(), unheard: found.state === 'missing' ? undefined : names },
+      stored === undefined ? { ...emptyState(), unheard } : fromStored(stored),
     );
+    if (inherited !== undefined) journal.#saved = '';
+    return journal;
   }
 
   /** False if the state as it is now did not get there in time. Never rejects. */
@@ -76,10 +95,14 @@ export class Journal {
     // Those who ask in the same moment share one write.
     await Promise.resolve();
     this.#next = undefined;
-    const text = JSON.stringify(this.failover);
+    const text = JSON.stringify(toStored(this.failover));
     if (text === this.#saved || this.#isClosed) return;
+    this.#stamp = nextStamp(this.#host.clock.now(), this.#stamp);
     await makeFolder(this.#disk.folder);
-    await writeSigned(this.#disk, file, 'vmware', storedStateSchema, JSON.parse(text) as FailoverState);
+    await writeSigned(this.#disk, journalFile, 'vmware', storedStateSchema, {
+      ...(JSON.parse(text) as StoredState),
+      stamp: this.#stamp,
+    });
     this.#saved = text;
   }
 }

@@ -28,8 +28,9 @@ export class KvmOutlook {
       .flat()
       .map(({ uuid, memory }) => `${uuid} ${memory}`)
       .join();
-    const [last, read] = [this.#read, { at: host.clock.elapsed(), choices: JSON.stringify(toKvm), vms }];
-    const isAwaited = failover.down.some((vm) => vm.toKvm === true);
+    const last = this.#read;
+    const read = { at: host.clock.elapsed(), choices: JSON.stringify(toKvm), vms };
+    const isAwaited = failover.down.some((vm) => vm.phase === 'to-kvm');
     if (read.choices !== last.choices) this.points = undefined;
     else if (read.vms === last.vms && read.at - last.at < (isAwaited ? 20_000 : 2 * minuteMs)) return;
     this.#read = read;

@@ -58,7 +58,8 @@ export function placeOnKvm(
       survey === undefined ? { host: name, unavailable: 'it does not answer' } : [],
     ),
   );
-  const [all, rules] = [new Map(input.vms.map((vm) => [vm.uuid, vm])), { ...policy.rules.vms }];
+  const all = new Map(input.vms.map((vm) => [vm.uuid, vm]));
+  const rules = { ...policy.rules.vms };
   const figures = ({ uuid, name, memory, vcpus }: Facts): Omit<PlanVm, 'host'> => ({
     uuid,
     name,

@@ -2,6 +2,9 @@ import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { type CopyRecord } from '../../copies/entry.ts';
+import { type Log } from '../../host.ts';
+import { type PendingRestart } from '../hosts/restarts.ts';
 import type { Facts } from './state.ts';
 
 /** What the keeper knows of a host at one moment. */
@@ -11,6 +14,8 @@ export interface HostStatus {
   state: VmwareState | undefined;
   /** Undefined unless it has just answered. */
   live: VmwareState | undefined;
+  /** Set while its API does not answer, in Unix milliseconds. */
+  silentSince?: number | undefined;
   /** Nothing has answered at its address for long enough, to any Linux host. */
   isQuiet: boolean;
   /** Its API is silent, but something else answers. */
@@ -28,11 +33,14 @@ export interface Observation {
   policy: Policy;
   moves: readonly KvmMove[];
   statuses: ReadonlyMap<string, HostStatus>;
-  /** By `.vmx`: since when a call about that VM is under way. */
-  busy: ReadonlyMap<string, number>;
+  restarts: readonly PendingRestart[];
+  copies: CopyRecord;
+  /** The keys of the steps that are in progress. */
+  busy: ReadonlySet<string>;
   /** By UUID: the Linux host that ran it a short while ago. */
   runningOnKvm: ReadonlyMap<string, string>;
   newId(): string;
+  log: Log;
 }
 
 /** In `busy`, while a VM is being entered in the list of moves. */
@@ -56,7 +64,7 @@ export const hostsRunning = ({ statuses }: Observation, vmx: string): string[] =
   );
 
 /** From the shutdown of its switch on, a move decides where the VM runs, and reports if it is down. */
-export const isMoving = ({ moves }: Observation, { uuid }: Pick<Facts, 'uuid'>): boolean =>
+export const isMoving = ({ moves }: Pick<Observation, 'moves'>, { uuid }: Pick<Facts, 'uuid'>): boolean =>
   moves.some(
     (move) =>
       move.uuid === uuid && move.was !== undefined && !['failed', 'ready', 'copying'].includes(move.phase),

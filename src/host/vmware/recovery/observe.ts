@@ -3,8 +3,10 @@ import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState
 import { restartOrder } from '../../../planner/restartOrder.ts';
 import { needsOf } from '../../../planner/vmware/places.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { isProbeVm } from '../hosts/ownThings.ts';
 import { afterEnd } from './crashes.ts';
+import { type LostVm, openIncident } from './incident.ts';
 import {
   entryIn,
   type HostStatus,
@@ -16,21 +18,21 @@ import {
   type Observation,
   runsWell,
 } from './observation.ts';
+import { close } from './phase.ts';
+import { settle } from './settle.ts';
 import {
-  close,
   endAttempt,
   entryOf,
   type Facts,
   type FailoverState,
   factsOf,
   type HostEntry,
+  isStale,
   markStale,
   noteFailure,
   type PendingVm,
   recordEntryOf,
 } from './state.ts';
-
-type LostVm = Facts & Pick<PendingVm, 'ignoresMark' | 'held' | 'crashed' | 'nextTry'>;
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;
@@ -41,8 +43,7 @@ export function observe(failover: FailoverState, observation: Observation): void
   const isProtected = (name: string): boolean => statuses.get(name)?.known.protected === true;
   for (const vm of failover.down)
     if (!isProtected(vm.from))
-      close(failover, vm, now, {
-        outcome: 'stays-down',
+      close(failover, observation, vm, 'given-up', {
         reasons: [`Failover was switched off for ${vm.from}.`],
       });
   failover.hosts = failover.hosts.filter(({ name }) => isProtected(name));
@@ -62,11 +63,14 @@ function settleEnded(failover: FailoverState, observation: Observation): void {
     const entry = entryOf(failover, host);
     if (entry === undefined || !isFree(failover, observation, vm) || isWanted(failover, vm.vmx)) continue;
     if (mark === undefined) failover.ended.push(ended);
-    else open(failover, observation, entry, 'end', [{ ...vm, ...afterEnd(failover, observation, ended) }]);
+    else
+      openIncident(failover, observation, entry, 'end', [
+        { ...vm, ...afterEnd(failover, observation, ended) },
+      ]);
   }
 }
 
-const isWanted = ({ hosts }: FailoverState, vmx: string): boolean =>
+const isWanted = ({ hosts }: Pick<FailoverState, 'hosts'>, vmx: string): boolean =>
   hosts.some(({ wanted }) => wanted.some((vm) => vm.vmx === vmx));
 
 function follow(failover: FailoverState, observation: Observation, status: HostStatus): void {
@@ -80,15 +84,38 @@ function follow(failover: FailoverState, observation: Observation, status: HostS
     if (live === undefined) noteRunning(failover, observation, status, entry, state);
   }
   if (live !== undefined || status.showsLife) entry.off = undefined;
+  if (status.isQuiet || (live !== undefined && isNewBoot(entry, live))) entry.awayInStop = known.stopped?.at;
   if (live !== undefined) {
     entry.lostAt = undefined;
+    entry.restarting = undefined;
     noteRunning(failover, observation, status, entry, live);
   } else if (status.isQuiet && (known.stopped === undefined || entry.off !== undefined)) {
     entry.lostAt ??= observation.now;
-    const lost = entry.wanted.splice(0).filter((vm) => isFree(failover, observation, vm));
-    open(failover, observation, entry, 'failover', lost);
+    const restarts = takeRestarts(failover, observation, entry);
+    const wanted = entry.wanted
+      .splice(0)
+      .filter((vm) => isFree(failover, observation, vm) && !restarts.some(({ vmx }) => vmx === vm.vmx));
+    openIncident(failover, observation, entry, 'failover', [...wanted, ...restarts]);
   }
 }
+
+/** The VMs of a lost host that Minime had asked to shut down, and was to start again. Each is returned once. */
+function takeRestarts(failover: FailoverState, observation: Observation, entry: HostEntry): LostVm[] {
+  const { name, wanted, restarting = [] } = entry;
+  const taken = observation.restarts.filter(
+    (vm) =>
+      vm.host === name &&
+      !restarting.includes(vm.vmx) &&
+      isFree(failover, observation, vm) &&
+      !isStale(failover, name, vm.vmx) &&
+      !isWanted({ hosts: failover.hosts.filter((other) => other !== entry) }, vm.vmx),
+  );
+  if (taken.length > 0) entry.restarting = [...restarting, ...taken.map(({ vmx }) => vmx)];
+  return taken.map((vm) => ({ ...(wanted.find(({ vmx }) => vmx === vm.vmx) ?? vm), ignoresMark: true }));
+}
+
+const isNewBoot = (entry: HostEntry, state: VmwareState): boolean =>
+  Math.abs(state.bootedAt - entry.bootedAt) > sameBootMs;
 
 const isFree = (
   failover: FailoverState,
@@ -96,6 +123,7 @@ const isFree = (
   vm: Pick<Facts, 'uuid' | 'vmx'>,
 ): boolean =>
   !isMoving(observation, vm) &&
+  !isOutdatedOnVmware(observation.copies, vm) &&
   !failover.stopping.some(({ uuid }) => uuid === vm.uuid) &&
   !failover.down.some(({ vmx }) => vmx === vm.vmx);
 
@@ -106,10 +134,13 @@ function noteRunning(
   entry: HostEntry,
   state: VmwareState,
 ): void {
-  const hasBooted = Math.abs(state.bootedAt - entry.bootedAt) > sameBootMs;
+  const hasBooted = isNewBoot(entry, state);
   if (hasBooted) entry.bootedAt = state.bootedAt;
   const before = new Map(entry.wanted.map((vm) => [vm.vmx, vm]));
-  const lost: LostVm[] = [];
+  // ESXi forgets a registration that it had not saved when it lost its power.
+  const lost: LostVm[] = hasBooted
+    ? entry.wanted.filter((vm) => entryIn(state, vm.vmx) === undefined && isFree(failover, observation, vm))
+    : [];
   const facts = (vm: VmwareVm): Facts => {
     const isUnlocked =
       status.unlocked.get(vm.vmx) ??
@@ -139,7 +170,7 @@ function noteRunning(
     else if (vm.power === 'off')
       failover.ended.push({ host: entry.name, vm: factsOf(was), at: observation.now });
   }
-  open(failover, observation, entry, 'rejoin', lost);
+  openIncident(failover, observation, entry, 'rejoin', lost);
 }
 
 /** In place of ESXi's autostart. */
@@ -152,155 +183,5 @@ const startsAtBoot = (
   valid &&
   !state.maintenance &&
   failover.autostart.includes(vmx) &&
-  !failover.stale.some(({ host, vm }) => host === name && vm.vmx === vmx) &&
+  !isStale(failover, name, vmx) &&
   !isWanted(failover, vmx);
-
-function open(
-  failover: FailoverState,
-  observation: Observation,
-  entry: HostEntry,
-  cause: 'failover' | 'rejoin' | 'end',
-  lost: readonly LostVm[],
-): void {
-  if (lost.length === 0) return;
-  const { now, policy, self, clusterId } = observation;
-  const [incident, from] = [observation.newId(), entry.name];
-  const vms = restartOrder(policy, lost).map(({ vm, tier }) => {
-    const id = failover.down.some((each) => each.id === vm.uuid) ? `${vm.uuid} ${vm.vmx}` : vm.uuid;
-    const { ignoresMark, held, crashed, nextTry } = vm;
-    failover.down.push({
-      ...factsOf(vm),
-      ignoresMark,
-      held,
-      crashed,
-      nextTry,
-      id,
-      from,
-      incident,
-      since: now,
-      failedOn: [],
-    });
-    const tierName = policy.tiers[tier]?.name ?? '';
-    const why = { cause: 'It has crashed again, so its next start waits.', until: nextTry };
-    return {
-      uuid: id,
-      name: vm.name,
-      home: from,
-      tier,
-      tierName,
-      attempts: [],
-      outcome: 'pending' as const,
-      reasons: [],
-      handedOver: false,
-      ...(nextTry === undefined
-        ? {}
-        : { outcome: 'stays-down' as const, why, reasons: [why.cause], nextTry }),
-    };
-  });
-  const drill = entry.drill !== undefined && now - entry.drill.at < 30 * minuteMs ? entry.drill : undefined;
-  entry.drill = undefined;
-  const times = { detected: entry.lostAt, begun: now };
-  const kind = cause === 'failover' ? cause : 'rejoin';
-  const how = kind === 'rejoin' ? 'it is back' : "not responding; VMware's locks guard its disks";
-  const fencing = cause === 'end' ? {} : { [from]: how };
-  const owners = [{ host: self, from: now }];
-  failover.incidents.push({
-    record: {
-      format: 1,
-      id: incident,
-      clusterId,
-      kind,
-      failed: [from],
-      owners,
-      times,
-      fencing,
-      vms,
-      drill,
-      ofVmware: true,
-      findings: [],
-    },
-  });
-}
-
-/** Only what a host shows ends a failover of a VM: the result of a call may be lost. */
-function settle(failover: FailoverState, observation: Observation, vm: PendingVm): void {
-  const { now, statuses } = observation;
-  const move = observation.moves.find(({ uuid }) => uuid === vm.uuid);
-  if (move?.failover === true && isMoving(observation, vm)) vm.toKvm = true;
-  if (vm.toKvm === true) return settleOnKvm(failover, observation, vm, move);
-  if (move !== undefined && isMoving(observation, vm)) {
-    if (move.phase === 'starting') return;
-    const isThere = move.phase === 'moved' && move.error === undefined;
-    const reasons = [
-      ...recordEntryOf(failover, vm).reasons,
-      move.error?.message ?? 'It is in the list of moves to KVM.',
-    ];
-    close(
-      failover,
-      vm,
-      now,
-      isThere ? { outcome: 'running', host: move.to, reasons } : { outcome: 'stays-down', reasons },
-    );
-    return;
-  }
-  // A VM may count as on while its start still waits for locks.
-  const host = hostsRunning(observation, vm.vmx).find(
-    (name) => name !== vm.target || !observation.busy.has(vm.vmx),
-  );
-  if (host !== undefined) {
-    close(failover, vm, now, {
-      outcome: host === vm.target ? 'running' : 'running-elsewhere',
-      host,
-      reasons: vm.crashed === true ? ['It had crashed.'] : [],
-    });
-    if (host === vm.from) return;
-    markStale(failover, vm.from, vm);
-    if (
-      entryIn(statuses.get(vm.from)?.state, vm.vmx)?.autostart === true &&
-      !failover.autostart.includes(vm.vmx)
-    )
-      failover.autostart.push(vm.vmx);
-  } else if (vm.target !== undefined && statuses.get(vm.target)?.isQuiet !== false) {
-    // It may run there, so that host counts like the one that failed.
-    endAttempt(recordEntryOf(failover, vm), 'unknown', now, `${vm.target} has lost silent.`);
-    if (vm.target !== vm.from) markStale(failover, vm.target, vm);
-    [vm.target, vm.nextTry] = [undefined, undefined];
-  } else if (vm.held !== undefined) {
-    const live = statuses.get(vm.from)?.live;
-    if (live !== undefined && entryIn(live, vm.vmx) === undefined)
-      close(failover, vm, now, { outcome: 'not-wanted', reasons: [`It was removed from ${vm.from}.`] });
-  }
-}
-
-/** It stays among the VMs that are down until it runs on KVM. After a start that has failed there, any host may get it. */
-function settleOnKvm(
-  failover: FailoverState,
-  observation: Observation,
-  vm: PendingVm,
-  move: KvmMove | undefined,
-): void {
-  const { now, busy, runningOnKvm } = observation;
-  const recorded = recordEntryOf(failover, vm);
-  const staysDown = (cause: string, remedy?: string): void =>
-    void Object.assign(recorded, { outcome: 'stays-down', why: { cause, remedy }, reasons: [cause] });
-  if (move?.failover !== true) {
-    // The list of moves may be older than its entry.
-    if (!busy.has(kvmTurn) && (vm.nextTry ?? 0) <= now) vm.toKvm = undefined;
-    return;
-  }
-  const { to, phase, error, stuck, notes = [] } = move;
-  const reason = `${error?.message ?? ''} ${error?.cause ?? ''}`.trim();
-  if (phase === 'moved') {
-    markStale(failover, vm.from, vm, true);
-    const host = error === undefined ? to : runningOnKvm.get(vm.uuid);
-    if (host !== undefined) close(failover, vm, now, { outcome: 'running', host, reasons: notes });
-    else staysDown(`It is on ${to}, but has not started. ${reason}`, 'Start it there.');
-  } else if (phase === 'failed') {
-    endAttempt(recorded, 'failed', now, reason);
-    noteFailure(vm, to, reason, now);
-    staysDown(`It has not started on ${to}. ${reason}`, error?.remedy);
-    [vm.toKvm, vm.nextTry] = [undefined, undefined];
-  } else if (phase !== 'starting' && error === undefined)
-    close(failover, vm, now, { outcome: 'stays-down', reasons: ['An admin has sent it back from KVM.'] });
-  else if (stuck !== undefined) staysDown(stuck.message, stuck.remedy);
-}

@@ -5,7 +5,8 @@ import { minuteMs } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
 import { SharedDocument } from '../../util/sharedDocument.ts';
 import type { Observation } from './observation.ts';
-import { close, entryOf, type FailoverState, type PendingVm } from './state.ts';
+import { close, setPhase } from './phase.ts';
+import { entryOf, type FailoverState, type PendingVm } from './state.ts';
 
 const wishSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.enum(['try-again', 'leave-off']), uuids: z.array(z.string()) }),
@@ -39,32 +40,34 @@ export function obey(failover: FailoverState, observation: Observation, orders: 
       failover.obeyed.push(order.id);
 }
 
-function isDone(
-  failover: FailoverState,
-  { now, statuses, moves }: Observation,
-  { at, wish }: Order,
-): boolean {
+function isDone(failover: FailoverState, observation: Observation, { at, wish }: Order): boolean {
+  const { now, statuses, moves } = observation;
   if ('uuids' in wish) {
     const hasArrived = (vm: PendingVm): boolean =>
       moves.some(({ uuid, phase }) => uuid === vm.uuid && phase === 'moved');
     const down = failover.down.filter(
-      (vm) => wish.uuids.includes(vm.uuid) && (vm.toKvm !== true || hasArrived(vm)),
+      (vm) => wish.uuids.includes(vm.uuid) && (vm.phase !== 'to-kvm' || hasArrived(vm)),
     );
     failover.stopping = failover.stopping.filter(({ uuid }) => !wish.uuids.includes(uuid));
     if (wish.kind === 'try-again') {
       for (const vm of down) {
-        if (vm.held !== undefined) vm.ignoresMark = true;
-        Object.assign(vm, { failedOn: [], held: undefined, nextTry: vm.nextTry && now });
+        if (vm.phase === 'held') {
+          vm.ignoresMark = true;
+          setPhase(observation, vm, 'to-plan', 'an admin wants it to start');
+        }
+        vm.failedOn = [];
+        vm.nextTry &&= now;
       }
       failover.crashes = failover.crashes.filter(({ vmx }) => !down.some((vm) => vm.vmx === vmx));
       return true;
     }
-    for (const vm of down) close(failover, vm, now, { outcome: 'not-wanted', reasons: [] });
+    for (const vm of down) close(failover, observation, vm, 'not-wanted', { reasons: [] });
     for (const uuid of wish.uuids)
       if (!down.some((vm) => vm.uuid === uuid)) failover.stopping.push({ uuid, until: now + validMs });
     return true;
   }
-  const [entry, status] = [entryOf(failover, wish.host), statuses.get(wish.host)];
+  const entry = entryOf(failover, wish.host);
+  const status = statuses.get(wish.host);
   if (entry === undefined || status === undefined || now - at > validMs) return true;
   if (wish.kind === 'drill') entry.drill = wish.drill;
   else if (status.isQuiet) entry.off ??= { at: now, how: 'confirmed by hand' };

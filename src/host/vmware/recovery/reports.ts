@@ -11,6 +11,7 @@ import {
 } from '../../notify/message.ts';
 import { notify } from '../../notify/send.ts';
 import { RecordSender } from '../../recovery/recordSender.ts';
+import { outcomeMessage } from '../../recovery/report.ts';
 import type { Observation } from './observation.ts';
 import { entryOf, type FailoverState, type Incident } from './state.ts';
 
@@ -18,7 +19,7 @@ interface Report {
   sender: RecordSender;
   plan: Promise<Plan | undefined>;
   text: string;
-  isTelling: boolean;
+  isNotifying: boolean;
 }
 
 /** The records of failovers on all hosts, and their notifications. One that was cut off is sent again. */
@@ -34,7 +35,7 @@ export class Reports {
     failover: FailoverState,
     observation: Observation,
     members: readonly string[],
-    made: Plan | undefined,
+    latestPlan: Plan | undefined,
   ): void {
     const { now, self } = observation;
     for (const incident of failover.incidents) {
@@ -43,14 +44,13 @@ export class Reports {
       const [failed = ''] = record.failed;
       const off = entryOf(failover, failed)?.off;
       if (record.owners.at(-1)?.host !== self) record.owners.push({ host: self, from: now });
-      if (off !== undefined && record.kind === 'failover')
-        [record.times.fenced, record.fencing[failed]] = [off.at, off.how];
-      if (made !== undefined && record.times.planned === undefined) {
+      if (off !== undefined && record.kind === 'failover') {
+        record.times.fenced = off.at;
+        record.fencing[failed] = off.how;
+      }
+      if (latestPlan !== undefined && record.times.planned === undefined) {
         record.times.planned = now;
-        const vms = made.vms.flatMap((vm) =>
-          record.vms.some(({ uuid }) => uuid === vm.uuid) ? { ...vm, home: failed } : [],
-        );
-        report.plan = Promise.resolve({ ...made, failed: record.failed, vms });
+        report.plan = Promise.resolve(planOf(record, latestPlan));
       }
       if (record.vms.every(({ outcome }) => outcome !== 'pending')) record.times.ended ??= now;
       if (JSON.stringify(record) !== report.text) {
@@ -60,7 +60,7 @@ export class Reports {
         void report.plan.then((plan) => report.sender.update({ ...copy, plan }));
       }
       const isOpen = failover.down.some((vm) => vm.incident === record.id);
-      if (!report.isTelling) this.#tell(incident, report, isOpen);
+      if (!report.isNotifying) this.#notify(incident, report, isOpen);
       // Lower tiers of other failovers may still wait for its VMs to be ready.
       if (
         incident.told !== 'over' ||
@@ -92,23 +92,33 @@ export class Reports {
         () => undefined,
       ),
       text: '',
-      isTelling: false,
+      isNotifying: false,
     };
     this.#reports.set(id, report);
     return report;
   }
 
-  #tell(incident: Incident, report: Report, isOpen: boolean): void {
+  #notify(incident: Incident, report: Report, isOpen: boolean): void {
     const { record, told } = incident;
     const next =
       told === undefined ? 'begun' : record.times.ended === undefined ? told : isOpen ? 'down' : 'over';
     if (next === told) return;
     const message = messageOf(record, told, next);
-    report.isTelling = true;
+    report.isNotifying = true;
     void Promise.resolve(message && notify(this.#host, message)).then(() => {
-      [incident.told, report.isTelling] = [next, false];
+      incident.told = next;
+      report.isNotifying = false;
     });
   }
+}
+
+/** The part of a plan that is about the VMs of this record. */
+export function planOf(
+  { failed, vms }: { failed: string[]; vms: readonly { uuid: string }[] },
+  plan: Plan,
+): Plan {
+  const own = plan.vms.filter((vm) => vms.some(({ uuid }) => uuid === vm.uuid));
+  return { ...plan, failed, vms: own.map((vm) => ({ ...vm, home: failed[0] ?? '' })) };
 }
 
 function messageOf(
@@ -124,10 +134,7 @@ function messageOf(
   );
   if (!isFailover && told === 'begun' && !hasDown && left.length === 0) return undefined;
   const message =
-    isFailover && told === 'begun'
-      ? endedMessage(record)
-      : hasDown
-        ? staysDownMessage(record)
-        : runAgainMessage(record);
+    outcomeMessage(record, { isFirstEnd: told === 'begun', hasNewlyDown: hasDown }) ??
+    runAgainMessage(record);
   return { ...message, lines: [...message.lines, ...left.slice(0, 30)] };
 }

@@ -3,6 +3,7 @@ import { drillSchema } from '../../../contract/cluster/drill.ts';
 import { type FailoverVm, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
 import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { retryPauseMs } from '../../recovery/retry.ts';
 
 /** What is needed to start a VM whose host cannot tell any more. VMs go by their `.vmx`: UUIDs can be shared. */
 const factsSchema = vmwareVmViewSchema.pick({
@@ -26,6 +27,10 @@ const hostSchema = z.object({
   /** The proof that it is off. Ends with any sign of life. */
   off: z.object({ at: z.number(), how: z.string() }).optional(),
   drill: drillSchema.optional(),
+  /** The `at` of the planned stop during which it was silent, or has booted. */
+  awayInStop: z.number().optional(),
+  /** The `.vmx` of the pending restarts that the failover has taken over since `lostAt`. */
+  restarting: z.array(z.string()).optional(),
 });
 export type HostEntry = z.infer<typeof hostSchema>;
 
@@ -44,6 +49,8 @@ const pendingSchema = factsSchema.extend({
   toKvm: z.literal(true).optional(),
   /** Set if `cleanShutdown` in its `.vmx` is not the admin's will. */
   ignoresMark: z.literal(true).optional(),
+  /** Set if a start has failed, and whether that set `cleanShutdown` could not be read. */
+  doubtsMark: z.literal(true).optional(),
   /** Set while its last start met a lock. */
   locked: z.literal(true).optional(),
   /** Set while its last start found its `.vmx` damaged, so that its locks cannot be tried. */
@@ -55,7 +62,45 @@ const pendingSchema = factsSchema.extend({
   failedOn: z.array(z.object({ host: z.string(), reason: z.string(), until: z.number() })),
   nextTry: z.number().optional(),
 });
-export type PendingVm = z.infer<typeof pendingSchema>;
+type StoredVm = z.infer<typeof pendingSchema>;
+
+/**
+ * | phase | | final |
+ * |---|---|---|
+ * | `lost` | it has just been missed | |
+ * | `to-plan` | it needs a host | |
+ * | `starting` | `target` may be starting it | |
+ * | `waits-for-lock` | its last start met a lock | |
+ * | `waits-for-fencing` | no lock guards it, and a host that may run it is not proved to be off | |
+ * | `down` | no host can start it for now | |
+ * | `held` | it starts only on an admin's word | |
+ * | `to-kvm` | it is in the list of moves to KVM, or about to be | |
+ * | `running`, `elsewhere` | it was started by the failover, or by others | yes |
+ * | `not-wanted` | it was shut down, left off, or replaced by another copy | yes |
+ * | `given-up` | it is no longer the failover's business | yes |
+ */
+export type Phase =
+  | 'lost'
+  | 'to-plan'
+  | 'starting'
+  | 'waits-for-lock'
+  | 'waits-for-fencing'
+  | 'down'
+  | 'held'
+  | 'to-kvm'
+  | 'running'
+  | 'elsewhere'
+  | 'not-wanted'
+  | 'given-up';
+
+/** Only `setPhase` changes what is read-only. */
+export interface PendingVm extends Omit<StoredVm, 'toKvm' | 'locked' | 'damaged'> {
+  readonly phase: Phase;
+  readonly target?: string | undefined;
+  readonly held?: string | undefined;
+  /** What its last start met. A lock shows that its host lives, also during the next try. */
+  obstacle?: 'lock' | 'damage' | undefined;
+}
 
 /** A VM that went off on a host that is well. Its `.vmx` may tell whether somebody wanted that. */
 const endedSchema = z.object({
@@ -78,6 +123,8 @@ export type Incident = z.infer<typeof incidentSchema>;
 /** Run records and journal in one file, so that a VM is never in neither. Times are Unix milliseconds. */
 export const storedStateSchema = z.object({
   format: z.literal(1),
+  /** Grows with each write, so that the newest of several copies is known. */
+  stamp: z.number().optional(),
   hosts: z.array(hostSchema),
   down: z.array(pendingSchema),
   ended: z.array(endedSchema).default([]),
@@ -85,7 +132,7 @@ export const storedStateSchema = z.object({
   crashes: z.array(z.object({ vmx: z.string(), at: z.number() })).default([]),
   /** Registrations that a failover has left behind. */
   stale: z.array(z.object({ host: z.string(), vm: factsSchema, isOnKvm: z.literal(true).optional() })),
-  /** The `.vmx` of VMs whose autostart Minime has switched off, or that did not follow them to a new host. */
+  /** The `.vmx` in `heldAutostarts`, and those that are still to be entered there. */
   autostart: z.array(z.string()),
   /** VMs that an admin is shutting down. */
   stopping: z.array(z.object({ uuid: z.string(), until: z.number() })),
@@ -95,8 +142,34 @@ export const storedStateSchema = z.object({
   /** IDs of admins' orders that are carried out, but still listed. */
   obeyed: z.array(z.string()),
 });
-export type FailoverState = z.infer<typeof storedStateSchema>;
+export type StoredState = z.infer<typeof storedStateSchema>;
+export type FailoverState = Omit<StoredState, 'down'> & { down: PendingVm[] };
 export type Stale = FailoverState['stale'][number];
+
+/** The phase is not stored: a keeper of release 0.3.0 would change the other fields, and keep that as it is. */
+export const toStored = (failover: FailoverState): StoredState => ({
+  ...failover,
+  down: failover.down.map(({ phase, obstacle, ...vm }) => ({
+    ...vm,
+    toKvm: phase === 'to-kvm' || undefined,
+    locked: obstacle === 'lock' || undefined,
+    damaged: obstacle === 'damage' || undefined,
+  })),
+});
+
+/** Shares nothing with its argument, which a cache may hold. */
+export function fromStored(stored: StoredState): FailoverState {
+  const copy = JSON.parse(JSON.stringify(stored)) as StoredState;
+  return { ...copy, down: copy.down.map(pendingOf) };
+}
+
+function pendingOf({ toKvm, locked, damaged, ...rest }: StoredVm): PendingVm {
+  const vm = { ...rest, obstacle: (locked && 'lock') ?? (damaged && 'damage') } as const;
+  if (toKvm === true) return { ...vm, phase: 'to-kvm' };
+  if (vm.held !== undefined) return { ...vm, phase: 'held' };
+  if (vm.target !== undefined) return { ...vm, phase: 'starting' };
+  return { ...vm, phase: locked === true ? 'waits-for-lock' : 'to-plan' };
+}
 
 export const emptyState = (): FailoverState => ({
   format: 1,
@@ -133,14 +206,20 @@ export function recordEntryOf({ incidents }: FailoverState, { incident, id, name
   return recorded;
 }
 
+export const isStale = ({ stale }: FailoverState, host: string, vmx: string): boolean =>
+  stale.some((each) => each.host === host && each.vm.vmx === vmx);
+
+/** True if the failover is starting this VM, or will remove its entry from that host. */
+export const isHandled = (failover: FailoverState, host: string, vmx: string): boolean =>
+  failover.down.some((vm) => vm.vmx === vmx) || isStale(failover, host, vmx);
+
 export function markStale(failover: FailoverState, host: string, vm: Facts, isOnKvm?: true): void {
-  if (!failover.stale.some((each) => each.host === host && each.vm.vmx === vm.vmx))
-    failover.stale.push({ host, vm: factsOf(vm), isOnKvm });
+  if (!isStale(failover, host, vm.vmx)) failover.stale.push({ host, vm: factsOf(vm), isOnKvm });
 }
 
 /** That host is passed over for a while: the longer the VM has been down, the longer. */
 export function noteFailure(vm: PendingVm, host: string, reason: string, now: number): void {
-  const until = now + Math.min(Math.max((now - vm.since) / 4, minuteMs), 5 * minuteMs);
+  const until = now + retryPauseMs('slow-start', now - vm.since);
   vm.failedOn = [
     ...vm.failedOn.filter((each) => each.host !== host),
     { host, reason: `its start there failed: ${reason}`, until },
@@ -157,27 +236,4 @@ export function endAttempt(
   const last = recorded.attempts.at(-1);
   if (last !== undefined && last.outcome === undefined)
     Object.assign(last, { outcome, endedAt: now, reason });
-}
-
-/** The failover has nothing more to do for this VM. `result.host`: where it runs. */
-export function close(
-  failover: FailoverState,
-  vm: PendingVm,
-  now: number,
-  result: Pick<FailoverVm, 'outcome' | 'host' | 'reasons'>,
-): void {
-  const recorded = recordEntryOf(failover, vm);
-  endAttempt(recorded, result.outcome === 'running' ? 'running' : 'unknown', now);
-  const runningAt = result.host === undefined ? undefined : now;
-  Object.assign(recorded, {
-    ...result,
-    runningAt,
-    why: undefined,
-    nextTry: undefined,
-    handedOver: result.host !== undefined,
-  });
-  if (vm.target !== undefined && vm.target !== result.host && vm.target !== vm.from)
-    markStale(failover, vm.target, vm);
-  vm.target = undefined;
-  failover.down = failover.down.filter((each) => each !== vm);
 }

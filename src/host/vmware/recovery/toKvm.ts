@@ -2,15 +2,13 @@ import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
+import { hasAutostart } from '../hosts/autostart.ts';
 import { kvmMoves } from '../hosts/settings.ts';
 import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Observation } from './observation.ts';
 import type { PendingVm } from './state.ts';
-
-/** The keeper does not know the admin's time zone. */
-export const minuteText = (at: number): string =>
-  `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
 /** By UUID: the last restore point, if it has every disk. */
 export async function lastPoints(
@@ -65,7 +63,7 @@ export async function handToKvm(
       remedy: `Remove that cause, or bring ${from} back.`,
     });
   const to = place.host;
-  const loss = `It starts on KVM from its restore point of ${minuteText(point.at)}. What it wrote later is only on its old disks.`;
+  const loss = `It starts on KVM from its restore point of ${utcTime(point.at)}. What it wrote later is only on its old disks.`;
   const move = {
     ...target,
     to,
@@ -78,6 +76,7 @@ export async function handToKvm(
     offAt: vm.since,
     since: host.clock.now(),
   };
+  const autostart = await hasAutostart(host, { vmx, autostart: false });
   await check();
   await kvmMoves.change(host.engine, (all) =>
     all.moves.some((each) => each.uuid === uuid && !['copying', 'ready', 'failed'].includes(each.phase))
@@ -85,7 +84,7 @@ export async function handToKvm(
       : {
           moves: [
             ...all.moves.filter((each) => each.uuid !== uuid),
-            { ...move, phase: 'starting', failover: true, was: { running: true, autostart: false } },
+            { ...move, phase: 'starting', failover: true, was: { running: true, autostart } },
           ],
         },
   );

@@ -1,0 +1,139 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import { vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
+import { configOf, type Host, nodeNameOf } from '../host.ts';
+import { makeFolder } from '../quorum-disk/room.ts';
+import { seal, unseal } from '../quorum-disk/signed.ts';
+import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { rm, stat } from '../util/files.ts';
+import { isMissing, namesIn } from '../util/filesIfThere.ts';
+import { keeperHome, vmwareSettings } from './hosts/settings.ts';
+import { KeptFiles, keeperDisk, stateFile } from './keptFiles.ts';
+import { journalFile } from './recovery/journal.ts';
+import { type StoredState, storedStateSchema } from './recovery/state.ts';
+
+/**
+ * What a keeper needs of its predecessor. It is on the quorum disk, and each Linux host keeps a copy on its system disk,
+ * where a single host has the original. So it survives a new home, and a cluster that grows or shrinks.
+ */
+const keeperStateSchema = z.object({
+  journal: storedStateSchema.optional(),
+  lastStates: z.array(z.tuple([z.string(), vmwareStateSchema])),
+});
+type KeeperState = z.infer<typeof keeperStateSchema>;
+
+const askMs = 3000;
+
+export const localCopyFolder = (host: Host): string => join(host.paths.state, 'vmware');
+
+async function localCopy(host: Host): Promise<DiskKey> {
+  const { clusterId, nodeName } = await configOf(host);
+  return { folder: localCopyFolder(host), home: nodeName, clusterId, key: await host.clusterKey() };
+}
+
+const hostNames = async (host: Host): Promise<string[]> =>
+  (await vmwareSettings.read(host.engine)).hosts.map(({ name }) => name);
+
+/** Undefined unless this host is the keeper. */
+export async function actingDisk(host: Host): Promise<DiskKey | undefined> {
+  if ((await readVmwareStatus(host)).keeper === undefined) return undefined;
+  const home = await keeperHome(host, await vmwareSettings.read(host.engine));
+  return home === undefined ? undefined : await keeperDisk(host, home);
+}
+
+export async function readKeeperState(disk: DiskKey, names: readonly string[]): Promise<KeeperState> {
+  const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
+  const lastStates: KeeperState['lastStates'] = [];
+  for (const name of names) {
+    const state = await new KeptFiles(disk, name).lastState();
+    if (state !== undefined) lastStates.push([name, state]);
+  }
+  return { journal: found.state === 'good' ? found.value : undefined, lastStates };
+}
+
+/** Changes with the files, without reading them. */
+async function versionOf({ folder }: DiskKey, names: readonly string[]): Promise<string> {
+  const hash = createHash('sha256').update(folder);
+  for (const file of [journalFile, ...names.map((name) => join(name, stateFile))]) {
+    const found = await stat(join(folder, file)).catch((error: unknown) =>
+      isMissing(error) ? undefined : Promise.reject(error as Error),
+    );
+    hash.update(`${file} ${found?.ino} ${found?.mtimeMs} ${found?.size}\n`);
+  }
+  return hash.digest('hex');
+}
+
+export async function answerKeeperState(
+  host: Host,
+  known: string,
+): Promise<DispatchCallResult<'vmware.keeperState'>> {
+  const [acting, names] = await Promise.all([actingDisk(host), hostNames(host)]);
+  const disk = acting ?? (await localCopy(host));
+  const version = await versionOf(disk, names);
+  const signed = version === known ? undefined : seal('vmware', await readKeeperState(disk, names), disk.key);
+  return { isKeeper: acting !== undefined, version, signed };
+}
+
+/** A copy is some seconds old, so any host may have been told to start a VM since. */
+function copyIn(signed: string, key: Buffer, names: string[]): KeeperState {
+  const opened = unseal('vmware', signed, key);
+  if (opened.state !== 'good') throw new Error(`The keeper's state is not trusted. ${opened.cause}`);
+  const { journal, lastStates } = keeperStateSchema.parse(opened.body);
+  return {
+    journal: journal && { ...journal, unheard: names },
+    lastStates: lastStates.filter(([name]) => names.includes(name)),
+  };
+}
+
+export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
+  const [disk, names] = await Promise.all([localCopy(host), hostNames(host)]);
+  const { journal, lastStates } = copyIn(signed, disk.key, names);
+  await makeFolder(disk.folder);
+  for (const [name, state] of lastStates) await new KeptFiles(disk, name).keepState(state);
+  if (journal !== undefined) await writeSigned(disk, journalFile, 'vmware', storedStateSchema, journal);
+  for (const name of await namesIn(disk.folder))
+    if (name !== journalFile && !names.includes(name))
+      await rm(join(disk.folder, name), { recursive: true, force: true });
+}
+
+const stampOf = ({ journal }: KeeperState): number => (journal === undefined ? -1 : (journal.stamp ?? 0));
+
+/** Puts on `disk` what the Linux hosts know better of the VMware hosts. Resolves with their journal, if that is newer. */
+export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<StoredState | undefined> {
+  const [self, names, { members }] = await Promise.all([
+    nodeNameOf(host),
+    hostNames(host),
+    host.engine.state(),
+  ]);
+  const copyOf = async (name: string): Promise<KeeperState[]> => {
+    try {
+      if (name === self) return [await readKeeperState(await localCopy(host), names)];
+      const { signed } = await host.peers.call(
+        name,
+        'vmware.keeperState',
+        { known: '' },
+        { timeoutMs: askMs },
+      );
+      return signed === undefined ? [] : [copyIn(signed, disk.key, names)];
+    } catch (error) {
+      host.log.info({ error }, `cannot get the state of the VMware hosts from ${name}`);
+      return [];
+    }
+  };
+  const own = await readKeeperState(disk, names);
+  const copies = await Promise.all(members.filter(({ online }) => online).map(({ name }) => copyOf(name)));
+  const [newest] = copies
+    .flat()
+    .sort((a, b) => stampOf(b) - stampOf(a) || b.lastStates.length - a.lastStates.length);
+  if (newest === undefined) return undefined;
+  const isNewer = stampOf(newest) > stampOf(own);
+  for (const [name, state] of newest.lastStates)
+    if (isNewer || !own.lastStates.some(([kept]) => kept === name))
+      await new KeptFiles(disk, name)
+        .keepState(state)
+        .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
+  return isNewer ? newest.journal : undefined;
+}

@@ -1,0 +1,195 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { needsOf } from '../../../planner/vmware/places.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { isOutdatedOnVmware, vmxOfCopy } from '../../copies/entry.ts';
+import { autostartOnVmware } from '../../copies/gate.ts';
+import type { Host } from '../../host.ts';
+import { forgetAutostart, type HeldAutostart, holdAutostart, takeAutostart } from '../hosts/autostart.ts';
+import { isProbeVm } from '../hosts/ownThings.ts';
+import { kvmMoves } from '../hosts/settings.ts';
+import type { HostWatch } from '../hostWatch.ts';
+import { entryIn, type HostStatus, isMoving, type Observation } from './observation.ts';
+import { type FailoverState, isHandled } from './state.ts';
+import type { Steps } from './steps.ts';
+
+/**
+ * ESXi must not start by itself a copy that is outdated, or a VM that may have started elsewhere without a lock. So their
+ * autostart is held, and the keeper starts them after a boot. All other VMs get theirs back.
+ */
+export class Autostarts {
+  readonly #host: Host;
+  readonly #failover: FailoverState;
+  readonly #steps: Steps;
+  /** Of the keeper's machine. */
+  readonly #ownUuid: string | undefined;
+  /** The `.vmx` that the document had in the last round. */
+  #recorded: ReadonlySet<string> = new Set();
+  /** Hosts on which all that was taken is known to outlast a power cut. */
+  readonly #saved = new Set<string>();
+  /** By host and `.vmx`: changes that keep failing. */
+  readonly #failures = new Map<string, { since: number; finding: Finding }>();
+
+  constructor(host: Host, failover: FailoverState, steps: Steps, ownUuid: string | undefined) {
+    this.#ownUuid = ownUuid;
+    this.#host = host;
+    this.#failover = failover;
+    this.#steps = steps;
+  }
+
+  /** Makes the list in the state follow the document. What only the state has stays until it is recorded. */
+  adopt(held: readonly HeldAutostart[]): void {
+    const unrecorded = this.#failover.autostart.filter((vmx) => !this.#recorded.has(vmx));
+    this.#recorded = new Set(held.map(({ vmx }) => vmx));
+    this.#failover.autostart = [...new Set([...this.#recorded, ...unrecorded])];
+  }
+
+  reconcile(
+    observation: Observation,
+    held: readonly HeldAutostart[],
+    watches: ReadonlyMap<string, HostWatch>,
+  ): Finding[] {
+    this.#record(observation);
+    this.#handOn(observation, held);
+    const due = new Set<string>();
+    for (const [name, status] of observation.statuses) {
+      const watch = watches.get(name);
+      if (watch === undefined || status.live === undefined) continue;
+      for (const vm of status.live.vms) {
+        const change = this.#changeOf(observation, status, vm, held);
+        if (change === undefined) continue;
+        due.add(`${name} ${vm.vmx}`);
+        this.#change(watch, vm, change);
+      }
+      if (
+        !this.#saved.has(name) &&
+        status.live.vms.some(({ vmx, autostart }) => !autostart && this.#recorded.has(vmx))
+      )
+        this.#save(watch);
+    }
+    for (const key of this.#failures.keys()) if (!due.has(key)) this.#failures.delete(key);
+    return [...this.#failures.values()].flatMap(({ since, finding }) =>
+      observation.now - since > 2 * minuteMs ? finding : [],
+    );
+  }
+
+  /** `take`, or the autostart to give back. */
+  #changeOf(
+    observation: Observation,
+    status: HostStatus,
+    vm: VmwareVm,
+    held: readonly HeldAutostart[],
+  ): 'take' | HeldAutostart | undefined {
+    const { copies, settings, statuses } = observation;
+    const { known, unlocked } = status;
+    const take = vm.autostart ? 'take' : undefined;
+    if (!vm.valid || isProbeVm(vm)) return undefined;
+    if (isOutdatedOnVmware(copies, vm)) return take;
+    const owed = held.find(({ vmx }) => vmx === vm.vmx);
+    if (take === undefined && owed === undefined) return undefined;
+    if (isMoving(observation, vm) || isHandled(this.#failover, known.name, vm.vmx)) return undefined;
+    if (known.protected !== true || vm.uuid === this.#ownUuid) return owed;
+    const isUnlocked = vm.disks.some(({ shared }) => shared) || unlocked.get(vm.vmx);
+    if (settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true) return take;
+    const all = [...statuses.values()];
+    if (
+      isUnlocked === undefined ||
+      all.some(({ state, silentSince }) => state === undefined && silentSince === undefined)
+    )
+      return undefined;
+    if (!isLocal(vm, status, all)) return owed;
+    // Linux hosts that are VMs themselves must boot without a keeper.
+    return all.some(({ state }) => state?.vms.some(({ uuid }) => uuid === this.#ownUuid)) ? owed : take;
+  }
+
+  #change(watch: HostWatch, vm: VmwareVm, change: 'take' | HeldAutostart): void {
+    const { reached } = watch;
+    const { name } = reached.known;
+    const what = `switch the autostart of ${vm.name} ${change === 'take' ? 'off' : 'on again'} on ${name}`;
+    this.#steps.run({ key: vm.vmx, what, pauseMs: 20_000 }, async () => {
+      try {
+        await this.#steps.check();
+        if (change === 'take') await takeAutostart(reached, vm);
+        else await this.#giveBack(watch, vm, change);
+        await watch.refresh();
+      } catch (error) {
+        const { message: cause, remedy = 'Minime keeps trying. Check the SSH service of that host.' } =
+          toErrorInfo(error);
+        const key = `${name} ${vm.vmx}`;
+        const title = `Minime cannot ${what}.`;
+        this.#saved.delete(name);
+        this.#failures.set(key, {
+          since: this.#failures.get(key)?.since ?? this.#host.clock.now(),
+          finding: {
+            id: 'vmware-autostart-stuck',
+            severity: 'warning',
+            host: name,
+            subject: vm.name,
+            title,
+            cause,
+            remedy,
+          },
+        });
+        throw error;
+      }
+    });
+  }
+
+  async #giveBack(
+    { reached }: HostWatch,
+    vm: VmwareVm,
+    { vmx, autostartEntry }: HeldAutostart,
+  ): Promise<void> {
+    // A switch to KVM may have begun since this round read the moves, and is then what holds it.
+    const isSwitching = async (): Promise<boolean> => isMoving(await kvmMoves.read(this.#host.engine), vm);
+    if (await isSwitching()) return;
+    await autostartOnVmware(reached, vm, autostartEntry);
+    if (!(await isSwitching())) await forgetAutostart(this.#host, vmx);
+  }
+
+  /** A change that was cut off shows on the host, whether it was saved or not. */
+  #save({ reached: { known, vmware } }: HostWatch): void {
+    const what = `save the settings of ${known.name}`;
+    this.#steps.run({ key: what, what, pauseMs: 20_000 }, async () => {
+      await vmware.saveSettings();
+      this.#saved.add(known.name);
+    });
+  }
+
+  /** The autostart of an outdated copy goes to the copy on VMware that has replaced it. */
+  #handOn({ copies }: Observation, held: readonly HeldAutostart[]): void {
+    for (const old of held) {
+      const vmx = vmxOfCopy(copies.get(old.uuid)?.current?.copy.id ?? '');
+      if (vmx === undefined || !isOutdatedOnVmware(copies, old)) continue;
+      this.#steps.run(
+        { key: old.vmx, what: `hand on the autostart of ${old.vmx}`, pauseMs: 20_000 },
+        async () => {
+          await holdAutostart(this.#host, { ...old, vmx });
+          await forgetAutostart(this.#host, old.vmx);
+        },
+      );
+    }
+  }
+
+  /** Only the last state of a dead host has the entries of the VMs that have failed over from it. */
+  #record({ statuses }: Observation): void {
+    const missing = this.#failover.autostart
+      .filter((vmx) => !this.#recorded.has(vmx))
+      .map((vmx): HeldAutostart => {
+        const found = [...statuses.values()].flatMap(({ state }) => entryIn(state, vmx) ?? []);
+        const uuid = found.find(({ valid }) => valid)?.uuid ?? '';
+        return { uuid, vmx, autostartEntry: found.find(({ autostart }) => autostart)?.autostartEntry };
+      });
+    const what = 'record in the cluster which VMs have autostart';
+    if (missing.length > 0)
+      this.#steps.run({ key: what, what, pauseMs: 2000 }, () => holdAutostart(this.#host, ...missing));
+  }
+}
+
+/** True if no other host has its files. After a failure it can only be restored, and no lock guards against that copy. */
+function isLocal(vm: VmwareVm, home: HostStatus, all: readonly HostStatus[]): boolean {
+  const isShared = (id: string): boolean =>
+    all.some((other) => other !== home && other.state?.datastores.some((store) => store.id === id));
+  return home.state !== undefined && !needsOf(home.state, vm).datastores.every(isShared);
+}

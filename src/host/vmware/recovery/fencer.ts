@@ -1,0 +1,76 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { noteEvent } from '../../history/note.ts';
+import type { Host } from '../../host.ts';
+import { fencingFailedMessage } from '../../notify/message.ts';
+import { notifyInBackground } from '../../notify/send.ts';
+import { boardOf } from './bmc.ts';
+import { isToBeFenced, type Verdict } from './decide.ts';
+import type { Observation } from './observation.ts';
+import type { FailoverState, HostEntry, PendingVm } from './state.ts';
+import type { Steps } from './steps.ts';
+
+/** Asks the BMCs of lost hosts whether they are off, and cuts their power where that is needed. */
+export class Fencer {
+  readonly #host: Host;
+  readonly #failover: FailoverState;
+  readonly #steps: Steps;
+  readonly #reportedFailures = new Set<string>();
+  #statuses: Observation['statuses'] = new Map();
+
+  constructor(host: Host, failover: FailoverState, steps: Steps) {
+    this.#host = host;
+    this.#failover = failover;
+    this.#steps = steps;
+  }
+
+  /** `ownHost`: the ESXi host on which this machine is a VM. */
+  reconcile(
+    observation: Observation,
+    verdicts: ReadonlyMap<PendingVm, Verdict>,
+    ownHost: string | undefined,
+  ): void {
+    this.#statuses = observation.statuses;
+    for (const entry of this.#failover.hosts) {
+      const { name, lostAt, off } = entry;
+      const status = this.#statuses.get(name);
+      if (
+        lostAt === undefined ||
+        off !== undefined ||
+        status?.isQuiet !== true ||
+        status.known.board === undefined
+      )
+        continue;
+      const cut = name !== ownHost && isToBeFenced(this.#failover, observation, verdicts, entry);
+      const what = cut ? `fence ${name}` : `ask the management board of ${name}`;
+      this.#steps.run({ key: what, what, pauseMs: 30_000 }, () =>
+        this.#proveOff(entry, cut).catch((error: unknown) => {
+          if (cut && toErrorInfo(error).kind !== 'cancelled') this.#reportFailure(name);
+          throw error;
+        }),
+      );
+    }
+  }
+
+  async #proveOff(entry: HostEntry, cut: boolean): Promise<void> {
+    const host = this.#host;
+    const { name, lostAt } = entry;
+    const board = await boardOf(host, name);
+    await this.#steps.check(() => this.#statuses.get(name)?.isQuiet === true);
+    if (cut) {
+      host.log.warn({ host: name }, `fencing ${name}`);
+      await host.vmware.fence(board, this.#steps.signal);
+    } else if ((await host.vmware.powerStatus(board)) === 'on') return;
+    if (entry.lostAt !== lostAt || entry.off !== undefined) return;
+    const how = cut ? `switched off by ${board.agent}` : 'its board says that it is off';
+    entry.off = { at: Math.floor(host.clock.now()), how };
+    this.#reportedFailures.delete(name);
+    host.log.info({ host: name }, `${name} is fenced: ${how}`);
+    await noteEvent(host, { kind: 'fenced', severity: 'warning', host: name, text: `${name}: ${how}.` });
+  }
+
+  #reportFailure(name: string): void {
+    if (this.#reportedFailures.has(name) || !this.#failover.down.some(({ from }) => from === name)) return;
+    this.#reportedFailures.add(name);
+    notifyInBackground(this.#host, fencingFailedMessage(name));
+  }
+}

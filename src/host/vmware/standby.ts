@@ -1,0 +1,141 @@
+import { toErrorInfo } from '../../contract/errors.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { firstOf } from '../../util/words.ts';
+import { noteEvent } from '../history/note.ts';
+import type { Host } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
+import type { EngineState } from '../ports/clusterEngine.ts';
+import type { StatusFile } from '../run-files/statusFile.ts';
+import { standbyStatusFile, type VmwareStatus } from '../run-files/vmwareStatus.ts';
+import { rm } from '../util/files.ts';
+import { keeperHome, vmwareSettings } from './hosts/settings.ts';
+import { keepLocalCopy, localCopyFolder } from './keeperState.ts';
+
+/** By then, Pacemaker has replaced a keeper whose host has failed. */
+const reportAfterMs = 90_000;
+/** A quorum disk that comes a little later than the others keeps the role. */
+const moveAfterMs = 120_000;
+
+/** On every Linux host: copies the keeper's state, reports if there is no keeper, and takes the role from a broken disk. */
+export class KeeperStandby {
+  readonly #host: Host;
+  readonly #self: string;
+  readonly #withoutAgent: (state: EngineState) => ReadonlySet<string>;
+  readonly #status: StatusFile<VmwareStatus>;
+  /** Of the local copy. Undefined once that was removed. */
+  #version: string | undefined = '';
+  /** Set while there is no keeper. Times are by `clock.elapsed`. */
+  #gap: { since: number; isNotified?: true; movableSince?: number | undefined } | undefined;
+
+  constructor(host: Host, self: string, withoutAgent: (state: EngineState) => ReadonlySet<string>) {
+    this.#host = host;
+    this.#self = self;
+    this.#withoutAgent = withoutAgent;
+    this.#status = standbyStatusFile(host);
+  }
+
+  async poll(): Promise<void> {
+    try {
+      await this.#poll();
+    } catch (error) {
+      // An engine that does not answer has a finding of its own.
+      if (toErrorInfo(error).kind !== 'unreachable') throw error;
+    }
+  }
+
+  async #poll(): Promise<void> {
+    const host = this.#host;
+    const settings = await vmwareSettings.read(host.engine);
+    if (settings.home === '') return;
+    if (settings.hosts.length === 0) {
+      if (this.#version !== undefined) await rm(localCopyFolder(host), { recursive: true, force: true });
+      this.#version = undefined;
+      this.#gap = undefined;
+      return await this.#status.show({ problems: [] });
+    }
+    const [state, home = ''] = await Promise.all([host.engine.state(), keeperHome(host, settings)]);
+    const names = firstOf(
+      settings.hosts.map(({ name }) => name),
+      10,
+    );
+    const cause = await this.#whyNoKeeper(state, home);
+    if (cause === undefined) {
+      if (this.#gap?.isNotified === true) this.#notify(`Minime looks after ${names} again.`, []);
+      this.#gap = undefined;
+      return await this.#status.show({ problems: [] });
+    }
+    const now = host.clock.elapsed();
+    this.#gap ??= { since: now };
+    const gap = this.#gap;
+    if (now - gap.since >= reportAfterMs) {
+      const title = `Nobody looks after the VMware hosts: VMs of ${names} are neither restarted nor backed up.`;
+      const remedy = 'Remove that cause: "vmcl status" shows more. Until then, watch these VMs in VMware.';
+      const finding: Finding = { id: 'vmware-no-keeper', severity: 'error', title, cause, remedy };
+      await this.#status.show({ problems: [finding] });
+      if (gap.isNotified !== true && this.#working(state)[0] === this.#self) {
+        gap.isNotified = true;
+        this.#notify(title, [cause, remedy]);
+      }
+    }
+    gap.movableSince = (await this.#mayTakeRole(state, home)) ? (gap.movableSince ?? now) : undefined;
+    if (now - (gap.movableSince ?? now) >= moveAfterMs) await this.#takeRole(settings.home, home);
+  }
+
+  #working(state: EngineState): string[] {
+    const agentless = this.#withoutAgent(state);
+    return state.members.flatMap(({ name, online }) => (online && !agentless.has(name) ? name : []));
+  }
+
+  /** Undefined if there is one, whose state is then copied. */
+  async #whyNoKeeper(state: EngineState, home: string): Promise<string | undefined> {
+    const { peers, log } = this.#host;
+    const holder = holderOf(state, home);
+    if (!state.quorate) return `${this.#self} has no quorum, and reaches no host that has.`;
+    if (holder === undefined) return `No host can mount the quorum disk of ${home}, which holds their state.`;
+    if (!this.#working(state).includes(holder))
+      return `${holder} has the quorum disk of ${home}, but is offline or has no agent.`;
+    // Pacemaker vouches for a host that only this one cannot ask, or that is not updated yet.
+    const answer = await peers
+      .call(holder, 'vmware.keeperState', { known: this.#version ?? '' }, { timeoutMs: 10_000 })
+      .catch(() => undefined);
+    if (answer === undefined) return undefined;
+    if (!answer.isKeeper) return `The agent of ${holder} cannot do it. Its log says why.`;
+    try {
+      if (answer.signed !== undefined && state.alone !== true) await keepLocalCopy(this.#host, answer.signed);
+      this.#version = answer.version;
+    } catch (error) {
+      log.warn({ error }, 'cannot keep a copy of the state of the VMware hosts');
+    }
+    return undefined;
+  }
+
+  /** Both halves of a split cluster of two have quorum, until one is fenced. */
+  async #mayTakeRole(state: EngineState, home: string): Promise<boolean> {
+    const successor = this.#working(state).find((name) => holderOf(state, name) === name);
+    if (!state.quorate || holderOf(state, home) !== undefined || successor !== this.#self) return false;
+    const absent = state.members.filter(({ online }) => !online);
+    const losses = await Promise.all(absent.map(({ name }) => this.#host.engine.lossOf(name)));
+    return losses.every((loss) => loss.state !== 'unfenced');
+  }
+
+  /** `listed`: the home in the settings, which may have left the cluster. */
+  async #takeRole(listed: string, home: string): Promise<void> {
+    const self = this.#self;
+    const after = await vmwareSettings.change(this.#host.engine, (all) =>
+      all.home === listed ? { ...all, home: self } : all,
+    );
+    if (after.home !== self) return;
+    const text = `${self} takes over the VMware hosts, because no host can mount the quorum disk of ${home}.`;
+    await noteEvent(this.#host, { kind: 'vmware', severity: 'warning', text });
+    this.#notify(text, [
+      `Their backups run on ${self} from now on. Check that it reaches their repositories.`,
+    ]);
+  }
+
+  #notify(title: string, lines: string[]): void {
+    notifyInBackground(this.#host, { kind: 'vmware', title, lines });
+  }
+}
+
+const holderOf = ({ quorumDisks }: EngineState, home: string): string | undefined =>
+  quorumDisks.find((disk) => disk.home === home)?.mountedOn ?? undefined;
