@@ -1,7 +1,7 @@
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
-import { CopiesWatch } from './copiesWatch.ts';
 import { KeeperStandby } from '../vmware/standby.ts';
+import { CopiesWatch } from './copiesWatch.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';

@@ -8,6 +8,7 @@ import { restartOrder } from '../../../planner/restartOrder.ts';
 import { placesOf } from '../../../planner/vmware/places.ts';
 import { siteHosts, vmwarePlanInput } from '../../../planner/vmware/planInput.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { lastOpenTier, type TierMember } from '../../recovery/tiers.ts';
 import { asksIfMoved, entryIn, hasStorage, isMoving, type Observation, runsWell } from './observation.ts';
 import { entryOf, type FailoverState, type HostEntry, type PendingVm, recordEntryOf } from './state.ts';
@@ -24,6 +25,11 @@ const kvmPatienceMs = 3 * minuteMs;
 
 /** A host whose locks nobody could try may only have lost its management network. A switch has rebooted by then. */
 const unprovenLossMs = 5 * minuteMs;
+
+const replacedOnKvm: Why = {
+  cause: 'Its failover has made a copy on KVM the VM, which does not run.',
+  remedy: 'Start that copy, or make the old one the VM again.',
+};
 
 /** What is to become of each VM that is down, in restart order. A VM that has to wait keeps its room. Pure. */
 export function decide(
@@ -82,6 +88,7 @@ export function decide(
     const twin = twinOf(observation, vm);
     if (twin !== undefined) return twin;
     if (host === undefined) return lastResort(failover, observation, vm, planned as PlannedStaysDown);
+    if (isOutdatedOnVmware(observation.copies, vm)) return { kind: 'down', why: replacedOnKvm };
     return (
       (vm.needs?.unlocked === true ? requireFencing(failover, observation, vm, host) : undefined) ?? {
         kind: 'start',

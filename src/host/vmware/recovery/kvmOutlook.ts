@@ -1,4 +1,5 @@
 import { minuteMs } from '../../../util/units.ts';
+import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import type { Host } from '../../host.ts';
 import { placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Observation } from './observation.ts';
@@ -30,7 +31,9 @@ export class KvmOutlook {
       .join();
     const last = this.#read;
     const read = { at: host.clock.elapsed(), choices: JSON.stringify(toKvm), vms };
-    const isAwaited = failover.down.some((vm) => vm.phase === 'to-kvm');
+    const isAwaited = failover.down.some(
+      (vm) => vm.phase === 'to-kvm' || isOutdatedOnVmware(observation.copies, vm),
+    );
     if (read.choices !== last.choices) this.points = undefined;
     else if (read.vms === last.vms && read.at - last.at < (isAwaited ? 20_000 : 2 * minuteMs)) return;
     this.#read = read;

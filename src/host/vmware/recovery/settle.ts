@@ -1,4 +1,5 @@
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { type Generation } from '../../../contract/vm/copies.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { generationText } from '../../copies/words.ts';
 import { entryIn, hostsRunning, isMoving, kvmTurn, type Observation } from './observation.ts';
@@ -22,10 +23,21 @@ export function settle(failover: FailoverState, observation: Observation, vm: Pe
   if (vm.phase === 'to-kvm') settleOnKvm(failover, observation, vm, move);
   else if (move !== undefined && isMoving(observation, vm)) leaveToMove(failover, observation, vm, move);
   else if (current !== undefined && isOutdatedOnVmware(copies, vm))
-    close(failover, observation, vm, 'not-wanted', {
-      reasons: [`${generationText(current)} The old copy stays off.`],
-    });
+    settleReplaced(failover, observation, vm, current);
   else settleOnVmware(failover, observation, vm);
+}
+
+/** An admin decides when a restored copy starts. One that this failover has made on KVM is down until it runs. */
+function settleReplaced(
+  failover: FailoverState,
+  observation: Observation,
+  vm: PendingVm,
+  current: Generation,
+): void {
+  const host = observation.runningOnKvm.get(vm.uuid);
+  const reasons = [`${generationText(current)} The old copy stays off.`];
+  if (current.cause !== 'failover') close(failover, observation, vm, 'not-wanted', { reasons });
+  else if (host !== undefined) close(failover, observation, vm, 'elsewhere', { host, reasons });
 }
 
 /** Until it has arrived, the move may still fail, and leave the VM to the failover. */
