@@ -68,6 +68,16 @@ export function leftBehind(
       cause: 'On VMware, other VMs can write to the same disk.',
       remedy: 'Do not run it together with the other members of its cluster before they share a disk again.',
     },
+    // VMware's WWN has 128 bits, and QEMU's 64.
+    isOn(vmx, 'disk.EnableUUID') &&
+      disks.length > 0 && {
+        id: 'vmware-disk-serial',
+        severity: 'warning',
+        title: `On KVM, the disks of ${name} have other serial numbers and WWNs.`,
+        cause: 'VMware shows the guest the UUID of each disk (disk.EnableUUID).',
+        remedy:
+          'If fstab, udev rules or pools name a disk by /dev/disk/by-id, use the UUID of its file system or partition first.',
+      },
     devices.length > 0 && {
       id: 'vmware-device-left-out',
       severity: 'warning',

@@ -20,6 +20,12 @@ export const datastoreSchema = z.object({
   free: amount,
   /** False while the host cannot reach it. */
   accessible: z.boolean(),
+  /** Set if the host has mounted it read-only. A server may refuse writes without this. */
+  readOnly: z.literal(true).optional(),
+  /** Set if it is in maintenance mode, or entering it: nothing new may be put there. */
+  maintenance: z.literal(true).optional(),
+  /** Set if the host refuses to measure it, so that `free` may be half an hour old. */
+  freeIsStale: z.literal(true).optional(),
 });
 
 export const vmwareDiskSchema = z.object({
@@ -89,6 +95,8 @@ export const vmwareVmSchema = z.object({
   hardwareVersion: amount,
   /** VMware Tools run in the guest, so it can be shut down and quiesced. */
   hasTools: z.boolean(),
+  /** Set if Workstation says only that they are installed. A shutdown is worth trying, but the guest may still be booting. */
+  toolsUnconfirmed: z.literal(true).optional(),
   /** Changed block tracking is switched on. */
   tracksChanges: z.boolean(),
   /** Its files need a key. */
@@ -107,7 +115,7 @@ export const vmwareVmSchema = z.object({
   disks: z.array(vmwareDiskSchema).max(300),
   /** The port groups of its network cards. */
   networks: z.array(name).max(20),
-  /** Devices of the host that it uses, in words. */
+  /** Devices of the host that it uses, in words. Those that it drives directly on that bus say "PCI". */
   passedDevices: z.array(name).max(100),
 });
 
@@ -121,6 +129,8 @@ export const vmwareStateSchema = z.object({
   build: name,
   /** Its licence refuses changes through the API. */
   freeLicence: z.boolean(),
+  /** The address of the vCenter that manages it, if one does. */
+  vcenter: name.optional(),
   /** Unix milliseconds, by its own clock. */
   bootedAt: z.number(),
   /** It is in maintenance mode, and starts no VM. */

@@ -33,6 +33,8 @@ export const newHost = (described: z.infer<typeof esxiHostSchema>, bootedAt: num
   lostAnswers: 0,
   asksAtStart: {},
   failsToStart: [],
+  quiescing: {},
+  vcenter: undefined,
   power: 'on',
   life: 0,
   bootedAt,
@@ -45,7 +47,13 @@ export const newHost = (described: z.infer<typeof esxiHostSchema>, bootedAt: num
   shown: undefined,
 });
 
-export function newStore({ name, type, capacity }: z.infer<typeof esxiDatastoreSchema>): Store {
+export function newStore({
+  name,
+  type,
+  capacity,
+  access = 'read-write',
+  locking = true,
+}: z.infer<typeof esxiDatastoreSchema>): Store {
   const id = uuidOf(`datastore ${name}`);
   const path = `/vmfs/volumes/${id}`;
   return {
@@ -55,6 +63,8 @@ export function newStore({ name, type, capacity }: z.infer<typeof esxiDatastoreS
     type,
     capacity: bytesOf(capacity),
     used: 0,
+    access,
+    locking,
     folders: new Set([path]),
     files: new Map(),
     locks: new Map(),

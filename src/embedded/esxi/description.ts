@@ -14,6 +14,8 @@ export const esxiDatastoreSchema = z.object({
   name: z.string(),
   type: z.enum(['vmfs', 'nfs', 'nfs41', 'vsan']).default('vmfs'),
   capacity: z.number().positive().default(500),
+  access: z.enum(['read-write', 'read-only', 'denied']).optional(),
+  locking: z.boolean().optional(),
   /** Those that mount it: one for a local datastore. Default: all that exist so far. */
   hosts: z.array(z.string()).optional(),
 });

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { ddbUuid } from '../../vmware/diskIdentity.ts';
 import { uuidOf } from '../description.ts';
 import { Link } from './link.ts';
 import { type Esxi, type EsxiHost, type Mount, refusal, type Store, type StoredFile } from './model.ts';
@@ -31,9 +32,15 @@ export function linkOf(host: EsxiHost, path: string): Link {
   return link;
 }
 
+export function mustBeWritable(host: EsxiHost, { name, access }: Store): void {
+  if (access === 'read-only') throw refusal(host, 'storage', `${name}: Read-only file system`);
+  if (access === 'denied') throw refusal(host, 'tool-failed', `${name}: Permission denied`);
+}
+
 /** The datastore on which `path` can be created. */
 export function storeFor(host: EsxiHost, path: string): Store {
   const { store } = mountOf(host, path);
+  mustBeWritable(host, store);
   const folder = posix.dirname(path);
   if (!store.folders.has(folder)) throw refusal(host, 'not-found', `There is no folder ${folder}.`);
   if (store.used >= store.capacity) throw refusal(host, 'storage', `${store.name} has no space left.`);
@@ -83,6 +90,7 @@ export function addLink(esxi: Esxi, store: Store, link: Link, room: number, admi
     `createType="${type}"`,
     ...(link.parent === undefined ? [] : [`parentFileNameHint="${posix.basename(link.parent.path)}"`]),
     `RW ${link.size / 512} ${extentType} "${posix.basename(extent)}"`,
+    ...(link.parent === undefined ? [`ddb.uuid = "${ddbUuid(link.disk.uuid)}"`] : []),
   ];
   store.files.set(link.path, { bytes: Buffer.from(`${lines.join('\n')}\n`), room, admins, link });
   if (store.type !== 'vsan') store.files.set(extent, { bytes: nothing, room: 0, admins });

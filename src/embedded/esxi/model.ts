@@ -1,10 +1,10 @@
 import { type ErrorKind, MinimeError } from '../../contract/errors.ts';
-import {
-  type AutostartEntry,
-  type Datastore,
-  type VmwareDisk,
-  type VmwareState,
-  type VmwareVm,
+import type {
+  AutostartEntry,
+  Datastore,
+  VmwareDisk,
+  VmwareState,
+  VmwareVm,
 } from '../../contract/vmware/vmwareState.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import { withoutStack } from '../withoutStack.ts';
@@ -52,6 +52,10 @@ interface Writer {
 
 export interface Store extends Pick<Datastore, 'id' | 'name' | 'path' | 'type' | 'capacity'> {
   used: number;
+  /** `denied`: its server squashes root, and the hosts call it writable all the same. */
+  access: 'read-write' | 'read-only' | 'denied';
+  /** False: its server grants every lock. */
+  locking: boolean;
   /** By absolute path, as are `files` and `locks`. */
   folders: Set<string>;
   files: Map<string, StoredFile>;
@@ -124,6 +128,10 @@ export interface HostTraits {
   asksAtStart: Record<string, string>;
   /** Names of VMs that fail to start. */
   failsToStart: string[];
+  /** By VM name. `hangs`: until its Tools give up. `ignored`: they are not available just then. */
+  quiescing: Record<string, 'hangs' | 'ignored'>;
+  /** The address of the vCenter that manages it. */
+  vcenter: string | undefined;
 }
 
 export interface EsxiHost extends HostTraits {

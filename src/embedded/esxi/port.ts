@@ -70,8 +70,12 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
         if (host.freeLicence) throw refusal(host, 'not-permitted', 'The free licence does not allow that.');
         enableTracking(esxi, vmOf(host, id));
       }),
-    snapshot: (id, name, quiesce) =>
-      vimCmd(id, (vm) => takeSnapshot(esxi, vm, name, { quiesce, admins: false }), esxi.timing.snapshotMs),
+    snapshot: (id, name, quiesce) => {
+      const host = connection.reached;
+      const hangs = quiesce && host?.quiescing[host.vms.get(id)?.name ?? ''] === 'hangs';
+      const takesMs = hangs ? esxi.timing.quiesceLimitMs : esxi.timing.snapshotMs;
+      return vimCmd(id, (vm) => takeSnapshot(esxi, vm, name, { quiesce, admins: false }), takesMs);
+    },
     removeSnapshot: (id, snapshot) =>
       vimCmd(id, (vm) => removeSnapshot(esxi, vm, snapshot, ownPrefix(login.clusterId))),
     changedAreas: (id, snapshot, { key }, changeId) =>

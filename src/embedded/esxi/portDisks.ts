@@ -80,7 +80,11 @@ export class PortDisks {
       forget();
       this.#open.delete(close);
     };
-    const forget = this.#connection.caller.life.onEnd(close);
+    const forget = this.#connection.caller.life.onEnd(() => {
+      const { clock, timing } = this.#esxi;
+      if (way === 'api' && timing.deadReaderMs > 0) clock.after(timing.deadReaderMs, close);
+      else close();
+    });
     this.#open.add(close);
     const check = (): void => {
       if (!this.#open.has(close) || host.life !== life)

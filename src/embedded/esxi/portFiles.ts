@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { below, fileOf, mountOf, mustBeNew, removeFile, storeFor } from './files.ts';
+import { identityIn } from '../../vmware/diskIdentity.ts';
+import { below, fileOf, mountOf, mustBeNew, mustBeWritable, removeFile, storeFor } from './files.ts';
 import { hidesVmx, lockOn } from './locks.ts';
 import { type Esxi, type EsxiHost, refusal, type Store } from './model.ts';
 
@@ -20,11 +21,15 @@ export function writeFile(esxi: Esxi, host: EsxiHost, path: string, bytes: Buffe
   const before = store.files.get(path);
   if (before?.admins === true && !path.endsWith('.vmx')) esxi.record.lost.push(path);
   store.files.set(path, { room: 0, admins: false, ...before, bytes: Buffer.from(bytes) });
+  const uuid = before?.link && identityIn(bytes).get('uuid')?.replace(/[ -]/g, '');
+  if (before?.link !== undefined && uuid !== undefined)
+    before.link.disk.uuid = uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   for (const vm of host.vms.values()) if (vm.vmx === path) vm.edited = true;
 }
 
 export function list(host: EsxiHost, folder: string): string[] {
   const { store } = mountOf(host, folder);
+  if (store.access === 'denied') mustBeWritable(host, store);
   if (!store.folders.has(folder)) throw refusal(host, 'not-found', `There is no folder ${folder}.`);
   const paths = below(store, folder).filter((path) => posix.dirname(path) === folder);
   return paths.map((path) => posix.basename(path)).sort();
@@ -56,6 +61,7 @@ export function removeOwnFolder(esxi: Esxi, host: EsxiHost, folder: string, pref
   if (name?.startsWith(prefix) !== true)
     throw refusal(host, 'not-permitted', `Minime did not make ${folder}.`);
   const { store } = mountOf(host, folder);
+  mustBeWritable(host, store);
   const paths = [folder, ...below(store, folder)];
   mustBeUnlocked(host, store, paths);
   for (const path of paths) {

@@ -91,7 +91,8 @@ export function powerOn(esxi: Esxi, vm: Vm, by: Run['start']['by'], atOnce = fal
 function filesToLock(vm: Vm): string[] {
   const { disks } = configOf(vm);
   const own = disks.filter(({ shared, isLocked }) => isLocked && !shared).map(({ file }) => file);
-  return own.length === 0 && disks.length > 0 ? [] : [vm.vmx, ...own];
+  const files = own.length === 0 && disks.length > 0 ? [] : [vm.vmx, ...own];
+  return files.filter((file) => findMount(vm.host, file)?.store.locking !== false);
 }
 
 async function waitForLocks(esxi: Esxi, run: Run): Promise<void> {

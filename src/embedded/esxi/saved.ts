@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { deflateSync, inflateSync } from 'node:zlib';
 import { z } from 'zod';
 import { autostartEntrySchema, vmwareDiskSchema } from '../../contract/vmware/vmwareState.ts';
@@ -119,8 +120,10 @@ function restoreFiles(store: Store, files: SavedEsxi['datastores'][number]['file
     store.files.set(path, file);
     store.used += room;
     if (link === undefined) continue;
-    const disk = disks.get(link.uuid) ?? { uuid: link.uuid, epoch: undefined, step: 1, lies: false };
-    disks.set(link.uuid, disk);
+    // A restored disk has the UUID of its original.
+    const key = `${posix.dirname(path)} ${link.uuid}`;
+    const disk = disks.get(key) ?? { uuid: link.uuid, epoch: undefined, step: 1, lies: false };
+    disks.set(key, disk);
     file.link = new Link(disk, path, link.size);
     const data = inflateSync(Buffer.from(link.data, 'base64'));
     const each = data.length / link.grains.length;

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
-import type { VmwareDisk } from '../../contract/vmware/vmwareState.ts';
-import type { Area } from '../../host/ports/vmware.ts';
+import type { Area, TakenSnapshot } from '../../host/ports/vmware.ts';
 import { MiB } from '../../util/units.ts';
 import { addLink, extentOf, fileOf, linkOf, mountOf, removeFile, storeFor } from './files.ts';
 import { catchUp } from './guest.ts';
@@ -56,11 +55,16 @@ export function takeSnapshot(
   vm: Vm,
   name: string,
   { quiesce, admins }: { quiesce: boolean; admins: boolean },
-): { id: string; disks: VmwareDisk[] } {
+): TakenSnapshot {
   const { host, run } = vm;
-  const all = configToChange(vm).disks;
-  if (quiesce && run?.toolsRun === false)
-    throw refusal(host, 'tool-failed', `${vm.name} cannot be quiesced.`);
+  const { disks: all, passedDevices } = configToChange(vm);
+  if (run !== undefined && passedDevices.length > 0)
+    throw refusal(host, 'tool-failed', `${vm.name} has a PCI device.`);
+  const quiesced = quiesce && run?.toolsRun === true && host.quiescing[vm.name] === undefined;
+  if (quiesce && host.quiescing[vm.name] === 'hangs')
+    throw refusal(host, 'timeout', `${vm.name} was not quiesced in time.`);
+  if (quiesce && run !== undefined && !quiesced && !esxi.switches.quiescingIsOptional)
+    throw refusal(host, 'unsupported', `${vm.name} cannot be quiesced.`);
   if (all.some(({ shared, independent }) => shared && !independent))
     throw refusal(host, 'tool-failed', `${vm.name} has a shared disk.`);
   const parts = all.map((disk) => ({
@@ -86,7 +90,7 @@ export function takeSnapshot(
   guestOf(vm).snapshots.push({ number, name, admins, disks });
   esxi.changed(host, vm);
   for (const { store } of parts) haltIfFull(esxi, store);
-  return { id: snapshotId(vm, number), disks };
+  return { id: snapshotId(vm, number), disks, quiesced };
 }
 
 /** If the host dies or loses the datastore meanwhile, the snapshot stays. */

@@ -1,30 +1,6 @@
-/** What is not known about real ESXi hosts. Minime must work with each of these on and off. */
-export const defaultSwitches = {
-  /** A VM whose `.vmx` another host has locked is invalid here, and the file cannot be read. */
-  lockedVmxIsInvalid: true,
-  /** A start at another place asks "moved or copied?". */
-  asksIfMoved: true,
-  /** A VM that waits for an answer before it has started shows as on. */
-  onWhileAsking: true,
-  /** A VM that runs on without its storage shows as invalid. */
-  invalidWithoutStorage: false,
-  /** A host powers off a VM that has lost its locks, instead of asking. */
-  answersLostLock: false,
-  /** `cleanShutdown` in the `.vmx` tells how the VM ended. */
-  marksCleanShutdown: true,
-  /** A hard power-off counts as a clean shutdown there. */
-  marksPowerOff: true,
-  /** NFS 3 breaks the locks of a VM so slowly that a start outlasts its time limit. */
-  slowNfsLocks: false,
-  /** A change that was given to a hung hostd takes place when it recovers. */
-  lateChanges: true,
-  /** Tracking starts anew after a power cut or a power-off. */
-  hardStopResetsTracking: true,
-  /** The free licence allows NFC and the query for changed areas. */
-  freeLicenceReads: true,
-  /** A power cut undoes the changes of registrations and autostart since the settings were last saved. */
-  losesUnsavedSettings: true,
-};
+import { unsureOfBehaviour, unsureOfOutages } from './unsure.ts';
+
+export const defaultSwitches = { ...unsureOfBehaviour, ...unsureOfOutages };
 export type EsxiSwitches = typeof defaultSwitches;
 
 /** How long things take. */
@@ -46,6 +22,10 @@ export const defaultTiming = {
   toolsMs: 20_000,
   guestShutdownMs: 10_000,
   snapshotMs: 1_500,
+  /** Until the Tools give up on a freeze script that hangs. */
+  quiesceLimitMs: 900_000,
+  /** How long a host keeps the NFC session of a reader that has died. 0: its connection was closed. */
+  deadReaderMs: 0,
   consolidationMs: 3_000,
   /** Of clones, and of reading and writing disks. */
   bytesPerMs: 100_000,

@@ -1,6 +1,6 @@
 import type { Board } from '../../contract/vmware/board.ts';
 import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
-import { type AutostartEntry, type VmwareDisk, type VmwareState } from '../../contract/vmware/vmwareState.ts';
+import type { AutostartEntry, VmwareDisk, VmwareState } from '../../contract/vmware/vmwareState.ts';
 
 /** Bytes of a disk. */
 export interface Area {
@@ -25,6 +25,13 @@ export interface DiskWriter {
   write(offset: number, bytes: Buffer): Promise<void>;
   /** Resolves once everything is on the datastore. */
   close(): Promise<void>;
+}
+
+export interface TakenSnapshot {
+  id: string;
+  disks: VmwareDisk[];
+  /** As the host says: it ignores the wish while the Tools are not available. */
+  quiesced: boolean;
 }
 
 /** The login of a cluster on its VMware hosts. Key, account and password derive from it. */
@@ -93,7 +100,7 @@ export interface VmwareHost {
    * be off. True if the VM is free then, and will not ask whether it was moved.
    */
   takeOver?(vmx: string, fenced: readonly string[]): Promise<boolean>;
-  /** Asks the guest, and does not wait. Rejects with `unsupported` without VMware Tools. */
+  /** Asks the guest, and does not wait until it is off. Rejects with `unsupported` if no VMware Tools answer. */
   shutdown(vm: string): Promise<void>;
   /** Resolves once it is off. */
   powerOff(vm: string): Promise<void>;
@@ -107,7 +114,7 @@ export interface VmwareHost {
   enableTracking(vm: string): Promise<void>;
 
   /** On ESXi without memory, on Workstation never quiesced. Resolves once it exists, with its frozen disks. */
-  snapshot(vm: string, name: string, quiesce: boolean): Promise<{ id: string; disks: VmwareDisk[] }>;
+  snapshot(vm: string, name: string, quiesce: boolean): Promise<TakenSnapshot>;
   /** Starts the removal, which goes on without the caller and may take hours. `state` tells when it has ended. */
   removeSnapshot(vm: string, snapshot: string): Promise<void>;
   /**

@@ -7,7 +7,7 @@ import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
 import { heldAutostarts } from './hosts/autostart.ts';
-import { ownFolder, ownSnapshots, usableDatastores } from './hosts/ownThings.ts';
+import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
 import { keepBoards } from './recovery/bmc.ts';
@@ -130,9 +130,7 @@ async function undo(reached: Reached): Promise<void> {
   const state = await vmware.state();
   const busy = state.vms.find((vm) => ownSnapshots(prefix, vm).length > 0 || vm.vmx.includes(`/${prefix}`));
   const left = busy === undefined ? [] : [busy.name];
-  for (const datastore of usableDatastores(state))
-    for (const name of await vmware.list(datastore.path))
-      if (name.startsWith(prefix)) left.push(ownFolder(reached, datastore, name.slice(prefix.length)));
+  left.push(...(await ownFolders(reached, state)));
   if (left.length > 0) {
     throw new MinimeError({
       kind: 'busy',

@@ -2,14 +2,16 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
+import { Consolidation } from './consolidation.ts';
+import { mustStillBeKeeper } from './hosts/keeperRole.ts';
 import {
   idOf,
   isProbeVm,
   lockOf,
+  ownFolders,
   ownSnapshots,
   removeClones,
   removeOwn,
-  usableDatastores,
 } from './hosts/ownThings.ts';
 import type { Reached } from './hosts/reach.ts';
 
@@ -19,13 +21,13 @@ export interface Leftover {
   error: ErrorInfo | undefined;
 }
 
-interface Thing {
+interface Artifact {
   what: string;
   id: string;
   remove(): Promise<void>;
 }
 
-/** Its maker most often removes it within this time, and must not find its lock taken. */
+/** Its maker most often removes it within this time, also on the last keeper's host, and must not find its lock taken. */
 const graceMs = 15_000;
 const retryMs = minuteMs;
 /** A large delta takes long to consolidate. */
@@ -36,10 +38,12 @@ export class Leftovers {
   readonly #reached: Reached;
   /** By `what`. Times by `clock.elapsed`. `freeSince`: since when no one has been working on it. */
   readonly #known = new Map<string, { next: number; freeSince?: number; error?: ErrorInfo | undefined }>();
+  readonly #consolidation: Consolidation;
   #folders: string[] = [];
 
   constructor(reached: Reached) {
     this.#reached = reached;
+    this.#consolidation = new Consolidation(reached);
   }
 
   /** Those that an admin must hear of. */
@@ -52,34 +56,30 @@ export class Leftovers {
 
   /** `search`: list the datastores too, which takes SSH. */
   async remove(state: VmwareState, search: boolean): Promise<void> {
-    const { host, vmware, prefix } = this.#reached;
-    if (search) {
-      const folders: string[] = [];
-      for (const { path } of usableDatastores(state))
-        for (const name of await vmware.list(path))
-          if (name.startsWith(prefix)) folders.push(`${path}/${name}`);
-      this.#folders = folders;
-    }
-    const things = this.#thingsIn(state);
+    const { host } = this.#reached;
+    if (search) this.#folders = await ownFolders(this.#reached, state);
+    const artifacts = this.#artifactsIn(state);
     for (const what of this.#known.keys())
-      if (!things.some((thing) => thing.what === what)) this.#known.delete(what);
-    for (const thing of things) {
+      if (!artifacts.some((artifact) => artifact.what === what)) this.#known.delete(what);
+    for (const artifact of artifacts) {
       const now = host.clock.elapsed();
-      const known = this.#known.get(thing.what) ?? { next: now + graceMs };
-      this.#known.set(thing.what, known);
+      const known = this.#known.get(artifact.what) ?? { next: now + graceMs };
+      this.#known.set(artifact.what, known);
       if (now < known.next) continue;
       const attempt = async (): Promise<void> => {
+        await mustStillBeKeeper(host);
         known.freeSince ??= now;
         known.next = now + retryMs;
-        known.error = await thing.remove().then(() => undefined, toErrorInfo);
+        known.error = await artifact.remove().then(() => undefined, toErrorInfo);
       };
       await host
-        .exclusively(lockOf(thing.id), attempt, 0)
-        .catch(() => this.#known.set(thing.what, { next: now + graceMs }));
+        .exclusively(lockOf(artifact.id), attempt, 0)
+        .catch(() => this.#known.set(artifact.what, { next: now + graceMs }));
     }
+    await this.#consolidation.retry(state);
   }
 
-  #thingsIn({ vms }: VmwareState): Thing[] {
+  #artifactsIn({ vms }: VmwareState): Artifact[] {
     const { vmware, prefix } = this.#reached;
     // Those of a probe go with its folder.
     const snapshots = vms

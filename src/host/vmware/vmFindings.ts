@@ -62,10 +62,10 @@ export function vmFindings(
       id: 'vmware-vm-unconsolidated',
       severity: 'warning',
       title: `${vm.name} still writes to the delta of a removed snapshot, which grows.`,
-      remedy: `Choose Snapshots, Consolidate disks in the Host Client of ${host}.`,
+      remedy: `Minime tries for some hours to merge it. If it stays, choose Snapshots, Consolidate disks in the Host Client of ${host}.`,
     });
   }
-  for (const disk of vm.disks) {
+  for (const disk of obstacle === undefined ? vm.disks : []) {
     const why = whyLeftOut(vm, disk);
     const title = `The disk ${disk.slot} of ${vm.name} is not backed up, because ${why}.`;
     if (why !== undefined) found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });

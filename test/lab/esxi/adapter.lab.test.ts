@@ -17,6 +17,8 @@ import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts'
 import { ChildRunner } from '../../../src/host/linux/runner/childRunner.ts';
 import type { Area, VmwareHost } from '../../../src/host/ports/vmware.ts';
 import { editVmx } from '../../../src/vmware/vmx.ts';
+import { esxiConformance } from '../../support/esxiConformance.ts';
+import { waitUntil } from '../../support/progress.ts';
 import type { EsxiHost } from './host.ts';
 import type { VmOptions } from './hostd/vms/newVm.ts';
 import { EsxiSite } from './site.ts';
@@ -344,7 +346,7 @@ describe.each([
       .poll(async () => vmOn(one, id))
       .toSatisfy((vm: VmwareVm) => vm.question !== undefined || vm.power === 'off');
     const { question } = await vmOn(one, id);
-    expect(question?.kind).toBe(preset.lockLostWaits ? 'msg.hbacommon.locklost' : undefined);
+    expect(question?.kind).toBe(preset.answersLostLock ? undefined : 'msg.hbacommon.locklost');
     await one.powerOff(id);
     await one.unregister(id);
   });
@@ -552,5 +554,50 @@ describe('with faults', () => {
     expect(await another({}, pinned).setUp()).toEqual({ certificate: addressOf(e1).certificate });
     await e1.changeHostKey();
     await failsWith(another({}, pinned).setUp(), 'host-key-changed');
+  });
+});
+
+describe.each([
+  ['likely', likely],
+  ['unlikely', unlikely],
+])('as the embedded hosts, where all is as is %s', (_, facts) => {
+  onHostsWith(facts);
+
+  test.each(Object.entries(esxiConformance))('%s', async (_title, run) => {
+    const running = run({
+      one,
+      two,
+      facts,
+      prefix: own,
+      addVm: (name, { settings = {}, ...options }) => e1.addVm({ name, vmx: settings, ...options }),
+      set: (traits) => e1.set(traits),
+      powerCycle: async () => {
+        await e1.powerCut();
+        await e1.boot();
+        await waitUntil('it answers', () =>
+          Promise.all([one.state(), one.list('/tmp')]).then(
+            () => true,
+            () => false,
+          ),
+        );
+      },
+      setStorage: (accessible) => (accessible ? e1.heal() : e1.loseStorage()),
+      until: (isDone) => waitUntil('the host has done it', isDone),
+    });
+    await expect(running).resolves.toBeUndefined();
+  });
+
+  test('saves a registration by itself, and measures over SSH what the API will not', async () => {
+    const { vmx } = await addVm({ name: 'registered', start: false });
+    await two.register(vmx);
+    await expect.poll(() => e2.settings().saved?.vms.map((vm) => vm.vmx)).toContain(vmx);
+    await e1.set({ freeLicence: true, freeLicenceMeasures: false });
+    await another().state();
+    await expect
+      .poll(() => e1.commands())
+      .toContainEqual(['vim-cmd', 'hostsvc/datastore/refresh', 'nfs [1]']);
+    await e1.set({ ssh: false });
+    const withoutSsh = another();
+    await expect.poll(async () => (await withoutSsh.state()).datastores[0]?.freeIsStale).toBe(true);
   });
 });

@@ -88,7 +88,7 @@ test.for([{ ...likely }, { ...unlikely, snapshotCommandsWait: true, areasAreAlig
     await host.addVm({ name: 'odd', disks, encrypted: true, vmx: devices });
     const broken = await host.addVm({ name: 'broken', start: false, vmx: { 'virtualHW.version': '99' } });
     const moved = await host.addVm({ name: '<a & "b">', start: false, vmx: { 'uuid.location': '56 4d' } });
-    await host.set({ asksMovedOrCopied: true });
+    await host.set({ asksIfMoved: true });
     await host.exec(['sh', '-c', `vim-cmd vmsvc/power.on ${moved.id} >/dev/null 2>&1 &`]);
     await expect.poll(async () => (await host.vm(moved.id)).question).toBeDefined();
     await host.run(['vim-cmd', 'vmsvc/power.on', web.id]);
@@ -325,13 +325,15 @@ describe('two hosts', () => {
   }
 
   test("a live host's locks hold, a dead one's lapse, and its autostart then fails", async () => {
-    const [one, two] = await start({ hosts: 2, switches: { lockLapseMs: 1500, lockedVmIsInvalid: false } });
+    const [one, two] = await start({ hosts: 2, switches: { lockLapseMs: 1500, lockedVmxIsInvalid: false } });
     const { vmx } = await one.addVm({ name: 'web', guest: 'records', autostart: true });
     await expect.poll(async () => (await one.records('web')).length).toBeGreaterThan(0);
     await one.isolate();
     await vimCmd(two, 'solo/registervm', vmx);
     expect((await two.run(['vim-cmd', 'solo/registervm', vmx])).stderr).toContain('AlreadyExists');
-    expect((await two.run(['vim-cmd', 'vmsvc/power.on', '1'])).stderr).toBe('Power on failed\n');
+    expect((await two.run(['vim-cmd', 'vmsvc/power.on', '1'])).stderr).toMatch(
+      /^Power on failed: \(vim\.fault\./,
+    );
     const [task = ''] = /haTask[^']+/.exec(await vimCmd(two, 'vmsvc/get.tasklist', '1')) ?? [];
     expect(await vimCmd(two, 'vimsvc/task_info', task)).toContain('msg.fileio.lock');
     await vimCmd(two, 'vmsvc/unregister', '1');

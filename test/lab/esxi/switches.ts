@@ -1,61 +1,13 @@
-/** What nobody could tell us about a real ESXi. The product must work with each of these both ways. */
-export const likely = {
-  /** The API refuses arguments that are not in the order of the schema. */
-  argumentOrderMatters: true,
-  /** DiskRandomRead, GetVmFiles and ChangeTracking are enough. Otherwise a ticket for NFC needs DiskRandomAccess. */
-  threePrivilegesSuffice: true,
-  /** A lapsed login is HTTP 200 with `missingSet`, instead of a SOAP fault. */
-  lapsedLoginLooksFine: true,
-  /** The prefix of `type` attributes is `xsi`. */
-  usualPrefix: true,
-  /** Before 8.0, the free licence allows NFC and changed areas. */
-  oldFreeLicenceReads: true,
-  /** NFC opens disks on NFS 4.1. */
-  nfcOnNfs41: true,
-  /** The shell cannot read a frozen disk on NFS, as on VMFS 6. */
-  frozenIsBusyOnNfs: true,
-  /** A reset of tracking changes the part of a changeId before its slash. */
-  resetChangesId: true,
-  /** `power.off` resets tracking, as a power cut does. */
-  powerOffResetsTracking: true,
-  /** Growing a disk resets tracking. Otherwise its new part is never reported as changed. */
-  growthResetsTracking: true,
-  /** Changed areas are multiples of 64 KiB. */
-  areasAreAligned: true,
-  /** A thin disk that is written at offsets stays thin. */
-  offsetWritesStayThin: true,
-  /** A clone has the CID of its source. */
-  cloneKeepsCid: true,
-  /** `snapshot.create` and `snapshot.remove` return only when they are done. */
-  snapshotCommandsWait: true,
-  /** Quiescing without Tools gives a snapshot that is not quiesced, instead of failing. */
-  quiescingIsOptional: true,
-  /** `vim-cmd` exits with 1 when it has failed, instead of 0. */
-  failuresExitNonZero: true,
-  /** A `.vmx` that another host has locked cannot be read, so its VM is invalid. */
-  lockedVmIsInvalid: true,
-  /** A start waits for the locks of a dead host to lapse, instead of failing until they have. */
-  startWaitsForLocks: true,
-  /** A VM that comes from another host or folder asks whether it was moved or copied. */
-  asksMovedOrCopied: true,
-  /** "Moved" is choice 1, and questions have numbers. */
-  usualChoices: true,
-  /** A VM whose start is halted by a question counts as on. */
-  haltedStartShowsOn: true,
-  /** A copy that has lost its locks waits for an answer, instead of powering off. */
-  lockLostWaits: true,
-  /** The `.vmx` has `cleanShutdown`. */
-  marksCleanShutdown: true,
-  /** A power cut undoes the changes of registrations and autostart since the settings were last saved. */
-  losesUnsavedSettings: true,
-};
+import { opposite, unsureOfBehaviour, unsureOfProtocols } from '../../../src/embedded/esxi/unsure.ts';
+
+export const likely = { ...unsureOfBehaviour, ...unsureOfProtocols };
 
 type Unsure = typeof likely;
 
 export const unsureSwitches = Object.keys(likely) as (keyof Unsure)[];
 
 /** The opposite of `likely` in every respect. */
-export const unlikely = Object.fromEntries(unsureSwitches.map((name) => [name, !likely[name]])) as Unsure;
+export const unlikely = opposite(likely);
 
 export const versions = {
   '6.7': { version: '6.7.0', build: '17700523', api: '6.7.3', update: 3, hardware: 15, nfc: 2 },
@@ -69,6 +21,8 @@ export interface Switches extends Unsure {
   /** Also decides the version of NFC: 2, 5, 9 or 11. */
   version: keyof typeof versions;
   freeLicence: boolean;
+  /** The address of the vCenter that manages it, or empty. */
+  vcenter: string;
   /** False: the port refuses connections. */
   ssh: boolean;
   nfc: boolean;
@@ -107,6 +61,7 @@ export const defaultSwitches: Switches = {
   ...likely,
   version: '8.0',
   freeLicence: false,
+  vcenter: '',
   ssh: true,
   nfc: true,
   nfcWantsPathApart: true,

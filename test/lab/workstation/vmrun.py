@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Stands for vmrun, and under the name vmware for "vmware -v". QEMU runs the VMs. See docs/lab.md.
 
-VMRUN_MACHINE names the machine; by default that is its host name. Two settings of a .vmx are our own:
+VMRUN_MACHINE names the machine; by default that is its host name. These settings of a .vmx are our own:
 lab.tools = "TRUE" gives it VMware Tools, and lab.hangs = "TRUE" keeps its "vmrun start" from ever returning.
+With lab.tools = "unnoticed" they shut down any guest but are called installed, and with "stopped" they are only installed.
+lab.keepsSnapshots = "TRUE" makes deleteSnapshot fail after a while.
 The verb "monitor X COMMAND" is ours too: with it, tests write to a disk as its guest would.
 """
 import base64, glob, hashlib, json, os, re, socket, subprocess, sys, time
@@ -139,14 +141,21 @@ class Vm:
 
     def stop(self, how):
         self.must_be_on()
-        if how == 'soft' and self.settings.get('lab.tools') != 'TRUE':
+        if how == 'soft' and not self.tools_work():
             fail('The VMware Tools are not running in the virtual machine: ' + self.path)
-        self.qmp({'soft': 'system_powerdown', 'hard': 'quit'}[how])
+        self.qmp('system_powerdown' if how == 'soft' and self.settings['lab.tools'] == 'TRUE' else 'quit')
         while self.path in running():
             time.sleep(0.05)
 
     def checkToolsState(self):
-        print('unknown' if self.settings.get('lab.tools') != 'TRUE' else 'running' if self.is_on else 'installed')
+        tools = self.settings.get('lab.tools', 'FALSE')
+        print('unknown' if tools == 'FALSE' else 'running' if self.is_on and tools == 'TRUE' else 'installed')
+
+    def tools_work(self):
+        return self.is_on and self.settings.get('lab.tools') in ['TRUE', 'unnoticed']
+
+    def readVariable(self, kind, key):
+        print('192.0.2.7' if (kind, key) == ('guestVar', 'ip') and self.tools_work() else '')
 
     def monitor(self, command):
         print(self.qmp('human-monitor-command', **{'command-line': command}), end='')
@@ -163,6 +172,9 @@ class Vm:
         listed = load(self.stem + '.vmsd')
         index, uid = int(listed.get('snapshot.numSnapshots', 0)), int(listed.get('snapshot.lastUID', 0)) + 1
         frozen = {slot: file for slot, file in self.disks.items() if 'independent' not in self.settings.get(slot + '.mode', '')}
+        is_physical = any(re.search(rb'createType="\w+Device"', open(file, 'rb').read(4096)) for file in self.disks.values())
+        if is_physical or (self.is_on and len(frozen) < len(self.disks)):
+            fail('The operation is not supported')
         entry = {'uid': uid, 'filename': '%s-Snapshot%d.vmsn' % (self.stem, uid), 'displayName': title, 'numDisks': len(frozen)}
         if self.is_on:
             self.qmp('stop')
@@ -181,6 +193,9 @@ class Vm:
         save(self.stem + '.vmsd', {**listed, 'snapshot.lastUID': uid, 'snapshot.current': uid, 'snapshot.numSnapshots': index + 1})
 
     def deleteSnapshot(self, title):
+        if self.settings.get('lab.keepsSnapshots') == 'TRUE':
+            time.sleep(1.5)
+            fail('There is not enough space on the file system for the selected operation')
         if not self.is_on:
             self.must_be_free()
         listed = load(self.stem + '.vmsd')
@@ -219,7 +234,7 @@ elif given[:1] == ['vmware-vmx']:
 elif given == ['-T', 'ws', 'list']:
     paths = running()
     print('\n'.join(['Total running VMs: %d' % len(paths), *paths]))
-elif given[:2] == ['-T', 'ws'] and given[2] in ['start', 'stop', 'checkToolsState', 'snapshot', 'deleteSnapshot', 'monitor']:
+elif given[:2] == ['-T', 'ws'] and given[2] in ['start', 'stop', 'checkToolsState', 'readVariable', 'snapshot', 'deleteSnapshot', 'monitor']:
     getattr(Vm(given[3]), given[2])(*given[4:])
 else:
     fail('Unrecognized command: ' + ' '.join(given))

@@ -3,9 +3,8 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import type { DiskReader } from '../../ports/vmware.ts';
 import { type DiskFile, diskFilesOf } from '../../vmware/hosts/diskFiles.ts';
-import { lockOf, ownFolder, usableDatastores } from '../../vmware/hosts/ownThings.ts';
+import { lockOf, makeCloneFolder, ownFolder } from '../../vmware/hosts/ownThings.ts';
 import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
-import { mustHaveRoom } from '../../vmware/hosts/room.ts';
 import { blockBytes, blockCount, differentBlocks, hashesOf } from '../images/blocks.ts';
 import { HashList } from '../targets/repository/images/hashList.ts';
 import type { Source } from '../targets/repository/images/readChecked.ts';
@@ -86,20 +85,15 @@ async function withReader<T>(
   { id, size, signal }: { id: string; size: number; signal: AbortSignal },
   work: (reader: DiskReader) => Promise<T>,
 ): Promise<T> {
-  const { host, vmware, known } = reached;
+  const { host, vmware } = reached;
   const readFlat = async (path: string): Promise<T> => {
     const reader = await vmware.openFlatDisk(path);
     return await work(reader).finally(() => reader.close());
   };
   if (!hasParent) return await readFlat(file);
-  const [datastore] = usableDatastores(await vmware.state());
-  if (datastore === undefined)
-    throw new MinimeError({ kind: 'storage', message: `${known.name} has no datastore for a clone.` });
-  mustHaveRoom(datastore, size, `${file} cannot be cloned`);
-  const folder = ownFolder(reached, datastore, id);
   return await host.exclusively(lockOf(id), async () => {
-    await vmware.removeOwnFolder(folder);
-    await vmware.makeFolder(folder);
+    const datastore = await makeCloneFolder(reached, id, { name: file, least: size, most: size });
+    const folder = ownFolder(reached, datastore, id);
     try {
       await vmware.cloneDisk(file, `${folder}/disk.vmdk`, { signal, onShare: () => undefined });
       return await readFlat(`${folder}/disk.vmdk`);

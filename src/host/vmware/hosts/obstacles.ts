@@ -18,12 +18,30 @@ export function obstacleOf(state: VmwareState, vm: VmwareVm): MinimeError | unde
     );
   if (stores.some((datastore) => datastore?.type === 'vsan'))
     return refuse('It is on vSAN, which has no plain files.', 'Move it to a VMFS or NFS datastore.');
-  if (vm.power === 'on' && vm.disks.some(({ shared }) => shared)) {
-    return refuse(
-      'It shares a disk with other VMs, so VMware takes no snapshot of it.',
-      'Back it up while it is off, or from within the guest.',
-    );
-  }
+  const why = whyNoSnapshot(state, vm);
+  if (why === undefined) return undefined;
+  return refuse(
+    `${why}, so VMware takes no snapshot of it.`,
+    'Back it up while it is off, or from within the guest.',
+  );
+}
+
+/** The limits of snapshots in the manuals of vSphere and Workstation. A VM that is off needs none. */
+function whyNoSnapshot(
+  { product }: VmwareState,
+  { power, disks, passedDevices }: VmwareVm,
+): string | undefined {
+  if (power === 'off') return undefined;
+  if (disks.some(({ shared }) => shared)) return 'It shares a disk with other VMs';
+  const device = passedDevices.find((name) => name.includes('PCI'));
+  if (device !== undefined) return `It uses a device of its host (${device})`;
+  const isWorkstation = product.includes('Workstation');
+  const physical = disks.find(({ kind }) => kind !== 'file');
+  if (isWorkstation && physical !== undefined) return `Its disk ${physical.slot} is a physical disk`;
+  // These snapshots would hold its memory.
+  const independent = disks.find((disk) => disk.independent);
+  if ((isWorkstation || power === 'suspended') && independent !== undefined)
+    return `Its disk ${independent.slot} is independent`;
   return undefined;
 }
 

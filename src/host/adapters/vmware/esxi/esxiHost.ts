@@ -19,10 +19,10 @@ import { certificateOf, removeAccount, renewAccount } from './shell/account.ts';
 import { filesOf } from './shell/files.ts';
 import { FlatDisks } from './shell/flatDisks.ts';
 import { SettingsSaver } from './shell/settingsSaver.ts';
-import { Jobs } from './shell/tools.ts';
+import { Jobs, vimCmd } from './shell/tools.ts';
 import { setAutostart } from './vms/autostart.ts';
 import { cloneDisk } from './vms/clone.ts';
-import type { Context } from './vms/context.ts';
+import { argument, type Context, order } from './vms/context.ts';
 import { answer, powerOff, shutdown, start } from './vms/power.ts';
 import { enableTracking, register, reload, unregister } from './vms/registry.ts';
 import { removeSnapshot, snapshot } from './vms/snapshots.ts';
@@ -162,7 +162,9 @@ class Connections implements Context {
       guard: this.#guard,
       timeoutMs: this.times.api,
     });
-    this.#pinned = { certificate, api, inventory: new Inventory(api, this.ownPrefix) };
+    const refresh = (name: string): Promise<void> =>
+      order(this, `measure ${name}`, vimCmd('hostsvc/datastore/refresh', argument(name)));
+    this.#pinned = { certificate, api, inventory: new Inventory(api, this.ownPrefix, refresh) };
   }
 
   #mustBePinned(): { certificate: string; api: Api; inventory: Inventory } {

@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import { limits } from '../../../../contract/limits.ts';
 import type { VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import type { Descriptor } from '../../../../vmware/descriptor.ts';
+import { ddbUuid } from '../../../../vmware/diskIdentity.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { type ListedSnapshot, parseSnapshotList } from '../../../../vmware/snapshotList.ts';
 import { wholeNumber } from '../../../../vmware/text.ts';
@@ -22,6 +24,26 @@ export async function snapshotsOf({ readFile }: Files, vmx: string): Promise<Lis
   return (await reading.then(parseSnapshotList).catch(ofOneFile)) ?? [];
 }
 
+/** More links than VMware allows: the chain is a loop. */
+const mostLinks = 255;
+
+/** Only the base of a chain has one. */
+async function uuidOf(
+  remote: Remote,
+  file: string,
+  link: Descriptor | undefined,
+  depth = 0,
+): Promise<string | undefined> {
+  if (link?.parent === undefined || depth >= mostLinks) return ddbUuid(link?.ddb.get('uuid'));
+  const parent = beside(file, link.parent.file);
+  return await uuidOf(
+    remote,
+    parent,
+    await remoteFile(remote, parent).then(descriptorOf).catch(ofOneFile),
+    depth + 1,
+  );
+}
+
 /** One that cannot be read has no size, and its backup says why. */
 async function diskOf(
   remote: Remote,
@@ -36,6 +58,7 @@ async function diskOf(
     slot,
     file,
     size: descriptor?.size ?? 0,
+    uuid: await uuidOf(remote, file, descriptor),
     kind: /device/i.test(descriptor?.createType ?? '') ? 'other' : 'file',
     independent: /^independent/i.test(vmx.get(`${slot}.mode`) ?? ''),
     shared: /multi-writer/i.test(vmx.get(`${slot}.sharing`) ?? ''),

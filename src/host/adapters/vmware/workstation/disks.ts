@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
+import { ddbUuid } from '../../../../vmware/diskIdentity.ts';
 import type { Area, DiskReader, DiskWriter } from '../../../ports/vmware.ts';
 import { openVmdk } from '../vmdk/openVmdk.ts';
 import { SourceFile } from '../vmdk/sourceFile.ts';
@@ -107,6 +108,7 @@ ddb.adapterType = "lsilogic"
 ddb.geometry.cylinders = "${Math.max(1, Math.floor(sectors / 255 / 63))}"
 ddb.geometry.heads = "255"
 ddb.geometry.sectors = "63"
+ddb.uuid = "${ddbUuid(`6000C29${randomBytes(13).toString('hex').slice(1)}`)}"
 ddb.virtualHWVersion = "13"
 `;
 

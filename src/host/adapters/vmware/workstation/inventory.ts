@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import pMap from 'p-map';
 import {
@@ -15,7 +16,9 @@ import type { Remote } from './remote.ts';
 import { type Release, releaseOf, runningVms, vmrun } from './vmrun.ts';
 
 /** Each question starts a `vmrun`, and waits for the guest. */
-const tools = { everyMs: 15_000, waitS: 4 };
+const toolsCheck = { everyMs: 15_000, waitS: 4 };
+
+type Tools = Pick<VmwareVm, 'hasTools' | 'toolsUnconfirmed'>;
 
 /** Puts the state of a host together from `vmrun`, `/proc` and the files of its VMs. */
 export class Inventory {
@@ -24,7 +27,7 @@ export class Inventory {
   readonly #folders: Folders;
   /** By `.vmx`. */
   #described = new Map<string, VmwareVm>();
-  readonly #tools = new Map<string, { at: number; isRunning: boolean; hangs: boolean }>();
+  readonly #tools = new Map<string, { at: number; tools: Tools; hangs: boolean }>();
   #last: { facts: MachineFacts; release: Release; state: VmwareState; text: string } | undefined;
 
   constructor(remote: Remote, files: Files, folders: Folders) {
@@ -70,9 +73,9 @@ export class Inventory {
   }
 
   async #running(): Promise<Seen[]> {
-    const look = (path: string): Promise<Seen> =>
+    const stat = (path: string): Promise<Seen> =>
       this.#remote.value(seenSchema, 'vm', [path], { what: `look at ${path}` });
-    return await Promise.all((await runningVms(this.#remote)).map(look));
+    return await Promise.all((await runningVms(this.#remote)).map(stat));
   }
 
   async #vmsIn(folders: readonly Folder[], running: readonly Seen[]): Promise<VmwareVm[]> {
@@ -81,7 +84,7 @@ export class Inventory {
     const all = new Map([...folders.flatMap(({ vms }) => vms), ...running].map((seen) => [seen.vmx, seen]));
     const described = new Map<string, VmwareVm>();
     let again: Promise<Seen[]> | undefined;
-    const look = async (seen: Seen): Promise<VmwareVm[]> => {
+    const readVm = async (seen: Seen): Promise<VmwareVm[]> => {
       const { vmx, stamp } = seen;
       const folder = folderOf(folders, vmx);
       const runsHere = async (): Promise<boolean> =>
@@ -95,24 +98,33 @@ export class Inventory {
       const vm =
         known?.changeVersion === stamp ? known : await describe(this.#remote, this.#files, vmx, stamp);
       if (vm.valid) described.set(vmx, vm);
-      if (isOn.has(vmx)) return [{ ...vm, power: 'on', hasTools: await this.#hasTools(vmx) }];
+      if (isOn.has(vmx)) return [{ ...vm, power: 'on', ...(await this.#toolsOf(vmx)) }];
       // So a backup notices a start on another host, which writes the `.vmx`.
       return [{ ...vm, disks: vm.disks.map((disk) => ({ ...disk, changeId: stamp })) }];
     };
-    const vms = (await pMap([...all.values()], look, { concurrency: 32 })).flat();
+    const vms = (await pMap([...all.values()], readVm, { concurrency: 32 })).flat();
     this.#described = described;
     return vms.sort((one, other) => (one.vmx < other.vmx ? -1 : 1));
   }
 
-  async #hasTools(vmx: string): Promise<boolean> {
+  async #toolsOf(vmx: string): Promise<Tools> {
     const known = this.#tools.get(vmx);
     const at = performance.now();
     // A `vmrun` that hangs stays, so they must not pile up.
-    if (known !== undefined && at - known.at < tools.everyMs * (known.hangs ? 240 : 1))
-      return known.isRunning;
-    const { code, said } = await vmrun(this.#remote, tools.waitS, 'checkToolsState', vmx);
-    const isRunning = code === null ? known?.isRunning === true : /^running$/m.test(said);
-    this.#tools.set(vmx, { at, isRunning, hangs: code === null });
-    return isRunning;
+    if (known !== undefined && at - known.at < toolsCheck.everyMs * (known.hangs ? 240 : 1))
+      return known.tools;
+    const { code, said } = await vmrun(this.#remote, toolsCheck.waitS, 'checkToolsState', vmx);
+    let tools: Tools =
+      code === null && known !== undefined ? known.tools : { hasTools: /^running$/m.test(said) };
+    let hangs = code === null;
+    // That is said both of a guest that boots and of some whose Tools work. Only Tools that run publish an address.
+    if (/^installed$/m.test(said)) {
+      const address = await vmrun(this.#remote, toolsCheck.waitS, 'readVariable', vmx, 'guestVar', 'ip');
+      hangs ||= address.code === null;
+      tools =
+        isIP(address.said.trim()) === 0 ? { hasTools: true, toolsUnconfirmed: true } : { hasTools: true };
+    }
+    this.#tools.set(vmx, { at, tools, hangs });
+    return tools;
   }
 }

@@ -5,7 +5,7 @@ import { unless } from './files.ts';
 import type { Remote } from './remote.ts';
 
 /** All that Minime ever asks of `vmrun`. Nothing here deletes a VM, or reverts it. */
-type Verb = 'list' | 'checkToolsState' | 'start' | 'stop' | 'snapshot' | 'deleteSnapshot';
+type Verb = 'list' | 'checkToolsState' | 'readVariable' | 'start' | 'stop' | 'snapshot' | 'deleteSnapshot';
 
 /** `code` is null while it still runs. It goes on without the caller. */
 const ranSchema = z.object({ code: z.number().nullable(), said: z.string() });

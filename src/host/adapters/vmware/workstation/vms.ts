@@ -1,7 +1,9 @@
 import { posix } from 'node:path';
 import { limits } from '../../../../contract/limits.ts';
-import type { VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { settle } from '../../../../util/time.ts';
 import { editVmx, parseVmx } from '../../../../vmware/vmx.ts';
+import type { TakenSnapshot } from '../../../ports/vmware.ts';
 import { failure, tooSlow } from '../wire/failures.ts';
 import { until } from '../wire/until.ts';
 import { beside, describe, snapshotsOf } from './describe.ts';
@@ -17,6 +19,8 @@ export interface Context {
   files: Files;
   folders: Folders;
   inventory: Inventory;
+  /** By VM and snapshot: the removal that still runs, and why the one before it failed. */
+  removals: Map<string, { running?: Promise<void> | undefined; error?: Error | undefined }>;
 }
 
 /** For the state to show what a `vmrun` has done. */
@@ -80,17 +84,19 @@ export async function powerOff(context: Context, id: string): Promise<void> {
   if (vm.power === 'on') await switchPower(context, vm, 'off');
 }
 
+/** Tries it whatever `checkToolsState` says, which is only a hint. */
 export async function shutdown(context: Context, id: string): Promise<void> {
-  const { name, vmx, power, hasTools } = await vmOf(context, id);
+  const { name, vmx, power } = await vmOf(context, id);
   if (power !== 'on') return;
-  if (!hasTools)
-    throw failure(
-      'unsupported',
-      `${name} has no VMware Tools.`,
-      'Install them, or shut it down from within.',
-    );
-  const ran = await vmrun(context.remote, 1, 'stop', vmx, 'soft');
-  if (hasFailed(ran)) throw refusal(context.remote, `shut ${name} down`, ran);
+  const ran = await vmrun(context.remote, waitS, 'stop', vmx, 'soft');
+  if (!hasFailed(ran)) return;
+  if (!/^Error: [^/]*VMware Tools/m.test(ran.said)) throw refusal(context.remote, `shut ${name} down`, ran);
+  throw failure(
+    'unsupported',
+    `VMware Tools do not run in ${name}.`,
+    'Install or start them, or shut it down from within.',
+    ran.said,
+  );
 }
 
 export async function takeOver(context: Context, vmx: string, fenced: readonly string[]): Promise<boolean> {
@@ -119,17 +125,13 @@ export async function takeOver(context: Context, vmx: string, fenced: readonly s
   return true;
 }
 
-export async function snapshot(
-  context: Context,
-  id: string,
-  name: string,
-): Promise<{ id: string; disks: VmwareDisk[] }> {
+export async function snapshot(context: Context, id: string, name: string): Promise<TakenSnapshot> {
   const { remote, files } = context;
   const before = await vmOf(context, id);
   const ran = await vmrun(remote, snapshotS, 'snapshot', before.vmx, name);
   if (ran.code === null) throw tooSlow(`vmrun on ${remote.name}`, snapshotS * 1000);
   if (hasFailed(ran)) throw refusal(remote, `take a snapshot of ${before.name}`, ran);
-  let taken: { id: string; disks: VmwareDisk[] } | undefined;
+  let taken: TakenSnapshot | undefined;
   const isListed = async (): Promise<boolean> => {
     const [{ disks }, all] = await Promise.all([vmOf(context, id), snapshotsOf(files, before.vmx)]);
     const found = all.find(
@@ -140,7 +142,7 @@ export async function snapshot(
       const file = beside(before.vmx, found?.files.get(disk.slot) || disk.file);
       return file === disk.file ? [] : { ...disk, file };
     });
-    taken = found && { id: found.id, disks: frozen };
+    taken = found && { id: found.id, disks: frozen, quiesced: false };
     return (
       taken !== undefined &&
       frozen.length >= disks.filter((disk) => found?.files.has(disk.slot) && !disk.independent).length
@@ -151,10 +153,25 @@ export async function snapshot(
   return taken;
 }
 
+/** A removal that fails after this has returned is reported by the next call, which also tries it again. */
 export async function removeSnapshot(context: Context, id: string, snapshotId: string): Promise<void> {
   const vm = await vmOf(context, id);
   const { name } = vm.snapshots.find((each) => each.id === snapshotId) ?? {};
   if (name === undefined) return;
-  const ran = await vmrun(context.remote, 1, 'deleteSnapshot', vm.vmx, name);
-  if (hasFailed(ran)) throw refusal(context.remote, `remove the snapshot ${name} of ${vm.name}`, ran);
+  const { remote, removals } = context;
+  const key = `${snapshotId} ${id}`;
+  const removal = removals.get(key) ?? {};
+  removals.set(key, removal);
+  const remove = async (): Promise<void> => {
+    const ran = await vmrun(remote, snapshotS, 'deleteSnapshot', vm.vmx, name);
+    if (hasFailed(ran)) throw refusal(remote, `remove the snapshot ${name} of ${vm.name}`, ran);
+    removal.error = undefined;
+    removals.delete(key);
+  };
+  removal.running ??= remove().catch((error: Error) => {
+    removal.error = error;
+    removal.running = undefined;
+  });
+  await settle(removal.running, waitS * 1000);
+  if (removal.error !== undefined) throw removal.error;
 }

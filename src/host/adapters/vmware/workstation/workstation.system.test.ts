@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { newVm, vmrunSource } from '../../../../../test/lab/workstation/newVm.ts';
 import { waitUntil } from '../../../../../test/support/progress.ts';
+import { vmwareCase } from '../../../../../test/support/vmwareCase.ts';
 import { MiB } from '../../../../util/units.ts';
 import { publicKeyOf } from '../ssh/credentials.ts';
 import { workstationHost } from './workstationHost.ts';
@@ -183,6 +184,38 @@ it('refuses to tell a state that would lack VMs', async () => {
   rmSync(`${root}/bin/vmrun`);
   writeFileSync(`${root}/bin/vmrun`, '#!/bin/sh\necho Total running VMs: 1\n', { mode: 0o755 });
   expect(await kindOf(machine('b').setUp())).toBe('tool-failed');
+});
+
+it.each([
+  ['unnoticed', undefined, 'done'],
+  ['stopped', true, 'unsupported'],
+])(
+  'tries to shut down a guest whose Tools are called installed, and are %s',
+  async (tools, unconfirmed, outcome) => {
+    await newVm(vms, 'web', { content: Buffer.alloc(0), vmx: { 'lab.tools': tools } });
+    const a = await added('a');
+    await a.start(vmxOf('web'));
+    expect(a.vmrun('checkToolsState', vmxOf('web'))).toEqual(
+      vmwareCase('tools-state-installed/checkToolsState.txt'),
+    );
+    const [vm] = (await a.state()).vms;
+    expect([vm.hasTools, vm.toolsUnconfirmed]).toEqual([true, unconfirmed]);
+    expect(await kindOf(a.shutdown(vmxOf('web')))).toBe(outcome);
+    expect(await a.names()).toEqual([outcome === 'done' ? 'web off' : 'web on']);
+  },
+);
+
+it('tells the UUID of a disk below its snapshot, and why that snapshot stays', async () => {
+  await newVm(vms, 'web', { content: Buffer.alloc(0), vmx: { 'lab.keepsSnapshots': 'TRUE' } });
+  const uuid = '60 00 C2 91 02 03 04 05-06 07 08 09 0a 0b 0c 0d';
+  const descriptor = `${vms}/web/web.vmdk`;
+  writeFileSync(descriptor, `${readFileSync(descriptor, 'utf8').replaceAll('\0', '')}ddb.uuid = "${uuid}"\n`);
+  const a = await added('a');
+  const { id } = await a.snapshot(vmxOf('web'), 'ours', false);
+  expect((await a.state()).vms[0].disks).toMatchObject([{ uuid, file: expect.stringContaining('-000001') }]);
+  await expect(a.removeSnapshot(vmxOf('web'), id)).rejects.toMatchObject({
+    info: { cause: expect.stringContaining('not enough space') },
+  });
 });
 
 it('says which program is missing', async () => {

@@ -15,7 +15,17 @@ import { type Files, filesOf } from './files.ts';
 import { Folders } from './folders.ts';
 import { Inventory } from './inventory.ts';
 import { type Channels, Remote } from './remote.ts';
-import { mustBeFree, powerOff, removeSnapshot, shutdown, snapshot, start, takeOver, vmOf } from './vms.ts';
+import {
+  type Context,
+  mustBeFree,
+  powerOff,
+  removeSnapshot,
+  shutdown,
+  snapshot,
+  start,
+  takeOver,
+  vmOf,
+} from './vms.ts';
 
 export type WorkstationHost = Required<Omit<VmwareHost, 'signsOfLife'>>;
 
@@ -45,7 +55,7 @@ export function workstationHost(
   const files = filesOf(remote, prefix);
   const folders = new Folders(remote, files, address.workstation?.folders ?? [], prefix);
   const inventory = new Inventory(remote, files, folders);
-  const context = { remote, files, folders, inventory };
+  const context: Context = { remote, files, folders, inventory, removals: new Map() };
   const lacks = (what: string) => (): Promise<never> =>
     Promise.reject(
       new MinimeError({ kind: 'unsupported', message: `Workstation on ${address.name} has no ${what}.` }),

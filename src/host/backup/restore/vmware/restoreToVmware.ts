@@ -5,9 +5,10 @@ import type {
   WorkProgress,
 } from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
-import { MinimeError } from '../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { Copy } from '../../../../contract/vm/copies.ts';
 import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
+import type { DiskIdentity } from '../../../../vmware/diskIdentity.ts';
 import { targetsOf } from '../../../../vmware/domain.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
@@ -16,6 +17,7 @@ import { registerOnVmware } from '../../../copies/gate.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
+import { mustStillBeKeeper, whileKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { lockOf, ownFolder, usableDatastores } from '../../../vmware/hosts/ownThings.ts';
 import { mustHaveProved, type Reached, withHost } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
@@ -26,6 +28,7 @@ import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { pointFiles, storedDisk } from '../../targets/repository/points/points.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { dataBytes, restoreConflict } from '../diskFiles.ts';
+import { identityNotes, restoredIdentity, writeIdentity } from './restoredIdentity.ts';
 import { restoredVmx } from './restoredVmx.ts';
 
 type Target = Extract<RestoreTarget, { kind: 'vmware' }>;
@@ -57,7 +60,9 @@ export async function restoreToVmware(
   const vm = copy ?? manifest.vm;
   const replacing = { to: 'vmware', isOfVmware: true } as const;
   const others = copy === undefined ? await mustBeReplaceable(host, vm, replacing) : undefined;
+  const identityOf = (disk: ManifestDisk): DiskIdentity => restoredIdentity(files, disk, copy !== undefined);
   const notes = [
+    ...identityNotes(parseVmx(vmx), manifest.disks.map(identityOf)),
     ...(manifest.leftOut ?? []).map(leftOutText),
     ...(others?.notes ?? [
       'It has a new UUID and new MAC addresses. Its network cards are disconnected, since the guest has the addresses of the original.',
@@ -93,31 +98,38 @@ export async function restoreToVmware(
       const disk = manifest.disks.find((each) => each.target === target);
       return [slot, disk && fileOf(disk)] as const;
     });
-    const fill = async (partial: string): Promise<void> => {
+    const fill = async (partial: string, signal: AbortSignal): Promise<void> => {
       const progress = progressOf(2 * needed, onProgress);
       for (const disk of manifest.disks)
-        await writeDisk(reached, source, disk, `${partial}/${fileOf(disk)}`, progress);
+        await writeDisk(
+          reached,
+          { ...source, signal },
+          disk,
+          { file: `${partial}/${fileOf(disk)}`, identity: identityOf(disk) },
+          progress,
+        );
       if (nvram !== undefined) await vmware.writeFile(`${partial}/${base}.nvram`, nvram);
       await vmware.writeFile(
         `${partial}/${base}.vmx`,
         Buffer.from(restoredVmx(vmx, { base, disks: new Map(slots), copy })),
       );
-      source.signal.throwIfAborted();
     };
     const made = { ...vm, vmx: `${folder}/${base}.vmx` };
     const publish = async (partial: string): Promise<void> => {
       // Again after hours of copying: the lost host may be back.
       if (copy === undefined) await mustBeReplaceable(host, vm, replacing);
+      await mustStillBeKeeper(host);
       await vmware.renameFolder(partial, folder);
       await register(reached, made);
     };
     const create = (order?: HeldOrder): Promise<void> =>
       inNewFolder(reached, datastore, async (partial) => {
-        await fill(partial);
+        await whileKeeper(host, source.signal, (signal) => fill(partial, signal));
         const make = (): Promise<void> => publish(partial);
         await (order?.switchTo({ to: { id: vmwareCopyId(made.vmx), host: known.name }, make }) ?? make());
       });
     await (copy === undefined ? withOrder(host, vm, 'restore', create) : create());
+    await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));
     return result;
   });
 }
@@ -147,7 +159,7 @@ async function writeDisk(
   { vmware }: Reached,
   { point, points, signal }: Source,
   disk: ManifestDisk,
-  file: string,
+  { file, identity }: { file: string; identity: DiskIdentity },
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const stored = storedDisk(points, point, disk);
@@ -163,6 +175,7 @@ async function writeDisk(
     throw error;
   }
   await writer.close();
+  await writeIdentity(vmware, file, identity);
   const reader = await vmware.openFlatDisk(file);
   try {
     if (reader.size !== disk.size) throw differs(file);

@@ -1,5 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { ownName, ownSnapshots, removeClones } from '../../../vmware/hosts/ownThings.ts';
 import { type Reached, stateOnce, vmIn } from '../../../vmware/hosts/reach.ts';
 
@@ -15,11 +16,14 @@ export interface Frozen {
 
 const removalMs = 60_000;
 
-/** Starts the removal of our snapshots of this VM. Never rejects: the keeper removes what stays. */
-export async function thaw({ host, vmware, prefix }: Reached, uuid: string): Promise<void> {
+/** Starts the removal of this snapshot, or of all ours of this VM. Never rejects: the keeper removes what stays. */
+export async function thaw({ host, vmware, prefix }: Reached, uuid: string, only?: string): Promise<void> {
   try {
+    // They may be those of the next keeper.
+    if (only === undefined) await mustStillBeKeeper(host);
     for (const vm of (await vmware.state()).vms.filter((each) => each.uuid === uuid))
-      for (const { id } of ownSnapshots(prefix, vm)) await vmware.removeSnapshot(vm.id, id);
+      for (const { id } of ownSnapshots(prefix, vm))
+        if (id === (only ?? id)) await vmware.removeSnapshot(vm.id, id);
   } catch (error) {
     host.log.warn({ error, uuid }, 'cannot remove a snapshot; the keeper retries');
   }
@@ -54,8 +58,15 @@ export async function withoutOurs(
 export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean): Promise<Frozen> {
   if (vm.power === 'off') return { vm, snapshot: undefined, disks: vm.disks, consistent: true };
   const take = async (quiesce: boolean): Promise<Frozen> => {
-    const { id, disks } = await reached.vmware.snapshot(vm.id, ownName(reached.prefix, vm.uuid), quiesce);
-    return { vm, snapshot: id, disks, consistent: quiesce };
+    const { id, disks, quiesced } = await reached.vmware.snapshot(
+      vm.id,
+      ownName(reached.prefix, vm.uuid),
+      quiesce,
+    );
+    const frozen = { vm, snapshot: id, disks, consistent: quiesced };
+    return quiesce && !quiesced
+      ? { ...frozen, whyCrash: 'VMware took the snapshot without quiescing it.' }
+      : frozen;
   };
   if (!mayQuiesce || !vm.hasTools || vm.power !== 'on') return await take(false);
   if (reached.known.workstation !== undefined)
@@ -64,7 +75,8 @@ export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean
     return await take(true);
   } catch (error) {
     const { kind, message, cause = '' } = toErrorInfo(error);
-    if (kind !== 'tool-failed') throw error;
+    if (!['tool-failed', 'timeout', 'unsupported'].includes(kind)) throw error;
+    await mustStillBeKeeper(reached.host);
     await withoutOurs(reached, vm.uuid);
     return {
       ...(await take(false)),

@@ -1,4 +1,4 @@
-import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { toErrorInfo } from '../../../../contract/errors.ts';
 import { hasPassed } from '../../../../contract/vmware/probe.ts';
 import {
   type Datastore,
@@ -8,9 +8,9 @@ import {
 } from '../../../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
 import type { DiskReader } from '../../../ports/vmware.ts';
-import { ownFolder, usableDatastores } from '../../../vmware/hosts/ownThings.ts';
+import { makeCloneFolder, ownFolder } from '../../../vmware/hosts/ownThings.ts';
 import type { Reached } from '../../../vmware/hosts/reach.ts';
-import { mustHaveRoom, reserveOf } from '../../../vmware/hosts/room.ts';
+import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 
 export interface OpenDisk {
   reader: DiskReader;
@@ -77,20 +77,16 @@ export class Readers {
   }
 
   async #clone(disk: VmwareDisk): Promise<DiskReader> {
-    const { host, vmware, known } = this.#reached;
+    const { host, vmware } = this.#reached;
     const { signal } = this.#ended;
     signal.throwIfAborted();
-    if (this.clonesOn === undefined) {
-      const [datastore] = usableDatastores(await vmware.state());
-      if (datastore === undefined)
-        throw new MinimeError({ kind: 'conflict', message: `${known.name} has no datastore for a clone.` });
-      // A thin clone may need far less than the size of its disk. `RoomGuard` ends it if it needs too much.
-      mustHaveRoom(datastore, reserveOf(datastore), `${this.#vm.name} cannot be cloned`);
-      this.clonesOn = datastore;
-      const folder = ownFolder(this.#reached, datastore, this.#vm.uuid);
-      await vmware.removeOwnFolder(folder);
-      await vmware.makeFolder(folder);
-    }
+    // A thin clone may need far less than the size of its disk. `RoomGuard` ends it if it needs too much.
+    const most = this.#vm.disks.reduce((sum, { size }) => sum + size, 0);
+    this.clonesOn ??= await makeCloneFolder(this.#reached, this.#vm.uuid, {
+      name: this.#vm.name,
+      least: 0,
+      most,
+    });
     // Only while a VM has a snapshot of ours does its host report the free space soon enough for `RoomGuard`.
     if (this.#vm.power === 'off')
       mustHaveRoom(

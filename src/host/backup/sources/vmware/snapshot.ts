@@ -2,6 +2,7 @@ import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmwareState.ts';
 import type { Area } from '../../../ports/vmware.ts';
+import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { obstacleOf, whyLeftOut } from '../../../vmware/hosts/obstacles.ts';
 import { mustHaveProved, type Reached, vmIn } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
@@ -16,7 +17,7 @@ import { RoomGuard } from './roomGuard.ts';
 import { changesOf, trackedOf, trackIfPossible } from './tracking.ts';
 import { readVmFiles } from './vmFiles.ts';
 
-const lookEveryMs = 2000;
+const pollEveryMs = 2000;
 
 /** Freezes the disks of a VMware VM. Ending the snapshot closes `reached`. */
 export async function snapshotOf(
@@ -26,6 +27,7 @@ export async function snapshotOf(
 ): Promise<{ snapshot: DiskSnapshot; definition: Definition }> {
   const { host, known } = reached;
   mustHaveProved(known, 'backup');
+  await mustStillBeKeeper(host);
   const state = await withoutOurs(reached, uuid);
   const vm = vmIn(state, uuid, known.name);
   const obstacle = obstacleOf(state, vm);
@@ -45,6 +47,11 @@ export async function snapshotOf(
     await trackIfPossible(reached, vm, state.freeLicence);
   }
   const { definition, targets, warnings } = await readVmFiles(reached, vm);
+  const unmeasured = datastores.find(({ freeIsStale }) => freeIsStale);
+  if (unmeasured !== undefined && vm.power !== 'off')
+    warnings.push(
+      `${known.name} refuses to measure the free space of ${unmeasured.name}, so a backup may not end in time before that is full. Keep ample room there.`,
+    );
   const { wanted, leftOut } = choose(vm, targets, options.excluded);
   try {
     const frozen = await freeze(reached, vm, options.freeze);
@@ -148,8 +155,9 @@ function reading(
     },
     watch: async (lastProgress, signal) => {
       for (;;) {
-        await host.clock.sleep(lookEveryMs, signal);
+        await host.clock.sleep(pollEveryMs, signal);
         mustProgress(host.clock, Math.max(lastProgress(), readers.clonedAt));
+        await mustStillBeKeeper(host);
         await mustNotDelayFailover(host);
         await confirm();
         room.check((await vmware.state()).datastores, host.clock.elapsed(), readers.clonesOn?.id);
@@ -162,7 +170,7 @@ function reading(
     confirm,
     end: async () => {
       await readers.close();
-      if (snapshot !== undefined) await thaw(reached, vm.uuid);
+      if (snapshot !== undefined) await thaw(reached, vm.uuid, snapshot);
       await vmware.close();
     },
     warnings: () => [...warnings, ...readers.warnings],

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
 import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { identityIn } from '../../../../vmware/diskIdentity.ts';
 import { domainName, domainOf } from '../../../../vmware/domain.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
@@ -15,6 +16,8 @@ export const vmwareFiles = {
   vmx: 'vmware/vm.vmx',
   nvram: 'vmware/vm.nvram',
   descriptor: (target: string): string => `vmware/${target}.vmdk`,
+  /** For a disk whose descriptor does not tell it: that of a snapshot's delta, or one within a large file. */
+  diskUuid: (target: string): string => `vmware/${target}.uuid`,
 };
 
 export interface VmFiles {
@@ -48,10 +51,13 @@ export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Prom
     if (kind !== 'not-found' && machine.firmware === 'efi')
       warnings.push(`Its UEFI variables are not in this restore point. ${message}`);
   });
-  for (const { slot, file } of vm.disks) {
+  for (const { slot, file, uuid } of vm.disks) {
     const target = targets.get(slot);
-    // Only for a restore by hand: Minime makes new ones.
-    if (target !== undefined) await add(vmwareFiles.descriptor(target), file).catch(() => undefined);
+    if (target === undefined) continue;
+    const descriptor = await vmware.readFile(file, limits.pointFile.value).catch(() => undefined);
+    if (descriptor !== undefined) files.push({ path: vmwareFiles.descriptor(target), bytes: descriptor });
+    if (uuid !== undefined && !identityIn(descriptor).has('uuid'))
+      files.push({ path: vmwareFiles.diskUuid(target), bytes: Buffer.from(uuid) });
   }
   const { memory, vcpus } = machine;
   return {

@@ -44,7 +44,7 @@ const restricted = (): Fault =>
   );
 
 function requireReadingLicence(): void {
-  if (switches.freeLicence && switches.version !== '8.0' && !switches.oldFreeLicenceReads) throw restricted();
+  if (switches.freeLicence && switches.version !== '8.0' && !switches.freeLicenceReads) throw restricted();
 }
 
 function vmOf(object: Ref): Vm {
@@ -200,7 +200,13 @@ export const methods: Record<string, Method> = {
     run: (_, session, self) => collectorOf(session, self).cancel(),
   },
   // Its figures are always current here.
-  RefreshDatastore: { on: 'Datastore', run: (_, session, self) => void session.require(self) },
+  RefreshDatastore: {
+    on: 'Datastore',
+    run: (_, session, self) => {
+      session.require(self);
+      if (switches.freeLicence && !switches.freeLicenceMeasures) throw restricted();
+    },
+  },
   QueryConfigOptionDescriptor: {
     on: 'EnvironmentBrowser',
     run: () => {

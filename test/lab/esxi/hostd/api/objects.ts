@@ -126,6 +126,7 @@ function hostProperties(): Fields {
     }),
     overallStatus: green,
     rebootRequired: false,
+    managementServerIp: switches.vcenter || undefined,
   });
   const defaults = {
     enabled: record.autostart.enabled,

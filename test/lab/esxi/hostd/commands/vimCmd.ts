@@ -26,9 +26,10 @@ function flag(word = 'false'): boolean {
   return word === 'true' || word === '1';
 }
 
-/** The cause of a failure is only in the task. */
 async function finish(task: Task, failed: string, waits = true): Promise<void> {
-  if (waits && (await task.done) !== undefined) throw new Failure(failed);
+  const fault = waits ? await task.done : undefined;
+  if (fault !== undefined)
+    throw new Failure(switches.faultFollowsVerb ? `${failed}: ${dump(fault)}` : failed);
 }
 
 function allVms(): string {
@@ -315,6 +316,13 @@ const commands: Record<string, [least: number, most: number, run: Run]> = {
     3,
     3,
     ([entity, user, isGroup]) => setRole(entity, user, isGroup, undefined),
+  ],
+  'hostsvc/datastore/refresh': [
+    1,
+    1,
+    ([name]) => {
+      if (!record.datastores.some((one) => one.name === name)) throw notFound();
+    },
   ],
   'hostsvc/hostsummary': [0, 0, () => `${dump(propertiesOf(hostRef)?.summary)}\n`],
   'hostsvc/maintenance_mode_enter': [0, 0, () => setMaintenance(true)],

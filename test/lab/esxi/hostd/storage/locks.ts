@@ -72,7 +72,7 @@ function alone<T>(work: () => T): T {
 }
 
 function kindOf(path: string, use: Use): string {
-  if (use === 'vmx') return switches.lockedVmIsInvalid ? 'vmx' : 'vmx-readable';
+  if (use === 'vmx') return switches.lockedVmxIsInvalid ? 'vmx' : 'vmx-readable';
   const onNfs = datastoreOf(path).type.startsWith('nfs');
   return use === 'frozen' && onNfs && !switches.frozenIsBusyOnNfs ? 'readable' : use;
 }

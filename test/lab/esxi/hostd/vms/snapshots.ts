@@ -39,6 +39,8 @@ export async function createSnapshot(
   if (vm.isOn && inSnapshots(vm).some(({ shared }) => shared)) {
     throw new Fault('SnapshotFault', 'Snapshots are not supported for a virtual machine with shared disks.');
   }
+  if (vm.isOn && vm.vmx.devices('pciPassthru\\d+').length > 0)
+    throw new Fault('SnapshotFault', 'Snapshots are not supported with a PCI passthrough device.');
   if (quiesce && vm.isOn && !vm.hasTools && !switches.quiescingIsOptional) {
     throw new Fault('ToolsUnavailable', 'An error occurred while quiescing the virtual machine.');
   }

@@ -51,7 +51,7 @@ export class Vm {
   }
 
   get showsOn(): boolean {
-    return this.isOn || (this.question !== undefined && switches.haltedStartShowsOn);
+    return this.isOn || (this.question !== undefined && switches.onWhileAsking);
   }
 
   get isReachable(): boolean {
@@ -209,7 +209,7 @@ export class Vm {
     const isElsewhere = (vmx.get('uuid.location') ?? here) !== here;
     const action = vmx.get('uuid.action');
     let isCopy = isElsewhere && action === 'create';
-    if (isElsewhere && action === undefined && switches.asksMovedOrCopied) {
+    if (isElsewhere && action === undefined && switches.asksIfMoved) {
       const choice = vmx.is('msg.autoAnswer') ? 'copied' : await this.#ask('msg.uuid.altered');
       if (choice.includes('cancel')) throw new Fault('RequestCanceled', 'The task was canceled by a user.');
       isCopy = choice.includes('copied');
@@ -318,9 +318,10 @@ export class Vm {
     this.startedAt = undefined;
     this.question?.settle('');
     this.question = undefined;
-    this.#closeDisks(ownsFiles && (how === 'guest' || !switches.powerOffResetsTracking));
+    this.#closeDisks(ownsFiles && (how === 'guest' || !switches.hardStopResetsTracking));
     if (ownsFiles) {
-      if (switches.marksCleanShutdown) this.vmx.set('cleanShutdown', 'TRUE');
+      if (switches.marksCleanShutdown && (how === 'guest' || switches.marksPowerOff))
+        this.vmx.set('cleanShutdown', 'TRUE');
       this.vmx.set('softPowerOff', how === 'guest' ? 'TRUE' : 'FALSE');
       this.store();
     }
@@ -332,7 +333,7 @@ export class Vm {
   storageReturned(): void {
     if (!this.isOn) this.load();
     else if (this.#locks.areHeld()) changed();
-    else if (!switches.lockLostWaits) this.stop('hard');
+    else if (switches.answersLostLock) this.stop('hard');
     else {
       // Off at once, before a waiting write can go on.
       const settle = (choice: string): void => void (choice !== '' && this.stop('hard'));

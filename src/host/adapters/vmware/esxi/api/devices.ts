@@ -51,6 +51,13 @@ const isPassed = (device: XmlElement): boolean =>
   /^Virtual(?:PCIPassthrough|SCSIPassthrough|SriovEthernetCard|USB)$/.test(typeOf(device)) ||
   /^Virtual(?:Serial|Parallel)PortDeviceBackingInfo$/.test(typeOf(child(device, 'backing')));
 
+/** Says "PCI" exactly if the device prevents snapshots. A vGPU does not. */
+function passedName(device: XmlElement): string {
+  if (typeOf(child(device, 'backing')).includes('Vmiop')) return 'a vGPU';
+  const label = nameOf(valueOf(device, 'deviceInfo', 'label')).slice(0, 200) || typeOf(device);
+  return /PCI|Sriov/.test(typeOf(device)) && !label.includes('PCI') ? `${label} (PCI)` : label;
+}
+
 /** A card on a distributed switch names only the key of its port group. */
 const networkOf = (card: XmlElement): string =>
   nameOf(valueOf(card, 'backing', 'deviceName')) ||
@@ -72,9 +79,7 @@ export function devicesOf(list: XmlElement | undefined): Devices {
       .filter((device) => /^Virtual(?:E1000|Vmxnet|PCNet32|\w*EthernetCard)/.test(typeOf(device)))
       .map(networkOf)
       .filter((name) => name !== ''),
-    passedDevices: all
-      .filter(isPassed)
-      .map((device) => nameOf(valueOf(device, 'deviceInfo', 'label')) || typeOf(device)),
+    passedDevices: all.filter(isPassed).map(passedName),
     hasEncryptedDisk: disks.some((disk) => child(disk, 'backing', 'keyId') !== undefined),
   };
 }

@@ -8,7 +8,7 @@ import { garbled } from '../../wire/failures.ts';
 import { objectSpec, propertySpec, retrieve } from './collector.ts';
 import { assign, noObjects, type Objects, objectType, readers } from './properties.ts';
 import { type Api, managerOf, type Session } from './session.ts';
-import { field, isTrue, refField, refOf, valueOf } from './soap.ts';
+import { Fault, field, isTrue, refField, refOf, valueOf } from './soap.ts';
 import { stateOf } from './stateOf.ts';
 
 /** VMware reports no changes of load. It measures this often. */
@@ -95,9 +95,13 @@ export class Inventory {
   #state: VmwareState | undefined;
   #loadAt = 0;
   readonly #spaceAt = new Map<string, number>();
+  readonly #unmeasured = new Set<string>();
+  readonly #refreshOverSsh: ((name: string) => Promise<void>) | undefined;
   #isMeasuring = false;
 
-  constructor(api: Api, ownPrefix: string) {
+  /** `refreshOverSsh`: has a datastore measured, by its name, where the API refuses that. */
+  constructor(api: Api, ownPrefix: string, refreshOverSsh?: (name: string) => Promise<void>) {
+    this.#refreshOverSsh = refreshOverSsh;
     this.#api = api;
     this.#ownPrefix = ownPrefix;
   }
@@ -121,12 +125,18 @@ export class Inventory {
         this.#watched = { session, objectSet: await watch(session) };
       }
       let hasChanged = await this.#update(session);
-      if (await this.#measureSpace(session)) hasChanged = (await this.#update(session)) || hasChanged;
+      if (await this.#measureSpace(session)) {
+        await this.#update(session);
+        hasChanged = true;
+      }
       if (performance.now() - this.#loadAt >= loadMs) {
         await this.#readUnreported(session, this.#watched.objectSet);
         hasChanged = true;
       }
-      const state = hasChanged || this.#state === undefined ? stateOf(session, this.#objects) : this.#state;
+      const state =
+        hasChanged || this.#state === undefined
+          ? stateOf(session, this.#objects, this.#unmeasured)
+          : this.#state;
       if (this.#state === undefined || !isDeepStrictEqual(state, this.#state)) this.#state = state;
       return this.#state;
     } catch (error) {
@@ -192,9 +202,17 @@ export class Inventory {
     if (due.length === 0 || this.#isMeasuring) return false;
     const measure = async (): Promise<void> => {
       this.#isMeasuring = true;
-      for (const [id] of due) {
-        // Where this is refused, the old figure has to do.
-        await session.call('RefreshDatastore', { type: 'Datastore', id }).catch(() => undefined);
+      for (const [id, { summary }] of due) {
+        try {
+          await session.call('RefreshDatastore', { type: 'Datastore', id }).catch((error: unknown) => {
+            if (error instanceof Fault && this.#refreshOverSsh !== undefined)
+              return this.#refreshOverSsh(summary.name);
+            throw error;
+          });
+          this.#unmeasured.delete(id);
+        } catch {
+          this.#unmeasured.add(id);
+        }
         this.#spaceAt.set(id, performance.now());
       }
       this.#isMeasuring = false;

@@ -31,11 +31,16 @@ function questionOf(value: Value): VmwareVm['question'] {
 }
 
 /** `number`: by which `vim-cmd` knows it. */
-export type Snapshot = { id: string; name: string; number: string };
+export type Snapshot = { id: string; name: string; number: string; quiesced: boolean };
 
 const snapshotsOf = (trees: XmlElement[]): Snapshot[] =>
   trees.flatMap((tree) => [
-    { id: valueOf(tree, 'snapshot'), name: nameOf(valueOf(tree, 'name')), number: valueOf(tree, 'id') },
+    {
+      id: valueOf(tree, 'snapshot'),
+      name: nameOf(valueOf(tree, 'name')),
+      number: valueOf(tree, 'id'),
+      quiesced: isTrue(tree, 'quiesced'),
+    },
     ...snapshotsOf(children(tree, 'childSnapshotList')),
   ]);
 
@@ -52,6 +57,7 @@ export const readers = {
       mhz: numberOf(value, 'overallCpuUsage'),
       memoryMiB: numberOf(value, 'overallMemoryUsage'),
     }),
+    'summary.managementServerIp': name,
     'runtime.bootTime': (value: Value) => Date.parse(valueOf(value)) || 0,
     'runtime.inMaintenanceMode': flag,
     'config.autoStart': (value: Value) => ({
@@ -80,9 +86,19 @@ export const readers = {
       capacity: numberOf(value, 'capacity'),
       free: numberOf(value, 'freeSpace'),
       accessible: isTrue(value, 'accessible'),
+      inMaintenance: !['', 'normal'].includes(valueOf(value, 'maintenanceMode')),
     }),
-    // A datastore that is not accessible has no URL, but keeps its mount point.
-    host: (value: Value) => valueOf(children(value)[0], 'mountInfo', 'path'),
+    host: (value: Value) => {
+      const mount = child(children(value)[0], 'mountInfo');
+      return {
+        // A datastore that is not accessible has no URL, but keeps its mount point.
+        path: valueOf(mount, 'path'),
+        isReadOnly: !['', 'readWrite'].includes(valueOf(mount, 'accessMode')),
+        isLost: ['mounted', 'accessible'].some(
+          (key) => child(mount, key) !== undefined && !isTrue(mount, key),
+        ),
+      };
+    },
   },
   Network: { name },
   VirtualMachine: {

@@ -31,12 +31,21 @@ export function datastorePath(state: VmwareState, file: string): string | undefi
   return datastore && `[${datastore.name}] ${file.slice(datastore.path.length + 1)}`;
 }
 
-function datastoreFrom(id: string, { summary, host }: Properties<'Datastore'>): Datastore {
-  const { url, type, ...rest } = summary;
-  const given = [url.replace(/^ds:\/\//, ''), host].find((one) => one.startsWith('/'));
+function datastoreFrom(id: string, { summary, host }: Properties<'Datastore'>, isStale: boolean): Datastore {
+  const { url, type, inMaintenance, ...rest } = summary;
+  const given = [url.replace(/^ds:\/\//, ''), host.path].find((one) => one.startsWith('/'));
   const path = given?.replace(/\/$/, '') ?? `/vmfs/volumes/${id}`;
   // The schema turns an unknown type into `other`.
-  return { ...rest, id: path.slice(path.lastIndexOf('/') + 1), path, type: type as Datastore['type'] };
+  return {
+    ...rest,
+    id: path.slice(path.lastIndexOf('/') + 1),
+    path,
+    type: type as Datastore['type'],
+    accessible: summary.accessible && !host.isLost,
+    ...(host.isReadOnly ? { readOnly: true } : {}),
+    ...(inMaintenance ? { maintenance: true } : {}),
+    ...(isStale ? { freeIsStale: true } : {}),
+  };
 }
 
 function vmFrom(
@@ -96,18 +105,23 @@ function hardwareVersionOf(version: string, vms: readonly VmwareVm[]): number {
   return Math.max(known, ...vms.filter(({ power }) => power === 'on').map((vm) => vm.hardwareVersion));
 }
 
+/** `unmeasured`: the datastores that the host has refused to measure. */
 export function stateOf(
   { service, content }: Pick<Session, 'service' | 'content'>,
   objects: Objects,
+  unmeasured: ReadonlySet<string> = new Set(),
 ): VmwareState {
   const [host] = objects.HostSystem.values();
   // An account that may see nothing gets an empty list, and no fault.
   if (host === undefined) throw garbled(service, 'It does not list the host itself.');
   const { model, cores, coreMhz, memory } = host['summary.hardware'];
-  const datastores = [...objects.Datastore].map(([id, datastore]) => datastoreFrom(id, datastore));
+  const datastores = [...objects.Datastore].map(([id, datastore]) =>
+    datastoreFrom(id, datastore, unmeasured.has(id)),
+  );
   const vms = [...objects.VirtualMachine].map(([id, vm]) =>
     vmFrom(id, vm, datastores, host['config.autoStart']),
   );
+  const vcenter = host['summary.managementServerIp'];
   const about = child(content, 'about');
   const byId = (a: { id: string }, b: { id: string }): number =>
     a.id.length - b.id.length || (a.id < b.id ? -1 : 1);
@@ -118,6 +132,7 @@ export function stateOf(
     freeLicence: [...objects.LicenseManager.values()].some(({ licenses }) =>
       licenses.some((edition) => /^(?:esx\.hypervisor|esxBasic)/.test(edition)),
     ),
+    ...(vcenter === '' ? {} : { vcenter }),
     bootedAt: host['runtime.bootTime'],
     maintenance: host['runtime.inMaintenanceMode'],
     hardwareVersion: hardwareVersionOf(valueOf(about, 'version'), vms),

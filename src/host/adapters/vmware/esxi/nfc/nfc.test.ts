@@ -95,6 +95,28 @@ test('does without large buffers and without the map if the host refuses them', 
   await reader.close();
 });
 
+test.each([
+  ['refuses the pool', types.pool, refusal],
+  ['refuses the open', types.open, refusal],
+  ['hangs up', types.open, () => undefined],
+])('does without large buffers if the host %s', async (_, at, answer) => {
+  let isLarge = false;
+  const reader = await open((honest, { type, id, body }) => {
+    if (type === types.begin) isLarge = body.readUInt32LE(4) > 0;
+    return isLarge && type === at ? answer(id) : honest;
+  });
+  expect(await reader.read(5, 5)).toEqual(content.subarray(5, 10));
+  await reader.close();
+});
+
+test('takes a sector size of 0 for 512', async () => {
+  const reader = await open((honest, { type, id }) =>
+    type === types.open ? framed(type, id, payload(60, { 28: BigInt(content.length) })) : honest,
+  );
+  expect(await reader.read(5, 5)).toEqual(content.subarray(5, 10));
+  await reader.close();
+});
+
 test('a read without an answer ends at its time limit, or when the disk is closed', async () => {
   const silent: Change = (honest, { type }) => (type === types.read ? Buffer.alloc(0) : honest);
   await expect((await open(silent, 200)).read(0, 1)).rejects.toMatchObject({ kind: 'timeout' });

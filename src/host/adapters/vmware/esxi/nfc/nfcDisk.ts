@@ -11,8 +11,6 @@ const openFlags = 0x80_0e;
 
 /** The host has answered a request with an error. That ends the connection. */
 export class Refusal extends MinimeError {
-  readonly request: number;
-
   constructor(service: string, file: string, request: number, details: Buffer) {
     super({
       kind: 'tool-failed',
@@ -21,7 +19,6 @@ export class Refusal extends MinimeError {
       remedy: 'Look for "NFC" in /var/log/hostd.log on that host.',
       details: `Request ${request}: ${details.subarray(0, 32).toString('hex')}`,
     });
-    this.request = request;
   }
 }
 
@@ -68,7 +65,7 @@ export class NfcDisk {
     const answer = await this.#ask(types.open, body, { size: 40, after: path });
     this.#handle = answer.readBigUInt64LE(8);
     this.size = Number(answer.readBigUInt64LE(28));
-    this.sector = answer.readUInt32LE(36);
+    this.sector = answer.readUInt32LE(36) || 512;
     if (Number.isSafeInteger(this.size) && [512, 4096].includes(this.sector) && this.size % this.sector === 0)
       return;
     const error = garbled(

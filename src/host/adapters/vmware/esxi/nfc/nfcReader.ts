@@ -1,10 +1,11 @@
 import pLimit from 'p-limit';
+import { toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { oneAtATime } from '../../../../../util/queue.ts';
 import type { Area, DiskReader } from '../../../../ports/vmware.ts';
 import { append, inParts, mustLieWithin } from '../../wire/areas.ts';
 import { closed, failure } from '../../wire/failures.ts';
-import { type Link, types } from './messages.ts';
+import type { Link } from './messages.ts';
 import { NfcDisk, Refusal } from './nfcDisk.ts';
 
 const largestRead = 2 ** 20;
@@ -28,7 +29,9 @@ async function openDisk(file: string, options: NfcOptions, wantsLargeBuffers = t
     await disk.open(version, buffer);
     return disk;
   } catch (error) {
-    if (buffer === 0 || !(error instanceof Refusal) || error.request !== types.begin) throw error;
+    // It is not known which message a host refuses then, or whether it hangs up.
+    const isRefused = error instanceof Refusal || toErrorInfo(error).kind === 'unreachable';
+    if (buffer === 0 || !isRefused) throw error;
     return await openDisk(file, options, false);
   }
 }

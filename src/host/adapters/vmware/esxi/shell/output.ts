@@ -8,13 +8,13 @@ export interface Outcome {
   said: string;
 }
 
-/** The fault that `vim-cmd` has printed, such as `NotFound`. */
+/** The fault that `vim-cmd` has printed, such as `NotFound`: at the start of a line, or since ESXi 8 after "… failed:". */
 export const faultIn = (said: string): string | undefined =>
-  /^\((?:vim|vmodl)\.fault\.(\w{1,100})\) \{/m.exec(said)?.[1];
+  /^(?:[A-Z][A-Za-z -]{0,60}: *)?\((?:vim|vmodl)\.fault\.(\w{1,100})\) \{/m.exec(said)?.[1];
 
 /** `vim-cmd` may fail with the exit code 0. */
 export const hasFailed = ({ code, said }: Outcome): boolean =>
-  code !== 0 || faultIn(said) !== undefined || /^[A-Z][A-Za-z ]{0,40} failed\r?$/m.test(said);
+  code !== 0 || faultIn(said) !== undefined || /^[A-Z][A-Za-z -]{0,40} failed(?::|\.?\r?$)/m.test(said);
 
 /** What `solo/registervm` has printed. */
 export const registeredId = (said: string): string | undefined => /^(\d{1,10})\r?$/m.exec(said)?.[1];

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { vmwareCase } from '../../../../../../test/support/vmwareCase.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { commandOf } from '../../ssh/shell.ts';
 import { cannot, clonedShare, faultIn, hasFailed, registeredId, troubleIn, worldsOf } from './output.ts';
@@ -35,6 +36,17 @@ test('tells failures of vim-cmd, also with the exit code 0', () => {
     ),
   ).toEqual([true, true, false]);
   expect([registeredId('17\n'), registeredId(exists)]).toEqual(['17', undefined]);
+});
+
+test('reads a fault that follows the verb, as ESXi 8 prints it', () => {
+  const said = vmwareCase('esxi8-fault-after-verb/output.txt').toString();
+  expect([faultIn(said), troubleIn(said), hasFailed({ code: 0, said })]).toEqual([
+    'InvalidPowerState',
+    'conflict',
+    true,
+  ]);
+  expect(hasFailed({ code: 0, said: 'Create snapshot failed: in words that are new' })).toBe(true);
+  expect(hasFailed({ code: 0, said: '--Snapshot Name : Update failed: (vim.fault.NotFound) {' })).toBe(false);
 });
 
 test.each([

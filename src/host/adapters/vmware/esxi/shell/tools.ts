@@ -5,6 +5,7 @@ import { cannot, type Outcome } from './output.ts';
 /** All that Minime ever asks of `vim-cmd`. Nothing here deletes the files of a VM, or snapshots wholesale. */
 type Verb =
   | 'solo/registervm'
+  | 'hostsvc/datastore/refresh'
   | `vmsvc/${'unregister' | 'reload' | 'message' | 'power.on' | 'power.off' | 'power.shutdown'}`
   | `vmsvc/snapshot.${'create' | 'remove'}`
   | `vimsvc/auth/${'role_add' | 'role_remove' | 'entity_permission_add' | 'entity_permission_remove'}`

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
-import { type VmwareDisk, vmwareDiskSchema } from '../../../../../contract/vmware/vmwareState.ts';
+import { vmwareDiskSchema } from '../../../../../contract/vmware/vmwareState.ts';
+import type { TakenSnapshot } from '../../../../ports/vmware.ts';
 import { failure, garbled } from '../../wire/failures.ts';
 import { propertyOf } from '../api/collector.ts';
 import { devicesOf } from '../api/devices.ts';
@@ -8,8 +9,9 @@ import { vimCmd } from '../shell/tools.ts';
 import { argument, type Context, vmOf } from './context.ts';
 import { runTask } from './task.ts';
 
-/** Quiescing alone may take ten minutes. */
 const snapshotMs = 900_000;
+/** After this the Tools give up. The host must have time to report that, or it is still busy at the next try. */
+const quiesceMs = 900_000;
 /** A removal that the host refuses fails within this time. */
 const refusalMs = 3000;
 
@@ -18,14 +20,14 @@ export async function snapshot(
   id: string,
   name: string,
   quiesce: boolean,
-): Promise<{ id: string; disks: VmwareDisk[] }> {
+): Promise<TakenSnapshot> {
   const before = await vmOf(context, id);
   let made = '';
   await runTask(context, id, {
     what: `take a snapshot of ${before.name}`,
     command: vimCmd('vmsvc/snapshot.create', argument(id), argument(name), '', '0', quiesce ? '1' : '0'),
     kind: /createSnapshot/i,
-    limitMs: snapshotMs,
+    limitMs: snapshotMs + (quiesce ? quiesceMs : 0),
     isDone: ({ snapshots }, hasEnded) => {
       made =
         snapshots.find((one) => one.name === name && !before.snapshots.some((old) => old.id === one.id))
@@ -41,7 +43,10 @@ export async function snapshot(
     ...disk,
     file: absolutePath(datastores, disk.file),
   }));
-  if (devices !== undefined && vmwareDiskSchema.array().safeParse(disks).success) return { id: made, disks };
+  const tree = context.inventory.objects.VirtualMachine.get(id)?.snapshot ?? [];
+  const quiesced = tree.some((one) => one.id === made && one.quiesced);
+  if (devices !== undefined && vmwareDiskSchema.array().safeParse(disks).success)
+    return { id: made, disks, quiesced };
   throw garbled(context.name, `It does not describe the disks in the snapshot of ${before.name}.`);
 }
 
