@@ -2,12 +2,13 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { healNetwork } from '../../src/embedded/breakage.ts';
 import { EmbeddedPeers } from '../../src/embedded/ports/embeddedPeers.ts';
-import type { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { changeEntry, readEntry } from '../../src/host/copies/majority.ts';
 import { answerWrite, entryPath, knownCopies } from '../../src/host/copies/store.ts';
 import { seal } from '../../src/host/quorum-disk/signed.ts';
-import { leaveAutostartToHypervisor } from '../../src/host/sync/autostart.ts';
+import { leaveAutostartToHypervisor, rememberedAutostart } from '../../src/host/sync/autostart.ts';
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
+import { protect } from '../../src/host/vmware/recovery/admin.ts';
 import { beginRestore, boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 const web = { uuid, name: 'web' };
@@ -132,3 +133,35 @@ test('a VM is rolled back and fails over while the other hosts have a release wi
     expect(running(site)).toMatchObject([{ data: [1] }]);
     expect(await ofCopies(site)).toEqual([]);
   }));
+
+test('a restore hands on the autostart that Minime has taken from a VM of VMware', () =>
+  VmwareSite.run(
+    {
+      linux: {},
+      vms: [{ name: 'web', host: 'e1', autostart: true }],
+      datastores: [
+        { name: 'local', hosts: ['e1'] },
+        { name: 'local2', hosts: ['e2'] },
+      ],
+    },
+    async (site) => {
+      await site.outcome(protect(site.host(), { hosts: ['e1'] }));
+      const { point } = await site.backUp('web');
+      await site.wait(30);
+      site.esxi.cutPower('e1');
+      await site.wait(60);
+      await site.work('restore', {
+        folder: repository,
+        vm: uuid,
+        point: point.name,
+        to: { kind: 'in-place', folder: vmFolder, start: 'when-complete' },
+      });
+      site.esxi.powerOn('e1', 30_000);
+      await site.wait(150);
+      expect(site.runsOn('web')).toEqual(['n1']);
+      expect([...(await site.outcome(rememberedAutostart(site.host()))).values()]).toEqual(['web']);
+      expect(await ofCopies(site)).toMatchObject([
+        { id: 'copy-outdated', severity: 'error', copy: { host: 'e1' } },
+      ]);
+    },
+  ));

@@ -63,7 +63,7 @@ async function planOf(
   if (obstacle !== undefined)
     throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
   mustHavePortGroups(machine, Object.keys(wanted.networks ?? {}));
-  await mustBeNew(host, vm);
+  const ofOtherCopies = await mustBeNew(host, vm);
   const [format, targets] = [images.vmFormat, targetsOf(machine)];
   const fileOf = (slot: string): string => `${vm.name}-${targets.get(slot)}.${format}`;
   const pathOf = (slot: string): string => join(folder, fileOf(slot));
@@ -88,7 +88,7 @@ async function planOf(
     cards: machine.cards.map(({ network, mac }) => {
       return { network, mac, to: Object.hasOwn(networks, network) ? networks[network] : undefined };
     }),
-    findings: [...findings, ...source.findings],
+    findings: [...ofOtherCopies, ...findings, ...source.findings],
   };
   return { result, xml, folder };
 }

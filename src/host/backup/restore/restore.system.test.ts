@@ -20,7 +20,8 @@ import { images, mib, runner, SampleRepository, signal, uuid } from '../testing/
 import { listenForVms } from '../testing/servingSocket.ts';
 import type { Platform } from '../worker/platform.ts';
 import { finishRestore } from './kvm/finishRestore.ts';
-import { planReplacement, type RestoreOptions } from './kvm/restore.ts';
+import { planReplacement } from './kvm/replace.ts';
+import type { RestoreOptions } from './kvm/restorePlan.ts';
 import { imageBelow } from './kvm/served/imageBelow.ts';
 
 const keepNothing = { last: 0, days: 0, weeks: 0, months: 0, years: 0 };

@@ -45,3 +45,7 @@ export async function takeAutostart({ host, vmware }: Reached, vm: VmwareVm): Pr
   await holdAutostart(host, vm);
   await vmware.setAutostart(vm.id, false);
 }
+
+/** For a restore, which hands it on to the new copy. */
+export const heldAutostartOf = async (host: Host, uuid: string): Promise<HeldAutostart | undefined> =>
+  (await host.config()) && (await heldAutostarts.read(host.engine)).vms.findLast((vm) => vm.uuid === uuid);

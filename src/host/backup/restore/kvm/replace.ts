@@ -9,6 +9,7 @@ import { withCopyMark } from '../../../linux/libvirt/definitions/copyMark.ts';
 import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
+import { heldAutostartOf } from '../../../vmware/hosts/autostart.ts';
 import { kvmMoves, readVmwareSettings } from '../../../vmware/hosts/settings.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import type { DiskFile } from '../diskFiles.ts';
@@ -123,6 +124,8 @@ export async function planReplacement(
     replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
     notes: [...others, ...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
   };
+  const held = isArriving && cause === 'restore' ? await heldAutostartOf(host, vm.uuid) : undefined;
+  const hasAutostart = present?.autostart ?? held !== undefined;
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
     await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
@@ -169,7 +172,7 @@ export async function planReplacement(
     } catch (error) {
       throw notStarted(vm.name, result.replaced, error);
     } finally {
-      if (present?.autostart === true) await autostartOnKvm(host, vm);
+      if (hasAutostart) await autostartOnKvm(host, vm);
     }
     const why = await whyUnsecured(host, vm.uuid, securedMs);
     if (why !== undefined)

@@ -17,6 +17,7 @@ import { registerOnVmware } from '../../../copies/gate.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
+import { heldAutostartOf, holdAutostart } from '../../../vmware/hosts/autostart.ts';
 import { mustStillBeKeeper, whileKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { lockOf, ownFolder, usableDatastores } from '../../../vmware/hosts/ownThings.ts';
 import { mustHaveProved, type Reached, withHost } from '../../../vmware/hosts/reach.ts';
@@ -129,6 +130,8 @@ export async function restoreToVmware(
         await (order?.switchTo({ to: { id: vmwareCopyId(made.vmx), host: known.name }, make }) ?? make());
       });
     await (copy === undefined ? withOrder(host, vm, 'restore', create) : create());
+    const held = await heldAutostartOf(host, vm.uuid);
+    if (held !== undefined) await holdAutostart(host, { ...held, vmx: made.vmx });
     await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));
     return result;
   });
