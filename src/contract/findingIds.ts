@@ -88,6 +88,7 @@ export type FindingId =
   | 'vmware-boot-loader-copied' | 'vmware-boot-loader-missing' | 'vmware-files-not-checked'
   | 'vmware-ovf-properties' | 'vmware-snapshots-merged'
   | 'vmware-other-processor' | 'vmware-tpm' | 'vmware-disk-serial'
+  | 'vmware-autostart-unproved' | 'vmware-locks-unproved' | 'vmware-vcenter'
   | 'section-vmware' | 'vmware-disk-left-out' | 'vmware-files-not-copied' | 'vmware-host-silent' | 'vmware-leftover'
   | 'vmware-move-failed' | 'vmware-probe-failed' | 'vmware-same-uuid' | 'vmware-version' | 'vmware-vm-asks'
   | 'vmware-vm-invalid' | 'vmware-vm-snapshots' | 'vmware-vm-twice' | 'vmware-vm-unconsolidated'

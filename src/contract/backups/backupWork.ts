@@ -370,6 +370,7 @@ export const backupWork = {
     params: z.object({
       host: z.string(),
       second: z.object({ host: z.string(), datastore: z.string() }).optional(),
+      locksOnly: z.boolean().optional(),
     }),
     result: probeReportSchema,
   },

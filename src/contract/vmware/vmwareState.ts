@@ -155,6 +155,10 @@ export type VmwareDisk = z.infer<typeof vmwareDiskSchema>;
 export type VmwareVm = z.infer<typeof vmwareVmSchema>;
 export type VmwareState = z.infer<typeof vmwareStateSchema>;
 
+/** Whether Minime may put ordinary files there, as far as the host knows. */
+export const takesFiles = ({ accessible, readOnly, maintenance, type }: Datastore): boolean =>
+  accessible && !readOnly && !maintenance && type !== 'vsan' && type !== 'other';
+
 /** The datastore that holds `file`. */
 export const datastoreOf = (
   { datastores }: Pick<VmwareState, 'datastores'>,

@@ -115,3 +115,11 @@ it('notifies of each loss of storage, and starts VMs past a host without SSH', (
       expect(esxi.runsOn('web')).toEqual(['e3']);
     },
   ));
+
+it('warns when it protects a host that a vCenter manages', () =>
+  VmwareSite.run({ vms: [] }, async (site) => {
+    site.esxi.set('e2', { vcenter: '192.0.2.5' });
+    expect(await vmcl(site, 'protect e1')).not.toContain('vCenter');
+    expect(await vmcl(site, 'protect e1 e2')).toMatch(/^0 .*e2 is managed by the vCenter at 192\.0\.2\.5/s);
+    expect(await problems(site)).toEqual(['vmware-vcenter']);
+  }));

@@ -24,5 +24,12 @@ export function passedProbe(esxi: EsxiWorld, name: string): KnownVmwareHost['pro
     freeLicence,
     datastore: datastores[0]?.type ?? 'vmfs',
     steps: stepsOf(false).map((step) => ({ step, result: 'passed', milliseconds: 0 })),
+    locks: datastores.map(({ id, name: its, type }) => ({
+      datastore: id,
+      name: its,
+      type,
+      proved: true,
+      tried: { at: esxi.clock.now(), build, second: 'another host', failures: 0 },
+    })),
   };
 }

@@ -1,10 +1,8 @@
 import { join } from 'node:path';
-import type { Finding } from '../../contract/finding.ts';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwareSettings.ts';
 import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { endAlarm } from '../recovery/alarm.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
@@ -55,9 +53,7 @@ export class VmwareKeeper {
     // First, since the watches begin with the last states that this inherits.
     this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
     const watches = await this.#follow(settings.hosts);
-    this.#prober.look(
-      watches.flatMap(({ reached: { known }, live: state }) => (state === undefined ? [] : { known, state })),
-    );
+    this.#prober.startDue(watches);
     this.#departures.look(moves);
     this.#surveyKvm(moves);
     const probing = this.#prober.current?.name;

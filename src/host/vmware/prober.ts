@@ -1,43 +1,12 @@
-import { hasPassed, offers } from '../../contract/vmware/probe.ts';
+import type { ProbeReport } from '../../contract/vmware/probe.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
-import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
-import { usableDatastores } from './hosts/ownThings.ts';
-import type { ProbeOptions } from './hosts/probe/probe.ts';
+import { type DueProbe, dueProbe, mergedProofs, type ProbedHost } from './hosts/probe/schedule.ts';
 import { changeHost } from './hosts/settings.ts';
+import type { HostWatch } from './hostWatch.ts';
 
-interface Candidate {
-  known: KnownVmwareHost;
-  state: VmwareState;
-}
-
-/** After a probe that leaves the host without backups: the cause may have passed. */
-const againMs = 30 * minuteMs;
-
-function secondFor({ known, state }: Candidate, all: readonly Candidate[]): ProbeOptions['second'] {
-  for (const { id } of usableDatastores(state)) {
-    const other = all.find(
-      (each) =>
-        each.known.name !== known.name &&
-        each.state.datastores.some((one) => one.id === id && one.accessible),
-    );
-    if (other !== undefined) return { host: other.known.name, datastore: id };
-  }
-  return undefined;
-}
-
-function isDue(candidate: Candidate, all: readonly Candidate[], now: number): boolean {
-  const { probe, probeWanted } = candidate.known;
-  if (probe === undefined || probeWanted === true || probe.build !== candidate.state.build) return true;
-  if (!offers(probe, 'backup')) return Math.abs(now - probe.at) >= againMs;
-  const wasAlone =
-    hasPassed(probe, 'start') &&
-    probe.steps.some(({ step, result }) => step === 'lock' && result === 'skipped');
-  return wasAlone && secondFor(candidate, all) !== undefined;
-}
-
-/** Probes the hosts that have not proved themselves with their present build, one at a time. */
+/** Probes the hosts that have not proved themselves with their present build and datastores, one at a time. */
 export class Prober {
   readonly #host: Host;
   readonly #end = new AbortController();
@@ -51,24 +20,29 @@ export class Prober {
     this.#host = host;
   }
 
-  /** `answering`: the hosts that answer now. */
-  look(answering: readonly Candidate[]): void {
-    if (this.current !== undefined) return;
+  startDue(watches: readonly Pick<HostWatch, 'reached' | 'state' | 'live' | 'isAsked'>[]): void {
+    // What the hosts share is not known before all have been asked.
+    if (this.current !== undefined || watches.some(({ isAsked }) => !isAsked)) return;
     const { clock, log } = this.#host;
-    const all = answering.filter(({ state }) => !state.maintenance);
+    const all = watches.flatMap(({ reached: { known }, state, live }) =>
+      state === undefined ? [] : { known, state, isReady: live?.maintenance === false },
+    );
     const mayTry = ({ name, probe }: KnownVmwareHost): boolean =>
       clock.elapsed() - (this.#failedAt.get(name) ?? -minuteMs) >= minuteMs &&
       (this.#savedAt.get(name) ?? probe?.at) === probe?.at;
-    const due = all.find((each) => mayTry(each.known) && isDue(each, all, clock.now()));
-    if (due === undefined) return;
-    const { name } = due.known;
-    const ended = this.#probe(name, secondFor(due, all))
-      .catch((error: unknown) => {
-        this.#failedAt.set(name, clock.elapsed());
-        log.warn({ error, host: name }, 'cannot probe a VMware host; retrying');
-      })
-      .finally(() => (this.current = undefined));
-    this.current = { name, ended };
+    for (const probed of all.filter(({ isReady, known }) => isReady && mayTry(known))) {
+      const due = dueProbe(probed, all, clock.now());
+      if (due === undefined) continue;
+      const { name } = probed.known;
+      const ended = this.#probe(probed, all, due)
+        .catch((error: unknown) => {
+          this.#failedAt.set(name, clock.elapsed());
+          log.warn({ error, host: name }, 'cannot probe a VMware host; retrying');
+        })
+        .finally(() => (this.current = undefined));
+      this.current = { name, ended };
+      return;
+    }
   }
 
   forget(name: string): void {
@@ -80,13 +54,20 @@ export class Prober {
     this.#end.abort();
   }
 
-  async #probe(name: string, second: ProbeOptions['second']): Promise<void> {
-    const probe = await this.#host.backupWork.do(
-      'probe-vmware',
-      { host: name, second },
-      { signal: this.#end.signal },
-    );
-    await changeHost(this.#host, name, { probe, probeWanted: undefined });
+  async #probe(probed: ProbedHost, all: readonly ProbedHost[], { isFull, pairs }: DueProbe): Promise<void> {
+    const { name, probe: before } = probed.known;
+    const run = (second: DueProbe['pairs'][number] | undefined, locksOnly: boolean): Promise<ProbeReport> =>
+      this.#host.backupWork.do(
+        'probe-vmware',
+        { host: name, second, locksOnly },
+        { signal: this.#end.signal },
+      );
+    const first = await run(pairs[0], !isFull);
+    const fresh = first.locks ?? [];
+    for (const pair of pairs.slice(1)) fresh.push(...((await run(pair, true)).locks ?? []));
+    const report = isFull ? first : (before ?? first);
+    const probe = { ...report, at: this.#host.clock.now(), locks: mergedProofs(probed, all, fresh) };
+    await changeHost(this.#host, name, isFull ? { probe, probeWanted: undefined } : { probe });
     this.#savedAt.set(name, probe.at);
   }
 }

@@ -8,6 +8,7 @@ import { findingOf } from '../util/findingOf.ts';
 import { isProbeVm } from './hosts/ownThings.ts';
 import { unproved } from './hosts/reach.ts';
 import type { HostWatch } from './hostWatch.ts';
+import { protectionFindings } from './protectionFindings.ts';
 import { vmFindings } from './vmFindings.ts';
 
 type Watched = Pick<
@@ -139,6 +140,7 @@ function hostProblems(
       remedy,
     });
   }
+  found.push(...protectionFindings(known, state));
   const refusal = known.probe && (unproved(known, 'backup') ?? unproved(known, 'restore'));
   if (refusal !== undefined)
     found.push(findingOf(refusal, { ...of, id: 'vmware-probe-failed', severity: 'error' }));

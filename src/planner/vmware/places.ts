@@ -1,5 +1,5 @@
 import type { VmwareHostView, VmwareNeeds, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
-import { offers } from '../../contract/vmware/probe.ts';
+import { offers, provesLocks } from '../../contract/vmware/probe.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
 
@@ -47,6 +47,12 @@ export function placesOf(vm: Needing, home: SiteHost, all: readonly SiteHost[], 
 
 const storeOn = ({ state }: SiteHost, id: string) => state?.datastores.find((store) => store.id === id);
 
+/** The name of the first of these datastores whose locks the host has not proved. */
+function unprovedOn(host: SiteHost, ids: readonly string[]): string | undefined {
+  const id = ids.find((one) => !provesLocks(host.probe, one));
+  return id === undefined ? undefined : (storeOn(host, id)?.name ?? id);
+}
+
 function tieOf(
   { needs }: Needing,
   home: SiteHost,
@@ -61,6 +67,9 @@ function tieOf(
     return `only ${home.name} has the datastore ${storeOn(home, local)?.name ?? local}`;
   if (!offers(home.probe, 'failover'))
     return `${home.name} has not proved that its locks keep a second host away`;
+  const unproved = unprovedOn(home, needs.datastores);
+  if (unproved !== undefined)
+    return `${home.name} has not proved that the locks of ${unproved} keep a second host away`;
   if (needs.unlocked === true && home.board === undefined && !isOff)
     return `${home.workstation === undefined ? 'its disks have no lock' : 'the locks of Workstation never lapse'}, and ${home.name} has no management board to fence it`;
   return undefined;
@@ -77,10 +86,13 @@ function lackOf({ needs, networks }: Needing, home: SiteHost, host: SiteHost): s
     if (ours !== undefined && ours.type !== theirs.type)
       return `it mounts ${name} with another protocol, whose locks are not the same`;
     if (!theirs.accessible) return `it cannot reach the datastore ${name}`;
+    if (theirs.readOnly) return `it mounts ${name} read-only`;
   }
   const network = networks.find((name) => name !== '' && !state.networks.includes(name));
   if (network !== undefined) return `it has no port group "${network}"`;
   if (needs !== undefined && needs.hardwareVersion > state.hardwareVersion)
     return `it runs hardware up to version ${state.hardwareVersion}, not ${needs.hardwareVersion}`;
+  const unproved = unprovedOn(host, needs?.datastores ?? []);
+  if (unproved !== undefined) return `its probe has not proved a takeover on ${unproved}`;
   return offers(host.probe, 'failover') ? undefined : 'its probe has not proved a takeover';
 }

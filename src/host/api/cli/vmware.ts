@@ -32,6 +32,7 @@ import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from '.
 import { exitCodes } from './exitCodes.ts';
 import { addDrillCommands } from './vmwareDrills.ts';
 import { probeLines, vmwareLines } from './vmwareText.ts';
+import { protectWarnings } from './vmwareWarnings.ts';
 
 const actionTexts: Record<VmwareAction, string> = {
   start: 'start a VM',
@@ -182,7 +183,10 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
       const hosts = settings.hosts.flatMap((known) =>
         (names.includes(known.name) ? !off : known.protected) ? known.name : [],
       );
-      await give((by) => protect(host, { hosts, by }));
+      await give(async (by) => {
+        await protect(host, { hosts, by });
+        if (!off) context.terminal.error.write(await protectWarnings(host, names));
+      });
     });
   vmware
     .command('confirm-off <name>')

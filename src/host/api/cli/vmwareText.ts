@@ -2,7 +2,12 @@ import type { ErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KeeperView, VmwareHostView, VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { printableLine } from '../../../contract/printable.ts';
-import { type ProbeReport, type ProbeStep, probeSteps } from '../../../contract/vmware/probe.ts';
+import {
+  lockProofText,
+  type ProbeReport,
+  type ProbeStep,
+  probeSteps,
+} from '../../../contract/vmware/probe.ts';
 import { size } from '../../../util/words.ts';
 
 const sentences = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(' ');
@@ -57,10 +62,11 @@ function moveLines(move: KvmMove, progress: KeeperView['progress'][string] | und
   ];
 }
 
-export const probeLines = ({ product, build, steps }: ProbeReport): string[] =>
+export const probeLines = ({ product, build, steps, locks = [] }: ProbeReport): string[] =>
   [
     `${product}, build ${build}`,
     ...steps.map(({ step, result, error }) =>
       sentences(`${result}: ${probeSteps[step as ProbeStep] ?? step}.`, errorText(error)),
     ),
+    ...locks.map(lockProofText).map(({ verdict, details }) => sentences(verdict, details)),
   ].map(printableLine);

@@ -270,7 +270,7 @@ export function workers(platform: Platform): Workers {
     'compare-vmware': async (at, { signal, onProgress }) => ({
       different: await compareVmware(host, { ...(await sourceOf(at)), signal }, at, onProgress),
     }),
-    'probe-vmware': ({ host: name, second }, { signal }) => probe(host, name, { second, signal }),
+    'probe-vmware': ({ host: name, ...wanted }, { signal }) => probe(host, name, { ...wanted, signal }),
     keep: async (params) => {
       const { point } = await sourceOf(params);
       await withExplainedErrors(point.repository, () => keep(point, params.keep));

@@ -2,6 +2,7 @@ import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import {
   type Datastore,
   datastoreOf,
+  takesFiles,
   type VmwareState,
   type VmwareVm,
 } from '../../../contract/vmware/vmwareState.ts';
@@ -35,14 +36,22 @@ export const ownSnapshots = (prefix: string, vm: VmwareVm): VmwareVm['snapshots'
 export const isProbeVm = ({ vmx }: Pick<VmwareVm, 'vmx'>): boolean =>
   /\/minime-\w+-probe-[^/]+\/[^/]+$/.test(vmx);
 
+/** The keeper asks every few seconds, and a state stays the same object while nothing changes. */
+const inUseByState = new WeakMap<VmwareState, ReadonlySet<string>>();
+
 /** IDs of the datastores with files of the admin's VMs. */
-export const datastoresInUse = (state: VmwareState): Set<string> =>
-  new Set(
-    state.vms
-      .filter((vm) => !isProbeVm(vm))
-      .flatMap(({ vmx, disks }) => [vmx, ...disks.map(({ file }) => file)])
-      .flatMap((file) => datastoreOf(state, file)?.id ?? []),
-  );
+export function datastoresInUse(state: VmwareState): ReadonlySet<string> {
+  const ids =
+    inUseByState.get(state) ??
+    new Set(
+      state.vms
+        .filter((vm) => !isProbeVm(vm))
+        .flatMap(({ vmx, disks }) => [vmx, ...disks.map(({ file }) => file)])
+        .flatMap((file) => datastoreOf(state, file)?.id ?? []),
+    );
+  inUseByState.set(state, ids);
+  return ids;
+}
 
 /**
  * Those that can hold ordinary files, as far as the host knows. First those with VMs, since the others may be a slow NAS
@@ -51,8 +60,7 @@ export const datastoresInUse = (state: VmwareState): Set<string> =>
 export function usableDatastores(state: VmwareState): Datastore[] {
   const inUse = datastoresInUse(state);
   return state.datastores
-    .filter(({ accessible, readOnly, maintenance }) => accessible && !readOnly && !maintenance)
-    .filter(({ type }) => type !== 'vsan' && type !== 'other')
+    .filter(takesFiles)
     .sort((one, other) => Number(inUse.has(other.id)) - Number(inUse.has(one.id)) || other.free - one.free);
 }
 
@@ -115,11 +123,20 @@ export async function ownFolders({ vmware, prefix }: Reached, state: VmwareState
   return folders;
 }
 
+/** It does no harm if the host cannot save this: a probe VM that comes back is removed as a leftover. */
+export async function unregisterOwn(vmware: Reached['vmware'], id: string): Promise<void> {
+  try {
+    await vmware.unregister(id);
+  } catch (error) {
+    if ((await vmware.state()).vms.some((vm) => vm.id === id)) throw error;
+  }
+}
+
 /** Removes one of our folders, with the probe VM that may be registered from it. */
 export async function removeOwn({ vmware }: Reached, folder: string): Promise<void> {
   for (const vm of (await vmware.state()).vms.filter(({ vmx }) => vmx.startsWith(`${folder}/`))) {
     if (vm.valid && vm.power === 'on') await vmware.powerOff(vm.id);
-    await vmware.unregister(vm.id);
+    await unregisterOwn(vmware, vm.id);
   }
   await vmware.removeOwnFolder(folder);
 }

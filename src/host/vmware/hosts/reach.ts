@@ -93,7 +93,7 @@ const useWords: Record<VmwareUse, string> = {
 /** Undefined if the probe has proved this use. */
 export function unproved({ name, probe }: KnownVmwareHost, use: VmwareUse): MinimeError | undefined {
   if (offers(probe, use)) return undefined;
-  const failed = probe?.steps.find(({ error }) => error !== undefined)?.error;
+  const failed = probe?.steps.find(({ step, error }) => step !== 'enable' && error !== undefined)?.error;
   return new MinimeError({
     kind: probe === undefined ? 'busy' : 'unsupported',
     message: `${name} has not ${probe === undefined ? 'yet ' : ''}proved that ${useWords[use]}.`,

@@ -54,6 +54,21 @@ it('protects all hosts at once, after saying why a VM cannot start elsewhere', a
   expect(calls()).toMatchObject([{ name: 'vmware.protect', input: { hosts: ['esxi-1', 'esxi-2'] } }]);
 });
 
+it('warns of a vCenter, and of a datastore whose locks are not proved, before it protects', async () => {
+  const snapshot = structuredClone(fixtures.vmware());
+  const section = snapshot.hosts[0]?.sections.vmware;
+  Object.assign(section?.keeper?.hosts[0]?.state ?? {}, { vcenter: '192.0.2.5' });
+  const locks = [{ datastore: 'other', name: 'other', type: 'vmfs', proved: true }];
+  Object.assign(section?.settings.hosts[0]?.probe ?? {}, { locks });
+  await show(snapshot);
+  await click(screen.getByText('Protect…'));
+  expect(screen.getByRole('dialog').textContent).toMatch(
+    /vCenter at 192\.0\.2\.5.*esxi-1 has not proved that the locks of/,
+  );
+  await click(dialog().getByLabelText('esxi-1'));
+  expect(dialog().queryByText(/vCenter/)).toBeNull();
+});
+
 it('switches failover off, and plans a stop', async () => {
   const calls = await show(fixtures.vmwareProtected());
   await click(screen.getByText('Change protection…'));

@@ -1,5 +1,5 @@
-import { toErrorInfo } from '../../../../contract/errors.ts';
-import { hasPassed } from '../../../../contract/vmware/probe.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { hasFailed, hasPassed } from '../../../../contract/vmware/probe.ts';
 import {
   type Datastore,
   datastoreOf,
@@ -57,9 +57,20 @@ export class Readers {
   async #best(disk: VmwareDisk): Promise<OpenDisk> {
     const { vmware, known } = this.#reached;
     this.#ended.signal.throwIfAborted();
+    const { name, power, snapshots, needsConsolidation } = this.#vm;
+    const isChain = snapshots.length > 0 || needsConsolidation;
+    // The probe tries these in the best way that the host has.
+    const hasBestFailed =
+      (isChain && hasFailed(known.probe, 'chain')) || (power === 'off' && hasFailed(known.probe, 'off'));
+    if (hasBestFailed && !(hasPassed(known.probe, 'nfc') && hasPassed(known.probe, 'clone')))
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${name} is not backed up: ${known.name} has not proved that it can read a VM that is off or has snapshots.`,
+        remedy: 'Look at the report of its probe, then probe it again.',
+      });
     if (known.workstation !== undefined)
       return { reader: await vmware.openDisk(this.#vm.id, disk.file), via: 'hashes' };
-    if (hasPassed(known.probe, 'nfc')) {
+    if (hasPassed(known.probe, 'nfc') && !hasBestFailed) {
       try {
         return { reader: await vmware.openDisk(this.#vm.id, disk.file), via: 'nfc' };
       } catch (error) {
@@ -70,8 +81,7 @@ export class Readers {
         );
       }
     }
-    const { power, snapshots, needsConsolidation } = this.#vm;
-    if (power === 'off' && snapshots.length === 0 && !needsConsolidation && disk.kind === 'file')
+    if (power === 'off' && !isChain && disk.kind === 'file')
       return { reader: await vmware.openFlatDisk(disk.file), via: 'ssh' };
     return { reader: await this.#inTurn(() => this.#clone(disk)), via: 'clone' };
   }

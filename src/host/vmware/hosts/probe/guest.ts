@@ -83,8 +83,6 @@ export const probeVmx = (name: string): Buffer =>
       'scsi0:0.present': 'TRUE',
       'scsi0:0.deviceType': 'scsi-hardDisk',
       'scsi0:0.fileName': 'probe.vmdk',
-      ctkEnabled: 'TRUE',
-      'scsi0:0.ctkEnabled': 'TRUE',
     })
       .map(([key, value]) => `${key} = "${value}"\n`)
       .join(''),

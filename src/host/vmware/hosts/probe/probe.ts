@@ -1,24 +1,33 @@
-import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
-import { type ProbeReport, type ProbeStep, stepsOf } from '../../../../contract/vmware/probe.ts';
-import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
-import { MiB } from '../../../../util/units.ts';
+import type { LockProof, ProbeReport } from '../../../../contract/vmware/probe.ts';
+import type { AutostartEntry, Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { isOn, parseVmx } from '../../../../vmware/vmx.ts';
 import type { Host } from '../../../host.ts';
-import { lockOf, ownFolder, ownName, removeOwn, usableDatastores } from '../ownThings.ts';
-import { type Reached, stateOnce, withHost } from '../reach.ts';
-import { mustHaveRoom } from '../room.ts';
-import { probeDiskBytes, probeStart, probeVmx } from './guest.ts';
-import { covers, readClone, readWhole, type Shot, wrong } from './reading.ts';
+import { lockOf, onFirstDatastore, usableDatastores } from '../ownThings.ts';
+import { type Reached, withHost } from '../reach.ts';
+import { BackupProbe } from './backups.ts';
+import { type LockOutcome, probeLocks } from './locks.ts';
+import { ProbeVm } from './probeVm.ts';
+import { wrong } from './reading.ts';
+import { Steps } from './steps.ts';
 
-export interface ProbeOptions {
+interface ProbeOptions {
   /** Another host, and the ID of a datastore that both have. */
   second?: { host: string; datastore: string } | undefined;
+  /** Tries only the locks of that datastore. */
+  locksOnly?: boolean | undefined;
   signal: AbortSignal;
 }
 
-/** A firmware needs some seconds before it boots, far more on a busy host. */
-const bootMs = 90_000;
+/** Without a place in the order, it moves none of the admin's VMs. */
+const autostartEntry: AutostartEntry = {
+  startOrder: -1,
+  startDelay: -1,
+  stopAction: 'powerOff',
+  stopDelay: 7,
+  waitForHeartbeat: 'systemDefault',
+};
 
 /** Tries each step that Minime needs on a tiny VM of its own. Rejects only if the host does not answer, or if it is cancelled. */
 export const probe = (host: Host, name: string, options: ProbeOptions): Promise<ProbeReport> =>
@@ -27,213 +36,102 @@ export const probe = (host: Host, name: string, options: ProbeOptions): Promise<
   );
 
 class Probe {
-  readonly #reached: Reached;
   readonly #options: ProbeOptions;
-  readonly #results = new Map<ProbeStep, ProbeReport['steps'][number]>();
-  readonly #steps: readonly ProbeStep[];
-  #folder = '';
-  #vm = '';
+  readonly #steps: Steps;
+  readonly #vm: ProbeVm;
+  /** By the ID of the datastore. */
+  readonly #writeErrors = new Map<string, ErrorInfo>();
 
   constructor(reached: Reached, options: ProbeOptions) {
-    this.#reached = reached;
     this.#options = options;
-    this.#steps = stepsOf(reached.known.workstation !== undefined);
+    this.#steps = new Steps(reached, options.signal);
+    this.#vm = new ProbeVm(reached, options.signal);
   }
 
   async run(): Promise<ProbeReport> {
-    const { host, vmware, known } = this.#reached;
+    const { host, vmware } = this.#vm.reached;
+    const { second, locksOnly, signal } = this.#options;
     const state = await vmware.state();
-    const usable = usableDatastores(state);
-    const datastore = usable.find(({ id }) => id === this.#options.second?.datastore) ?? usable[0];
-    if (datastore !== undefined) this.#folder = ownFolder(this.#reached, datastore, `probe-${known.name}`);
+    const datastore = await this.#write(state);
+    let outcome: LockOutcome = {};
     try {
-      if (
-        (await this.#step('write', () => this.#write(datastore))) &&
-        (await this.#step('start', () => this.#start()))
-      ) {
-        await this.#backups();
-        await this.#mark();
-        await this.#failover();
+      if (datastore !== undefined && (await this.#steps.run('start', () => this.#vm.start()))) {
+        if (locksOnly !== true) await this.#probeHost(state, datastore);
+        if (datastore.id === second?.datastore)
+          outcome = await probeLocks(this.#vm, this.#steps, second.host);
       }
     } finally {
-      if (datastore !== undefined) await this.#step('remove', () => removeOwn(this.#reached, this.#folder));
+      await this.#steps.run('remove', () => this.#vm.remove());
     }
-    this.#options.signal.throwIfAborted();
+    signal.throwIfAborted();
+    const at = host.clock.now();
     return {
-      at: host.clock.now(),
+      at,
       product: `${state.product} ${state.version}`,
       build: state.build,
       freeLicence: state.freeLicence,
       datastore: datastore?.type ?? 'none',
-      steps: this.#steps.map(
-        (step) => this.#results.get(step) ?? { step, result: 'skipped', milliseconds: 0 },
-      ),
+      steps: this.#steps.report(),
+      locks: this.#lockProofs(state, outcome, at),
     };
   }
 
-  /** A step may be tried in parts. It has passed only if all of them have. */
-  async #step(step: ProbeStep, work: () => Promise<unknown>): Promise<boolean> {
-    const { clock } = this.#reached.host;
-    const before = this.#results.get(step);
-    if (!this.#steps.includes(step)) return false;
-    if (before?.result === 'failed' || (this.#options.signal.aborted && step !== 'remove')) return false;
-    const start = clock.elapsed() - (before?.milliseconds ?? 0);
-    const error = await work().then(
-      () => undefined,
-      (thrown: unknown) => toErrorInfo(thrown),
-    );
-    const milliseconds = Math.round(clock.elapsed() - start);
-    this.#results.set(step, { step, result: error === undefined ? 'passed' : 'failed', milliseconds, error });
-    return error === undefined;
-  }
-
-  async #write(datastore: Datastore | undefined): Promise<void> {
-    const { vmware, known, prefix } = this.#reached;
-    if (datastore === undefined)
-      throw new MinimeError({
-        kind: 'storage',
-        message: `${known.name} has no VMFS or NFS datastore.`,
-        remedy: 'Add one.',
-      });
-    mustHaveRoom(datastore, 256 * MiB, `${known.name} cannot be probed`);
-    await removeOwn(this.#reached, this.#folder);
-    await vmware.makeFolder(this.#folder);
-    const writer = await vmware.createDisk(`${this.#folder}/probe.vmdk`, probeDiskBytes);
-    try {
-      await writer.write(0, probeStart());
-    } finally {
-      await writer.close();
-    }
-    await readWhole(vmware.openFlatDisk(`${this.#folder}/probe.vmdk`));
-    await vmware.writeFile(`${this.#folder}/probe.vmx`, probeVmx(ownName(prefix, 'probe')));
-  }
-
-  async #start(): Promise<void> {
-    this.#vm = await this.#reached.vmware.register(`${this.#folder}/probe.vmx`);
-    await this.#reached.vmware.start(this.#vm);
-  }
-
-  /** Compares two snapshots between which the guest has written. */
-  async #backups(): Promise<void> {
-    const { host, vmware } = this.#reached;
-    const first = await this.#look();
-    const end = host.clock.elapsed() + bootMs;
-    let last = first;
-    while (first !== undefined && last?.disk.equals(first.disk) === true) {
-      if (host.clock.elapsed() > end) {
-        await this.#step('start', () =>
-          Promise.reject(wrong('The VM is on, but writes nothing to its disk.')),
-        );
-        return;
-      }
-      await host.clock.sleep(1000, this.#options.signal);
-      last = await this.#look(async (shot, disk) => {
-        const since = first.shot.disk.changeId;
-        if (disk.equals(first.disk)) return;
-        await this.#step('tracking', async () => {
-          if (!since) throw wrong('The snapshot has no change ID.');
-          if (!covers(await vmware.changedAreas(this.#vm, shot.id, shot.disk, since), first.disk, disk))
-            throw wrong('The host has left out blocks that have changed.');
-        });
-      });
-    }
-  }
-
-  /** Takes a snapshot, reads it in each way, and removes it. Undefined if it cannot be read. */
-  async #look(
-    beforeRemoval?: (shot: Shot, disk: Buffer) => Promise<void>,
-  ): Promise<{ shot: Shot; disk: Buffer } | undefined> {
-    const { vmware, prefix, known } = this.#reached;
-    const { signal } = this.#options;
-    let shot: Shot | undefined;
-    await this.#step('snapshot', async () => {
-      const {
-        id,
-        disks: [disk],
-      } = await vmware.snapshot(this.#vm, ownName(prefix, `probe-${known.name}`), false);
-      if (disk === undefined) throw wrong('The snapshot has no disk.');
-      shot = { id, disk };
-    });
-    const taken = shot;
-    if (taken === undefined) return undefined;
-    let disk: Buffer | undefined;
-    await this.#step('hashes', async () => {
-      disk = await readWhole(vmware.openDisk(this.#vm, taken.disk.file));
-    });
-    await this.#step('clone', async () => {
-      disk = await readClone(this.#reached, this.#folder, taken, signal);
-    });
-    await this.#step('nfc', async () => {
-      const read = await readWhole(vmware.openDisk(this.#vm, taken.disk.file));
-      if (disk !== undefined && !read.equals(disk)) throw wrong('NFC and the clone differ.');
-      disk = read;
-    });
-    if (disk !== undefined) await beforeRemoval?.(taken, disk);
-    await this.#step('snapshot', async () => {
-      await vmware.removeSnapshot(this.#vm, taken.id);
-      const isGone = ({ vms }: VmwareState): boolean =>
-        vms.some(
-          ({ id, snapshots, needsConsolidation }) =>
-            id === this.#vm && snapshots.length === 0 && !needsConsolidation,
-        );
-      if ((await stateOnce(this.#reached, isGone, { ms: 120_000, signal })) === undefined)
-        throw wrong('The snapshot was not removed within two minutes.');
-    });
-    return disk && { shot: taken, disk };
-  }
-
-  /** Only then does a VM that went off without this mark count as crashed. */
-  async #mark(): Promise<void> {
-    const { vmware } = this.#reached;
-    await this.#step('mark', async () => {
-      await vmware.powerOff(this.#vm);
-      try {
-        const vmx = parseVmx(await vmware.readFile(`${this.#folder}/probe.vmx`, limits.vmxFile.value));
-        if (!isOn(vmx, 'cleanShutdown'))
-          throw wrong('A power-off is not marked as clean, so VMs that crash are only reported.');
-      } finally {
-        await vmware.start(this.#vm);
-      }
-    });
-  }
-
-  async #failover(): Promise<void> {
-    const { host, vmware, known } = this.#reached;
-    const { second } = this.#options;
-    if (second === undefined) return;
-    const vmx = `${this.#folder}/probe.vmx`;
-    /** True if it ran there. */
-    const tryThere = (): Promise<boolean> =>
-      withHost(host, second.host, async ({ vmware: other }) => {
-        const id = await other.register(vmx);
-        const now = async () => (await other.state()).vms.find((vm) => vm.id === id);
-        try {
-          await other.takeOver?.(vmx, []);
-          // A host may call a VM invalid whose .vmx is locked.
-          if ((await now())?.valid !== true) return false;
-          await other.start(id);
-          return true;
-        } catch (error) {
-          if (toErrorInfo(error).kind !== 'busy') throw error;
-          return false;
-        } finally {
-          if ((await now())?.power === 'on') await other.powerOff(id);
-          await other.unregister(id);
-        }
-      });
-    await this.#step('lock', async () => {
-      if (await tryThere())
-        throw wrong(`${second.host} has started the VM while it ran here: the datastore does not lock.`);
-    });
-    await this.#step('takeover', async () => {
-      // As after a fencing, which leaves the locks behind.
-      const isFree = await withHost(host, second.host, async ({ vmware: other }) =>
-        other.takeOver?.(vmx, [known.name]),
+  /** Undefined if no datastore takes the VM. */
+  async #write(state: VmwareState): Promise<Datastore | undefined> {
+    const { second, locksOnly } = this.#options;
+    const shared = state.datastores.filter(({ id }) => id === second?.datastore);
+    const choices = locksOnly === true ? shared : [...new Set([...shared, ...usableDatastores(state)])];
+    let written: Datastore | undefined;
+    await this.#steps.run('write', async () => {
+      written = await onFirstDatastore(this.#vm.reached, choices, (datastore) =>
+        this.#vm.write(datastore).catch((error: unknown) => {
+          this.#writeErrors.set(datastore.id, toErrorInfo(error));
+          throw error;
+        }),
       );
-      if (isFree === false) throw wrong(`${second.host} cannot tell which locks are those of ${known.name}.`);
-      await vmware.powerOff(this.#vm);
-      await vmware.unregister(this.#vm);
-      if (!(await tryThere())) throw wrong(`${second.host} could not start the VM.`);
     });
+    return written;
+  }
+
+  async #probeHost(state: VmwareState, datastore: Datastore): Promise<void> {
+    const { reached, id, vmx } = this.#vm;
+    const { vmware } = reached;
+    const backups = new BackupProbe(this.#vm, this.#steps);
+    await backups.whileOn(state, datastore);
+    if (await this.#steps.run('mark', () => vmware.powerOff(id))) {
+      // Only then does a VM that went off without this mark count as crashed.
+      await this.#steps.run('mark', async () => {
+        if (!isOn(parseVmx(await vmware.readFile(vmx, limits.vmxFile.value)), 'cleanShutdown'))
+          throw wrong('A power-off is not marked as clean, so VMs that crash are only reported.');
+      });
+      await backups.whileOff();
+      await this.#steps.run('start', () => this.#vm.start());
+    }
+    await this.#steps.run('autostart', async () => {
+      // A start action would switch autostart on for the whole host, so the VM gets one only where that is on already.
+      await vmware.setAutostart(
+        id,
+        state.vms.some((vm) => vm.autostart),
+        autostartEntry,
+      );
+      await vmware.setAutostart(id, false);
+      const now = await this.#vm.current();
+      if (now.autostart || now.autostartEntry?.stopDelay !== autostartEntry.stopDelay)
+        throw wrong('The host does not keep the rest of an autostart entry whose start action is cleared.');
+    });
+  }
+
+  #lockProofs({ datastores, build }: VmwareState, outcome: LockOutcome, at: number): LockProof[] {
+    const { second } = this.#options;
+    const shared = datastores.find(({ id }) => id === second?.datastore);
+    if (second === undefined || shared === undefined) return [];
+    const { id, name, type } = shared;
+    const proved = this.#steps.hasPassed('lock') && this.#steps.hasPassed('takeover');
+    const errors = (['start', 'lock', 'takeover'] as const).flatMap(
+      (step) => this.#steps.of(step).error ?? [],
+    );
+    const error = proved ? undefined : (this.#writeErrors.get(id) ?? errors[0]);
+    const tried = { ...outcome, at, build, second: second.host, error, failures: proved ? 0 : 1 };
+    return [{ datastore: id, name, type, proved, tried }];
   }
 }

@@ -7,7 +7,7 @@ import type { Reached } from '../reach.ts';
 import { lastRecordIn, probeDiskBytes } from './guest.ts';
 
 /** A snapshot of the probe's VM. */
-export interface Shot {
+export interface ProbeSnapshot {
   id: string;
   disk: VmwareDisk;
 }
@@ -56,7 +56,7 @@ export function covers(areas: readonly Area[], before: Buffer, now: Buffer): boo
 export async function readClone(
   { vmware }: Reached,
   folder: string,
-  { id, disk }: Shot,
+  { id, disk }: ProbeSnapshot,
   signal: AbortSignal,
 ): Promise<Buffer> {
   const clone = `${folder}/clone-${id.replace(/\W/g, '-')}.vmdk`;

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import { offers } from '../../../../contract/vmware/probe.ts';
-import type { Datastore } from '../../../../contract/vmware/vmwareState.ts';
+import { type Datastore, takesFiles } from '../../../../contract/vmware/vmwareState.ts';
 import type { ClusterVmware, EsxiHost, EsxiVm } from '../../../store/selectors/vmware.ts';
 import { texts } from '../texts/index.ts';
 
@@ -28,7 +28,7 @@ export function useEsxiPlace(vmware: ClusterVmware | undefined, original: EsxiVm
   const able = all.filter((each) => refusalOf(each) === undefined);
   const host = able.find(({ name }) => name === (chosen?.host ?? original?.host.name)) ?? able[0];
   const datastores = (host?.state?.datastores ?? [])
-    .filter(({ accessible, type }) => accessible && type !== 'vsan' && type !== 'other')
+    .filter(takesFiles)
     .sort((one, other) => other.free - one.free);
   const datastore =
     datastores.find(({ id }) => id === chosen?.datastore) ??

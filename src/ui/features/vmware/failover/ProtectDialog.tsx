@@ -1,6 +1,7 @@
-import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
+import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -25,6 +26,9 @@ export function ProtectDialog({ clusterId, vmware, close }: ProtectDialogProps) 
   const now = vmware.hosts.flatMap(({ name, known }) => (known.protected ? name : []));
   const [wanted, setWanted] = useState(now.length === 0 ? names : now);
   const hosts = names.filter((name) => wanted.includes(name));
+  const warnings = vmware.hosts.flatMap(({ name, state }) =>
+    hosts.includes(name) ? vcenterWarnings(name, state?.vcenter) : [],
+  );
   const submit = async (): Promise<boolean> => {
     await call('vmware.protect', { clusterId, hosts });
     return true;
@@ -60,6 +64,11 @@ export function ProtectDialog({ clusterId, vmware, close }: ProtectDialogProps) 
           </Button>
         )}
       </FormGroup>
+      {warnings.map(({ host, title, cause, remedy }) => (
+        <Alert key={host} variant="warning" isInline component="p" title={title}>
+          {cause} {remedy}
+        </Alert>
+      ))}
       {vmware.hosts.some(({ known }) => known.workstation) ? <p>{words.workstation}</p> : null}
       {hosts.length === 0 ? <p>{words.off}</p> : <Preview vmware={vmware} chosen={wanted} />}
     </FormDialog>

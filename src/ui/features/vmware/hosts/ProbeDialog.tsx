@@ -1,6 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { offers, type ProbeReport, probeSteps } from '../../../../contract/vmware/probe.ts';
+import { lockProofText, offers, type ProbeReport, probeSteps } from '../../../../contract/vmware/probe.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatDuration } from '../../../components/format.ts';
@@ -65,7 +65,7 @@ export function ProbeDialog({
 }
 
 function Report({ report }: { report: ProbeReport }) {
-  const { at, product, build, datastore, steps } = report;
+  const { at, product, build, datastore, steps, locks = [] } = report;
   return (
     <>
       <div className="mm-bar">
@@ -75,6 +75,12 @@ function Report({ report }: { report: ProbeReport }) {
           </Status>
         ))}
       </div>
+      {locks.map((proof) => (
+        <div key={proof.datastore}>
+          <Status tone={proof.proved ? 'ok' : 'refused'}>{lockProofText(proof).verdict}</Status>
+          <div className="mm-because">{lockProofText(proof).details}</div>
+        </div>
+      ))}
       <Table aria-label={columns.step} variant="compact">
         <Thead>
           <Tr>

@@ -22,7 +22,8 @@ export function probeStatus({ live, probing, known: { probe, probeWanted } }: Es
   if (probe === undefined || probeWanted === true) return { tone: 'waiting', word: words.states.waiting };
   if (!offers(probe, 'backup') || !offers(probe, 'restore'))
     return { tone: 'error', word: words.states.failed };
-  return probe.steps.some(({ result }) => result === 'failed')
+  return probe.steps.some(({ result }) => result === 'failed') ||
+    probe.locks?.some(({ proved }) => !proved) === true
     ? { tone: 'warning', word: words.states.partly }
     : { tone: 'ok', word: words.states.passed };
 }

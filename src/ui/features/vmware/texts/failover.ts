@@ -18,7 +18,7 @@ export const protect = {
   verdict: (can: number, all: number) => `${can} of ${count(all, 'VM')} can start on another VMware host`,
   more: (vms: number) =>
     `${count(vms, 'more VM is', 'more VMs are')} not shown. Those that can start nowhere come first.`,
-  room: 'This compares datastores, port groups and hardware versions. Priorities shows whether there is room.',
+  room: 'This compares datastores and their locks, port groups and hardware versions. Priorities shows whether there is room.',
 };
 
 export const places = {
