@@ -27,6 +27,7 @@ export default defineConfig({
           include: [
             'src/**/*.test.{ts,tsx}',
             'test/scenarios/*.test.ts',
+            'test/site-disasters/*.test.ts',
             'test/embedded/*.test.ts',
             'test/support/*.test.ts',
             'test/released/**/*.test.ts',

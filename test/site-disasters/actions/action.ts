@@ -1,0 +1,70 @@
+import { type ErrorInfo, MinimeError } from '../../../src/contract/errors.ts';
+import type { HostCallName } from '../../../src/contract/host-api/hostProtocol.ts';
+import { refusal } from '../judge/admin.ts';
+import type { Judge } from '../judge/judge.ts';
+import type { VmWatch } from '../judge/vmWatch.ts';
+
+type Words = readonly string[];
+
+/** A fault, or something that an admin does. */
+export interface Action {
+  /** How often it is drawn while it is possible. */
+  weight: number | ((judge: Judge) => number);
+  /** The calls that it makes to change something. */
+  calls?: readonly HostCallName[];
+  /** All that it can be given now. */
+  choices: (judge: Judge) => Words[];
+  /** True if it must succeed, provided that the site is calm and stays so. */
+  isSafe?: (judge: Judge, given: Words) => boolean;
+  /** An order returns a promise, which settles when the admin sees its end. */
+  run: (judge: Judge, given: Words) => Promise<unknown> | void;
+}
+
+export type Actions = Record<string, Action>;
+
+/** Every way to take one word from each list. */
+export const cross = (...lists: Words[]): Words[] =>
+  lists.reduce<Words[]>((all, list) => all.flatMap((words) => list.map((word) => [...words, word])), [[]]);
+
+/** Choices that begin with the name of a VM. */
+export const perVm =
+  (rest: (vm: VmWatch, judge: Judge) => Words[] | false): Action['choices'] =>
+  (judge) =>
+    judge.vms.flatMap((vm) => {
+      const lists = rest(vm, judge);
+      return lists === false ? [] : cross([vm.name], ...lists);
+    });
+
+/** Of these hosts, those whose VMs the console can reach. */
+export const inSight = ({ scene }: Judge, hosts: Words): string[] =>
+  hosts.filter(
+    (host) =>
+      scene.online.includes(host) ||
+      (scene.esxiHosts.includes(host) && scene.isUp(host) && !scene.troubles.has(`unplug ${host}`)),
+  );
+
+/** True if no move or restore of the VM is half done. */
+export function isAtRest({ admin }: Judge, vm: VmWatch): boolean {
+  const phase = admin.moveOf(vm.name)?.phase ?? 'moved';
+  return (
+    ['ready', 'moved', 'failed'].includes(phase) &&
+    vm.forkedAt === undefined &&
+    vm.consents.size === 0 &&
+    vm.copies.every(({ fromPoint }) => fromPoint === undefined)
+  );
+}
+
+export function mustBeDone({ results }: { results: { problem?: ErrorInfo | undefined }[] }): void {
+  for (const { problem } of results) if (problem !== undefined) throw new MinimeError(problem);
+}
+
+/** The admin heeds a preview: makes sure that a silent host is off if it asks for that, and knows of an autostart. */
+export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void {
+  for (const host of scene.esxiHosts.filter((each) => !scene.isOff(each)))
+    if (notes.some((note) => note.startsWith(`${host} does not answer`) && note.includes('stays off')))
+      throw refusal(`The admin does not go on, since ${host} is not off.`);
+  for (const note of notes.filter((each) => /autostart/i.test(each))) {
+    scene.note(`the preview says: ${note}`);
+    for (const host of scene.esxiHosts) if (note.includes(host)) vm.announced.add(host);
+  }
+}

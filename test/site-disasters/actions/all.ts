@@ -1,0 +1,50 @@
+import type { Dice } from '../case/dice.ts';
+import type { Step } from '../case/sequence.ts';
+import type { Judge } from '../judge/judge.ts';
+import type { Actions } from './action.ts';
+import { backupOrders } from './backupOrders.ts';
+import { copyOrders } from './copyOrders.ts';
+import { faults } from './faults.ts';
+import { hostOrders } from './hostOrders.ts';
+import { vmOrders } from './vmOrders.ts';
+import { vmwareOrders } from './vmwareOrders.ts';
+
+export const actions: Actions = {
+  ...faults,
+  ...vmOrders,
+  ...backupOrders,
+  ...vmwareOrders,
+  ...hostOrders,
+  ...copyOrders,
+};
+
+/** Where the steps of a case come from. What a step does is chosen after its wait, among what is possible then. */
+export type Script = { wait: (judge: Judge) => string; choose: (judge: Judge) => Omit<Step, 'wait'> }[];
+
+export function drawScript(dice: Dice): Script {
+  // Each case has favourites, so that rare actions also meet each other.
+  const liked = Object.entries(actions).map(([name, action]) => ({
+    ...action,
+    name,
+    liking: dice.pick([0.1, 1, 1, 4]),
+  }));
+  const wait = ({ orders }: Judge): string => {
+    if (orders.size > 0 && dice.chance(0.45)) return 'done';
+    if (dice.chance(0.25)) return `${dice.pick([1, 1, 2, 3, 4, 6, 9])}e`;
+    return `${dice.pick([0, 1, 3, 7, 12, 20, 30, 30, 45, 100, 100, 100])}s`;
+  };
+  const choose = (judge: Judge): Omit<Step, 'wait'> => {
+    const web = judge.vm('web');
+    const near = new Set(['web', ...web.definedOn]);
+    for (;;) {
+      const { name, choices } = dice.pick(
+        liked,
+        ({ weight, liking }) => liking * (typeof weight === 'number' ? weight : weight(judge)),
+      );
+      const possible = choices(judge);
+      if (possible.length > 0)
+        return { action: name, given: dice.pick(possible, ([first = '']) => (near.has(first) ? 4 : 1)) };
+    }
+  };
+  return Array.from({ length: dice.pick([4, 6, 8, 10, 14]) }, () => ({ wait, choose }));
+}

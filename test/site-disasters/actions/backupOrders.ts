@@ -1,0 +1,225 @@
+import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
+import type { RestoreStart, RestoreTarget } from '../../../src/contract/backups/backupWork.ts';
+import { MinimeError } from '../../../src/contract/errors.ts';
+import { repository, vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
+import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
+import { refusal } from '../judge/admin.ts';
+import type { Judge } from '../judge/judge.ts';
+import { isEsxi } from '../judge/scene.ts';
+import { type Consent, stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type Actions, cross, inSight, isAtRest, perVm, readWarnings } from './action.ts';
+
+const starts: RestoreStart[] = ['at-once', 'when-complete', 'no'];
+export const folderOf = (place: string | undefined): string => (place === 'local' ? localFolder : vmFolder);
+const ages = ({ points }: VmWatch): string[] => ['newest', 'oldest'].slice(0, points.length);
+const about = ({ uuid, name }: VmWatch) => ({ vm: { uuid, name }, repository: 'Main' });
+
+function pointOf({ points }: VmWatch, age: string | undefined): VmWatch['points'][number] {
+  const point = points.at(age === 'oldest' ? 0 : -1);
+  if (point === undefined) throw refusal('There is no restore point.');
+  return point;
+}
+
+/** Ends like the task. `mayVanish`: true if the admin needs no further word about one that is no longer listed. */
+async function task(
+  { admin, scene }: Judge,
+  host: string | undefined,
+  request: BackupRequest,
+  mayVanish = (): boolean => true,
+): Promise<void> {
+  const { id } = await admin.call(host, 'backup.ask', { request });
+  while (host !== undefined && scene.members.includes(host)) {
+    await admin.nextLook();
+    const tasks = await admin.tasksOn(host);
+    const found = tasks?.find((each) => each.id === id);
+    if (found?.state === 'done') return;
+    if (found?.state === 'failed' || found?.state === 'cancelled')
+      throw new MinimeError(found.error ?? { kind: 'cancelled', message: 'It was cancelled.' });
+    if (found === undefined && mayVanish()) break;
+  }
+  throw new MinimeError({ kind: 'unreachable', message: 'Its task is gone.' });
+}
+
+/** A restore with the VM's own UUID. The dialog shows the age of the point, so the admin agrees to that loss. */
+async function replace(
+  judge: Judge,
+  vm: VmWatch,
+  host: string | undefined,
+  { age, to, isLost }: { age: string | undefined; to: RestoreTarget; isLost: boolean },
+): Promise<void> {
+  const { admin, scene } = judge;
+  const point = pointOf(vm, age);
+  const what = { point: point.name, to };
+  const preview = await admin.call(host, 'backup.previewRestore', {
+    ...what,
+    folder: repository,
+    vm: vm.uuid,
+  });
+  readWarnings(judge, vm, preview.notes);
+  const before = vm.copies.map(({ disk }) => disk);
+  const consent: Consent = {
+    state: stateOf(point),
+    isFor: (disk) => !before.includes(disk),
+    endsWithStart: isLost,
+  };
+  vm.consents.add(consent);
+  const { now } = scene;
+  const isKnown = (): boolean =>
+    consent.isUsed === true || admin.messageAbout(vm.name, now, /restore of|interrupted/i) !== undefined;
+  try {
+    await task(judge, host, { ...about(vm), ...what, kind: 'restore' }, isKnown);
+  } catch (error) {
+    if (!vm.copies.some(({ disk }) => consent.isFor(disk)) && (error as MinimeError).kind !== 'unreachable')
+      vm.consents.delete(consent);
+    throw error;
+  }
+  vm.carriedOut(consent);
+  if (consent.isUsed !== true && vm.runsOn.length === 0) vm.isWanted = 'start' in to && to.start !== 'no';
+}
+
+/** True if the console offers to bring the VM back. One that has left the cluster with its host is not lost. */
+function looksLost(vm: VmWatch, judge: Judge): boolean {
+  const { troubles, machines, members } = judge.scene;
+  const { definedOn } = vm;
+  const isHidden = (host: string): boolean =>
+    ['split', 'stop-engine-unseen', 'lose-storage'].some((fault) => troubles.has(`${fault} ${host}`));
+  return (
+    inSight(judge, definedOn).every(isHidden) &&
+    !definedOn.some((host) => !isEsxi(host) && machines.includes(host) && !members.includes(host))
+  );
+}
+
+/** With a job, its retention may take the point away, and its backup may be in the way. */
+const isUndisturbed = (judge: Judge, [name]: readonly string[]): boolean =>
+  isAtRest(judge, judge.vm(name)) && !judge.scene.traits.has('job');
+const runsThere = (judge: Judge, given: readonly string[]): boolean =>
+  isUndisturbed(judge, given) && judge.vm(given[0]).runsOn.join() === given[1];
+/** No failover can bring it back meanwhile. */
+const isLostForGood = (judge: Judge, given: readonly string[]): boolean =>
+  isUndisturbed(judge, given) && judge.scene.traits.has('local') && !judge.vm(given[0]).mayGoToKvm;
+const wasOnlyOnEsxi = ({ copies }: VmWatch): boolean => copies.every(({ platform }) => platform === 'esxi');
+const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }) => platform === 'esxi');
+
+export const backupOrders: Actions = {
+  'back-up': {
+    weight: 5,
+    calls: ['backup.ask'],
+    choices: perVm((vm, judge) => [inSight(judge, vm.definedOn)]),
+    isSafe: runsThere,
+    run: (judge, [name, host = '']) =>
+      task(judge, isEsxi(host) ? judge.admin.keeper : host, { ...about(judge.vm(name)), kind: 'back-up' }),
+  },
+  'roll-back': {
+    weight: 8,
+    calls: ['backup.ask'],
+    choices: perVm((vm, judge) => [
+      inSight(judge, vm.definedOn).filter((host) => !isEsxi(host)),
+      starts,
+      ages(vm),
+    ]),
+    isSafe: runsThere,
+    run: (judge, [name, host, start, age]) => {
+      const to = { kind: 'in-place' as const, start: start as RestoreStart };
+      return replace(judge, judge.vm(name), host, { age, to, isLost: false });
+    },
+  },
+  restore: {
+    weight: 30,
+    calls: ['backup.ask'],
+    choices: perVm(
+      (vm, judge) =>
+        looksLost(vm, judge) && [
+          judge.scene.online.filter((host) => !vm.definedOn.includes(host)),
+          ['shared', 'local'],
+          starts,
+          ages(vm),
+        ],
+    ),
+    isSafe: isLostForGood,
+    run: (judge, [name, host, place, start, age]) => {
+      const to = { kind: 'in-place' as const, folder: folderOf(place), start: start as RestoreStart };
+      return replace(judge, judge.vm(name), host, { age, to, isLost: true });
+    },
+  },
+  'restore-to-esxi': {
+    weight: 15,
+    calls: ['backup.ask'],
+    choices: perVm(
+      (vm, judge) =>
+        cameFromEsxi(vm) &&
+        looksLost(vm, judge) && [inSight(judge, judge.scene.esxiHosts), ['shared', 'local'], ages(vm)],
+    ),
+    isSafe: (judge, given) => isLostForGood(judge, given) && wasOnlyOnEsxi(judge.vm(given[0])),
+    run: (judge, [name, host = '', place, age]) => {
+      const to = { kind: 'vmware' as const, host, datastore: place === 'local' ? `local-${host}` : 'shared' };
+      return replace(judge, judge.vm(name), judge.admin.keeper, { age, to, isLost: true });
+    },
+  },
+  // These leave the VM itself alone.
+  'use-point': {
+    weight: 2,
+    calls: ['backup.ask'],
+    choices: perVm((vm, { scene }) => [
+      scene.online,
+      ['new-vm', 'images', 'verify', 'test-boot', ...(wasOnlyOnEsxi(vm) ? ['new-on-esxi'] : [])],
+      ages(vm),
+    ]),
+    isSafe: (judge, given) => isUndisturbed(judge, given) && ['new-vm', 'verify'].includes(given[2] ?? ''),
+    run: (judge, [vm, host, kind, age]) => {
+      const of = { ...about(judge.vm(vm)), point: pointOf(judge.vm(vm), age).name };
+      if (kind === 'verify' || kind === 'test-boot') return task(judge, host, { ...of, kind });
+      const restore = (at: string | undefined, to: RestoreTarget) =>
+        task(judge, at, { ...of, kind: 'restore', to });
+      const name = `copy-${judge.scene.now}`;
+      if (kind === 'images') return restore(host, { kind, folder: vmFolder, format: 'raw' });
+      if (kind === 'new-vm') return restore(host, { kind, name, folder: vmFolder, start: 'at-once' });
+      return restore(judge.admin.keeper, { kind: 'vmware', name, host: 'e2', datastore: 'shared' });
+    },
+  },
+  'cancel-tasks': {
+    weight: 2,
+    calls: ['backup.cancel'],
+    choices: ({ scene, orders }) => (orders.size === 0 ? [] : cross(scene.online)),
+    run: async ({ admin }, [host = '']) => {
+      for (const { id, endedAt } of (await admin.tasksOn(host)) ?? [])
+        if (endedAt === undefined) await admin.call(host, 'backup.cancel', { id });
+    },
+  },
+  'delete-point': {
+    weight: 1,
+    calls: ['backup.delete'],
+    choices: perVm((vm) => [ages(vm)]),
+    run: (judge, [name, age]) => {
+      const vm = judge.vm(name);
+      const point = pointOf(vm, age).name;
+      vm.deletedPoints.add(point);
+      return judge.admin.call(judge.admin.keeper, 'backup.delete', {
+        folder: repository,
+        vm: vm.uuid,
+        point,
+      });
+    },
+  },
+  'add-job': {
+    weight: 0,
+    calls: ['backup.set'],
+    choices: () => [[]],
+    run: ({ admin, scene }) => {
+      const times = Array.from({ length: 8 }, (_, index) =>
+        new Date(scene.site.clock.now() + (index + 1) * 180_000).toISOString().slice(11, 16),
+      );
+      const job = {
+        name: 'Often',
+        repository: 'Main',
+        vms: { kind: 'all' as const, except: [] },
+        schedule: { days: [1, 2, 3, 4, 5, 6, 7], times },
+        retention: { last: 1, days: 0, weeks: 0, months: 0, years: 0 },
+        prunesOthers: true,
+        limit: 0,
+        verify: 'no' as const,
+      };
+      const settings = { repositories: [{ name: 'Main', folder: repository }], jobs: [job] };
+      return admin.call(admin.keeper, 'backup.set', { settings, revision: 1, editedBy: 'admin' });
+    },
+  },
+};

@@ -1,0 +1,62 @@
+import { problemsOf } from '../../../src/host/api/status.ts';
+import { refusal } from '../judge/admin.ts';
+import type { Judge } from '../judge/judge.ts';
+import { isEsxi } from '../judge/scene.ts';
+import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type Actions, inSight, isAtRest, perVm, readWarnings } from './action.ts';
+import { turnOff } from './vmOrders.ts';
+
+const withOldCopy = (vm: VmWatch, judge: Judge): string[] =>
+  inSight(
+    judge,
+    vm.copies.flatMap((copy) => (vm.isCurrent(copy) ? [] : copy.definedOn)),
+  );
+
+/** Presses the button of the problem that names the copy on this host. */
+async function decide(judge: Judge, vm: VmWatch, host: string, what: 'choose' | 'discard'): Promise<void> {
+  const { admin } = judge;
+  const at = isEsxi(host) ? admin.keeper : host;
+  const copy = problemsOf(await admin.call(at, 'status', {}))
+    .map((problem) => problem.copy)
+    .find((each) => each?.uuid === vm.uuid && each.host === host);
+  if (copy === undefined) throw refusal('No problem offers that.');
+  const { generation, notes } = await admin.call(at, 'copies.preview', { copy, what });
+  readWarnings(judge, vm, notes);
+  const confirm = () => admin.call(at, 'copies.decide', { copy, what, generation });
+  const chosen = vm.copies.find(
+    ({ definedOn, disk }) => definedOn.includes(host) && (!isEsxi(host) || copy.id.endsWith(disk)),
+  );
+  if (chosen === undefined || !notes.some((note) => note.includes(' loses '))) {
+    await confirm();
+    return;
+  }
+  const consent = { state: stateOf(chosen), isFor: (disk: string) => disk === chosen.disk };
+  await vm.agreeing(consent, confirm);
+  vm.carriedOut(consent);
+  vm.isWanted = vm.runsOn.length > 0;
+}
+
+export const copyOrders: Actions = {
+  'choose-copy': {
+    weight: 25,
+    calls: ['copies.decide'],
+    choices: perVm((vm, judge) => [withOldCopy(vm, judge), ['at-once', 'after-force-off']]),
+    isSafe: (judge, [name, , when]) => {
+      const vm = judge.vm(name);
+      return isAtRest(judge, vm) && (when !== 'at-once' || vm.runsOn.length === 0);
+    },
+    run: async (judge, [name, host = '', when]) => {
+      const vm = judge.vm(name);
+      for (const other of when === 'at-once' ? [] : inSight(judge, vm.runsOn))
+        if (other !== host) await turnOff(judge, vm, other, 'force-off');
+      await decide(judge, vm, host, 'choose');
+    },
+  },
+  'discard-copy': {
+    weight: 8,
+    calls: ['copies.decide'],
+    choices: perVm((vm, judge) => [withOldCopy(vm, judge)]),
+    isSafe: (judge, [name]) => isAtRest(judge, judge.vm(name)),
+    run: (judge, [name, host = '']) => decide(judge, judge.vm(name), host, 'discard'),
+  },
+};

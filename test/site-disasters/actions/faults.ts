@@ -1,0 +1,148 @@
+import { healNetwork, partition, setDiskFault } from '../../../src/embedded/breakage.ts';
+import { endStall, stallDisk } from '../../../src/embedded/testing/breakage.ts';
+import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import type { Boot } from '../../../src/embedded/world/boot.ts';
+import type { Judge } from '../judge/judge.ts';
+import { isEsxi, type Scene } from '../judge/scene.ts';
+import { type Action, type Actions, cross, perVm } from './action.ts';
+
+function cutPower(judge: Judge, host: string): void {
+  const { scene } = judge;
+  judge.guestsEnd(host);
+  scene.disturb(host);
+  if (isEsxi(host)) scene.site.esxi.cutPower(host);
+  else scene.site.cluster.kill(host);
+}
+
+function withBoot({ cluster }: VmwareSite, host: string, work: (boot: Boot) => unknown): void {
+  const { boot } = cluster.host(host);
+  if (boot?.booted === true) work(boot);
+}
+
+const running: Action['choices'] = ({ scene }) => cross(scene.machines.filter((host) => scene.isUp(host)));
+const inCluster = ({ members, online }: Scene): string[] => (members.length > 1 ? online : []);
+const esxiHosts = (scene: Scene): string[] => scene.esxiHosts.filter((host) => scene.isUp(host));
+
+/** A fault of one host that lasts until it is mended. */
+const lasting = (
+  name: string,
+  weight: number,
+  hosts: (scene: Scene) => string[],
+  set: (site: VmwareSite, host: string, isBroken: boolean) => void,
+): Actions => ({
+  [name]: {
+    weight,
+    choices: ({ scene }) => cross(hosts(scene).filter((host) => !scene.troubles.has(`${name} ${host}`))),
+    run: ({ scene }, [host = '']) => {
+      scene.troubles.set(`${name} ${host}`, { since: scene.now, end: () => set(scene.site, host, false) });
+      set(scene.site, host, true);
+    },
+  },
+});
+
+export const faults: Actions = {
+  kill: {
+    weight: ({ scene }) => (scene.machines.some((host) => scene.isOff(host)) ? 4 : 16),
+    choices: running,
+    run: (judge, [host = '']) => cutPower(judge, host),
+  },
+  boot: {
+    weight: 10,
+    choices: ({ scene }) => cross(scene.machines.filter((host) => scene.isOff(host))),
+    run: ({ scene }, [host = '']) => scene.powerOn(host),
+  },
+  reset: {
+    weight: 3,
+    choices: running,
+    run: (judge, [host = '']) => {
+      cutPower(judge, host);
+      judge.scene.powerOn(host);
+    },
+  },
+  blackout: {
+    weight: 1,
+    choices: () => [[]],
+    run: (judge) => {
+      for (const host of judge.scene.machines) cutPower(judge, host);
+      for (const host of judge.scene.machines) judge.scene.powerOn(host);
+    },
+  },
+  'kill-agent': {
+    weight: 2,
+    choices: ({ scene }) => cross(scene.online),
+    run: ({ scene }, [host = '']) => {
+      scene.disturb('an agent');
+      withBoot(scene.site, host, (boot) => scene.site.cluster.agents.kill(boot));
+    },
+  },
+  'vm-crashes': {
+    weight: 1,
+    choices: perVm((vm) => [vm.runsOn]),
+    run: (judge, [name, host = '']) => {
+      const { site } = judge.scene;
+      const vm = judge.vm(name);
+      judge.guestsEnd(host, [vm]);
+      judge.scene.disturb(vm.name);
+      if (isEsxi(host)) site.esxi.crashVm(vm.name, host);
+      else withBoot(site, host, (boot) => site.cluster.powerOf(boot).crash(vm.uuid));
+    },
+  },
+  mend: {
+    weight: 5,
+    choices: ({ scene }) => [...scene.troubles.keys()].map((trouble) => trouble.split(' ')),
+    run: ({ scene }, trouble) => scene.mend(trouble.join(' ')),
+  },
+  ...lasting('split', 3, inCluster, ({ cluster }, host, isBroken) =>
+    isBroken ? partition(cluster, [host]) : healNetwork(cluster),
+  ),
+  // Only the cluster's own links fail, so a keeper that is split off still reaches the ESXi hosts, beside the next one.
+  ...lasting('split-links', 3, inCluster, ({ cluster }, host, isBroken) => {
+    cluster.network.keepsGateway[isBroken ? 'add' : 'delete'](host);
+    if (isBroken) partition(cluster, [host]);
+    else healNetwork(cluster);
+  }),
+  // Without its engine a host has no SBD: it can count as fenced, and run on.
+  ...lasting('stop-engine', 2, inCluster, (site, host, isBroken) =>
+    withBoot(site, host, (boot) =>
+      isBroken ? site.cluster.stopEngine(boot) : site.cluster.startEngine(boot),
+    ),
+  ),
+  ...lasting('stop-engine-unseen', 2, inCluster, (site, host, isBroken) => {
+    const { cluster } = site;
+    if (!isBroken) {
+      healNetwork(cluster);
+      withBoot(site, host, (boot) => cluster.startEngine(boot));
+      return;
+    }
+    // A switch fails, the engine is stopped meanwhile, and then only the others find each other again.
+    const others = site.members.filter((each) => each !== host);
+    const isSplit = (): boolean => !cluster.network.connected(host, others[0] ?? '');
+    for (const each of site.members) partition(cluster, [each]);
+    site.clock.after(5000, () => isSplit() && withBoot(site, host, (boot) => cluster.stopEngine(boot)));
+    site.clock.after(8000, () => isSplit() && partition(cluster, [...others, 'the gateway']));
+  }),
+  ...lasting('fencing-fails', 1, inCluster, ({ cluster }, host, isBroken) => {
+    cluster.host(host).fencing = isBroken ? 'fails' : 'works';
+  }),
+  ...lasting('libvirt-dies', 1, inCluster, ({ cluster }, host, isBroken) => {
+    cluster.host(host).hypervisorAnswers = !isBroken;
+  }),
+  ...lasting('read-only-disk', 3, inCluster, ({ cluster }, host, isBroken) =>
+    setDiskFault(cluster, host, isBroken ? 'read-only' : undefined),
+  ),
+  ...lasting('lose-disk', 2, inCluster, ({ cluster }, host, isBroken) =>
+    setDiskFault(cluster, host, isBroken ? 'gone' : undefined),
+  ),
+  ...lasting('stall-disk', 1, inCluster, ({ cluster }, host, isBroken) =>
+    isBroken ? stallDisk(cluster, host) : endStall(cluster, host),
+  ),
+  ...lasting('unplug', 4, esxiHosts, ({ esxi }, host, isBroken) => esxi.set(host, { connected: !isBroken })),
+  ...lasting('lose-storage', 2, esxiHosts, ({ esxi }, host, isBroken) => esxi.setStorage(host, !isBroken)),
+  ...lasting('hostd-hangs', 1, esxiHosts, ({ esxi }, host, hostdHangs) => esxi.set(host, { hostdHangs })),
+  ...lasting('lose-answer', 1, esxiHosts, ({ esxi }, host, isBroken) =>
+    esxi.set(host, { lostAnswers: isBroken ? 1 : 0 }),
+  ),
+  ...lasting('board-fails', 1, esxiHosts, ({ esxi }, host, isBroken) =>
+    esxi.set(host, { boardAnswers: !isBroken }),
+  ),
+};

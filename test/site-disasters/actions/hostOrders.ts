@@ -1,0 +1,153 @@
+import type { Judge } from '../judge/judge.ts';
+import { isEsxi, type Scene } from '../judge/scene.ts';
+import { type Actions, cross } from './action.ts';
+
+const otherThan = (scene: Scene, host: string): string | undefined =>
+  scene.online.find((each) => each !== host && scene.hasQuorum(each)) ??
+  scene.online.find((each) => each !== host);
+const inCluster = ({ members, online }: Scene): string[] => (members.length > 1 ? online : []);
+const spares = (scene: Scene): string[] =>
+  [...scene.site.cluster.hosts.keys()].filter((host) => !scene.members.includes(host) && scene.isUp(host));
+
+/** The console runs one of these at a time. */
+const isDeploying = ({ orders, scene }: Judge): boolean =>
+  scene.troubles.has('deployment') ||
+  [...orders].some(({ action }) => ['remove-host', 'add-host', 'grow', 'shrink'].includes(action));
+
+async function changeMembers(judge: Judge, change: () => Promise<unknown>): Promise<void> {
+  const { scene, vms, admin } = judge;
+  const { now } = scene;
+  const before = scene.members;
+  try {
+    await change();
+  } catch (error) {
+    // One that was cut short is half done, and the console says to repeat it.
+    const end = (): void => admin.insist(() => changeMembers(judge, change));
+    if (scene.now > now) scene.troubles.set('deployment', { since: now, end });
+    throw error;
+  } finally {
+    const down = vms.filter(({ runsOn }) => runsOn.length === 0);
+    for (const host of before) {
+      scene.disturb(host);
+      judge.guestsEnd(host, down);
+      if (!scene.members.includes(host) && scene.isOff(host)) scene.scrapped.add(host);
+    }
+  }
+}
+
+export const hostOrders: Actions = {
+  // This admin never says so of a host that runs.
+  'confirm-off': {
+    weight: ({ scene }) => (scene.esxiHosts.some((host) => scene.isOff(host)) ? 25 : 2),
+    calls: ['fence.confirm', 'vmware.confirmOff'],
+    choices: ({ scene }) =>
+      cross(
+        [...scene.members, ...scene.esxiHosts].filter(
+          (host) => scene.isOff(host) && !scene.declaredOff.has(host),
+        ),
+      ),
+    run: async ({ admin, scene }, [target = '']) => {
+      scene.disturb(target);
+      if (isEsxi(target)) await admin.call(admin.keeper, 'vmware.confirmOff', { target });
+      else await admin.call(otherThan(scene, target), 'fence.confirm', { target });
+      if (scene.isOff(target)) scene.declaredOff.add(target);
+    },
+  },
+  'fence-test': {
+    weight: 1,
+    calls: ['fence.test'],
+    choices: ({ scene }) => cross(inCluster(scene)),
+    run: ({ admin, scene }, [target = '']) => {
+      scene.disturb(target);
+      return admin.call(otherThan(scene, target), 'fence.test', { target });
+    },
+  },
+  drill: {
+    weight: 1,
+    calls: ['drill.begin', 'vmware.drill'],
+    choices: ({ scene }) => cross([...inCluster(scene), ...scene.protectedHosts]),
+    run: ({ admin, scene }, [target = '']) => {
+      const drill = { target, by: 'admin', expected: {} };
+      scene.disturb(target);
+      return isEsxi(target)
+        ? admin.call(admin.keeper, 'vmware.drill', drill)
+        : admin.call(otherThan(scene, target), 'drill.begin', drill);
+    },
+  },
+  maintenance: {
+    weight: 2,
+    calls: ['maintenance.enter', 'maintenance.leave'],
+    choices: ({ scene }) => cross(inCluster(scene)),
+    run: ({ admin, scene }, [host = '']) => {
+      const end = (): void => admin.insist(() => admin.call(host, 'maintenance.leave', { bringHome: true }));
+      scene.troubles.set(`maintenance ${host}`, { since: scene.now, end });
+      return admin.call(host, 'maintenance.enter', {});
+    },
+  },
+  'cancel-migrations': {
+    weight: 2,
+    calls: ['moves.cancel'],
+    choices: ({ scene }) => cross(scene.online.filter((host) => scene.troubles.has(`maintenance ${host}`))),
+    run: ({ admin }, [host]) => admin.call(host, 'moves.cancel', {}),
+  },
+  sync: {
+    weight: 1,
+    calls: ['sync'],
+    choices: ({ scene }) => cross(scene.online),
+    run: ({ admin }, [host]) => admin.call(host, 'sync', {}),
+  },
+  'shut-down-host': {
+    weight: 3,
+    choices: ({ scene }) => cross(scene.machines.filter((host) => scene.isUp(host))),
+    run: (judge, [host = '']) => {
+      const { scene, vms } = judge;
+      scene.disturb(host);
+      judge.guestsEnd(host);
+      if (!isEsxi(host)) return void scene.site.cluster.shutDown(host);
+      // On ESXi it is the admin who shuts the guests down.
+      for (const vm of vms) if (vm.runsOn.includes(host)) vm.isWanted = false;
+      return scene.site.esxi.shutDown(host);
+    },
+  },
+  'remove-esxi': {
+    weight: 3,
+    calls: ['vmware.remove'],
+    choices: ({ scene }) =>
+      cross(scene.esxiHosts.filter((host) => scene.isOff(host) && !scene.protectedHosts.has(host))),
+    run: ({ admin, scene }, [name = '']) => {
+      scene.scrapped.add(name);
+      scene.disturb(name);
+      return admin.call(admin.keeper, 'vmware.remove', { name, force: true }).catch((error: unknown) => {
+        scene.scrapped.delete(name);
+        throw error;
+      });
+    },
+  },
+  'remove-host': {
+    weight: 4,
+    choices: (judge) =>
+      judge.scene.members.length < 3 || isDeploying(judge) ? [] : cross(judge.scene.members),
+    isSafe: ({ scene }, [host]) => scene.members.every((each) => each === host || scene.isUp(each)),
+    run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.remove(host)),
+  },
+  'add-host': {
+    weight: 1,
+    choices: (judge) =>
+      judge.scene.members.length < 2 || isDeploying(judge) ? [] : cross(spares(judge.scene)),
+    run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.add(host)),
+  },
+  grow: {
+    weight: 10,
+    choices: (judge) => {
+      const hosts = spares(judge.scene).slice(0, 2);
+      return judge.scene.members.length > 1 || hosts.length === 0 || isDeploying(judge) ? [] : [hosts];
+    },
+    isSafe: () => true,
+    run: (judge, hosts) => changeMembers(judge, () => judge.scene.site.membership.grow([...hosts])),
+  },
+  shrink: {
+    weight: 1,
+    choices: (judge) => (isDeploying(judge) ? [] : cross(inCluster(judge.scene))),
+    run: (judge, [keep = '']) => changeMembers(judge, () => judge.scene.site.membership.shrink(keep)),
+  },
+};

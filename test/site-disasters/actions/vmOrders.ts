@@ -1,0 +1,117 @@
+import type { Judge } from '../judge/judge.ts';
+import { isEsxi } from '../judge/scene.ts';
+import type { VmWatch } from '../judge/vmWatch.ts';
+import { type Action, type Actions, inSight, isAtRest, mustBeDone, perVm } from './action.ts';
+
+async function power(
+  { admin }: Judge,
+  { uuid }: VmWatch,
+  host: string,
+  action: 'start' | 'shut-down' | 'force-off',
+): Promise<void> {
+  const order = { uuids: [uuid], action };
+  mustBeDone(
+    await (isEsxi(host)
+      ? admin.call(admin.keeper, 'vmware.act', { ...order, host })
+      : admin.call(host, 'vm.power', order)),
+  );
+}
+
+export async function turnOff(
+  judge: Judge,
+  vm: VmWatch,
+  host: string,
+  how: 'shut-down' | 'force-off',
+): Promise<void> {
+  vm.isWanted = false;
+  await power(judge, vm, host, how);
+  if (vm.runsOn.length === 0) vm.isWanted = false;
+}
+
+const stop = (action: 'shut-down' | 'force-off', weight: number): Action => ({
+  weight,
+  calls: ['vm.power', 'vmware.act'],
+  choices: perVm((vm, judge) => [inSight(judge, vm.runsOn)]),
+  isSafe: (judge, [name]) =>
+    isAtRest(judge, judge.vm(name)) &&
+    (action === 'force-off' || !['no-tools', 'slow-guest'].some((trait) => judge.scene.traits.has(trait))),
+  run: (judge, [name, host = '']) => turnOff(judge, judge.vm(name), host, action),
+});
+
+const isMissed = ({ isWanted, runsOn }: VmWatch): boolean => isWanted && runsOn.length === 0;
+
+const decide = (what: 'try-again' | 'leave-off', weight: number): Action => ({
+  weight,
+  calls: ['vm.decide', 'vmware.decide'],
+  choices: perVm((vm) => isMissed(vm) && []),
+  run: async (judge, [name]) => {
+    const { admin } = judge;
+    const vm = judge.vm(name);
+    const call = isEsxi(vm.last.host) ? 'vmware.decide' : 'vm.decide';
+    await admin.call(admin.keeper, call, { uuids: [vm.uuid], what });
+    if (what === 'leave-off') vm.isWanted = false;
+  },
+});
+
+const linuxHostsOf = (vm: VmWatch, { scene }: Judge): string[] =>
+  vm.runsOn.filter((host) => scene.online.includes(host));
+
+export const vmOrders: Actions = {
+  // Any copy that the console lists, also an outdated one.
+  start: {
+    weight: 10,
+    calls: ['vm.power', 'vmware.act'],
+    choices: perVm((vm, judge) => [inSight(judge, vm.definedOn).filter((host) => !vm.runsOn.includes(host))]),
+    isSafe: (judge, [name, host]) => {
+      const vm = judge.vm(name);
+      const hosts = vm.goodCopies.flatMap(({ definedOn }) => definedOn);
+      return isAtRest(judge, vm) && vm.runsOn.length === 0 && hosts.join() === host;
+    },
+    run: (judge, [name, host = '']) => power(judge, judge.vm(name), host, 'start'),
+  },
+  'shut-down': stop('shut-down', 4),
+  'force-off': stop('force-off', 1),
+  'try-again': decide('try-again', 2),
+  'leave-off': decide('leave-off', 1),
+  'start-on': {
+    weight: 2,
+    calls: ['vm.startOn'],
+    choices: perVm((vm, { scene }) => isMissed(vm) && !isEsxi(vm.last.host) && [scene.online]),
+    run: async (judge, [name, to = '']) => {
+      const { admin, scene } = judge;
+      const { uuid } = judge.vm(name);
+      const { online } = scene;
+      const offers = await Promise.allSettled(
+        online.map((at) => admin.call(at, 'vm.startTargets', { uuid })),
+      );
+      const owner = online[offers.findIndex(({ status }) => status === 'fulfilled')];
+      await admin.call(owner ?? to, 'vm.startOn', { uuid, to });
+    },
+  },
+  migrate: {
+    weight: 4,
+    calls: ['vm.migrate'],
+    choices: perVm((vm, judge) => [
+      linuxHostsOf(vm, judge),
+      judge.scene.online.filter((host) => !vm.runsOn.includes(host)),
+    ]),
+    isSafe: (judge, [name]) =>
+      isAtRest(judge, judge.vm(name)) &&
+      judge.vm(name).copies.every(({ runsOn, disk }) => runsOn.length === 0 || disk.startsWith('/shared')),
+    run: (judge, [name, from, to = '']) =>
+      judge.admin.call(from, 'vm.migrate', { uuid: judge.vm(name).uuid, to }),
+  },
+  failback: {
+    weight: 1,
+    calls: ['failback.start'],
+    choices: perVm((vm, judge) => {
+      const home = judge.scene.site.starts.find(({ uuid }) => uuid === vm.uuid)?.host;
+      const isAway = linuxHostsOf(vm, judge).some((host) => host !== home);
+      return isAway && [judge.scene.online.filter((host) => host === home)];
+    }),
+    run: (judge, [name = '', home]) => {
+      judge.scene.disturb(name);
+      return judge.admin.call(home, 'failback.start', { uuids: [judge.vm(name).uuid] });
+    },
+  },
+};

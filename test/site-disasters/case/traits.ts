@@ -1,0 +1,81 @@
+import { defaultSwitches } from '../../../src/embedded/esxi/switches.ts';
+import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import type { Dice } from './dice.ts';
+
+/** The plainest site has n1 to n3, and web runs on n3 from a shared disk. These are the chances of each difference. */
+const ofAnySite: Record<string, number> = {
+  /** Of web. */
+  local: 0.45,
+  autostart: 0.6,
+  /** A second VM, on n1. */
+  db: 0.25,
+  single: 0.08,
+  /** The storage shows no host the image locks of another. */
+  'no-locks': 0.3,
+  /** A job backs up every three minutes, and keeps only the last restore point. */
+  job: 0.25,
+  /** The judge goes on watching a site that looks well. */
+  watched: 0.1,
+};
+
+/** With `esxi`, there are e1 and e2 too, and web runs on e1. */
+const ofEsxi: Record<string, number> = {
+  protected: 0.75,
+  boards: 0.55,
+  'to-kvm': 0.3,
+  /** A second VM, on e1. */
+  app: 0.25,
+  /** The move of web is prepared. */
+  ready: 0.35,
+  nfs: 0.2,
+  free: 0.2,
+  untracked: 0.15,
+  'no-tools': 0.1,
+  'slow-guest': 0.1,
+  /** Each turns one assumption about ESXi round. */
+  ...Object.fromEntries(Object.keys(defaultSwitches).map((name) => [`flip-${name}`, 0.15])),
+};
+
+export function drawTraits(dice: Dice): string[] {
+  const chances = dice.chance(0.5) ? { esxi: 1, ...ofAnySite, ...ofEsxi } : ofAnySite;
+  return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
+}
+
+export function describeSite(traits: readonly string[]): Parameters<typeof VmwareSite.run>[0] {
+  const unknown = traits.find((trait) => trait !== 'esxi' && !(trait in ofAnySite) && !(trait in ofEsxi));
+  if (unknown !== undefined) throw new Error(`No site has the trait "${unknown}".`);
+  const has = (trait: string): boolean => traits.includes(trait);
+  const single = has('single');
+  const web = { name: 'web', autostart: has('autostart') };
+  const linux = {
+    single,
+    hosts: single ? ['n1'] : ['n1', 'n2', 'n3'],
+    spare: single ? ['n2', 'n3'] : ['n4'],
+    vms: [
+      ...(has('esxi') ? [] : [{ ...web, host: single ? 'n1' : 'n3', local: has('local') }]),
+      ...(has('db') ? [{ name: 'db', host: 'n1' }] : []),
+    ],
+  };
+  const timing = { diskCopyMs: 20_000 };
+  if (!has('esxi')) return { linux, timing, hosts: [], datastores: [] };
+  return {
+    linux,
+    timing,
+    hosts: ['e1', 'e2'].map((name) => ({ name, freeLicence: has('free') })),
+    datastores: [
+      { name: 'shared', type: has('nfs') ? 'nfs' : 'vmfs' },
+      { name: 'local-e1', hosts: ['e1'] },
+      { name: 'local-e2', hosts: ['e2'] },
+    ],
+    vms: [
+      {
+        ...web,
+        host: 'e1',
+        datastore: has('local') ? 'local-e1' : 'shared',
+        tools: !has('no-tools'),
+        tracking: !has('untracked'),
+      },
+      ...(has('app') ? [{ name: 'app', host: 'e1' }] : []),
+    ],
+  };
+}

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { consoleCalls } from '../../src/contract/console-api/consoleApi.ts';
+import { hostCalls } from '../../src/contract/host-api/hostProtocol.ts';
+import { actions } from './actions/all.ts';
+
+/** Why calls of hosts are not drawn. */
+const exemptOnHosts = {
+  'it changes nothing': `hello member.prove member.check status subscribe load.history fence.devices manifest.verify
+    failover.get drill.rehearse vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
+    backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport vmware.key
+    vmware.testBoard vmware.rehearse copies.preview`,
+  'it works on a VM or a definition of its own': 'quorumDisk.roundTrip trial.check vmware.probe',
+  'it only changes what admins are shown':
+    'problems.acknowledge problems.withdraw notifications.set notifications.test',
+  'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
+    backup.keep vmware.networks`,
+  'the agent does the same every minute': 'backup.due',
+  'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
+  'it continues a process that has kept its disks and locks': 'vm.resume',
+  'embedded snapshots hold no data': 'vm.changeSnapshot',
+  'embedded hosts have no disks for backups': 'backupDisk.add backupDisk.make backupDisk.remove',
+  'sites begin with their ESXi hosts added, and one that is removed stays off': 'vmware.add',
+};
+
+/** Calls of the console that do more than to call a host, and the actions that stand for them. */
+const drawnInConsole = {
+  'deploy.removeHost': 'remove-host',
+  'deploy.addHost': 'add-host',
+  'deploy.run': 'grow',
+  'deploy.shrink': 'shrink',
+  'host.power': 'shut-down-host',
+};
+
+const exemptInConsole = {
+  'it changes nothing on a host': `snapshot settings.set embedded.start embedded.remove embedded.act operations.dismiss
+    support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory hosts.updates
+    hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
+    deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate vm.startChoices backups.disks backups.stored
+    backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
+    vmware.previewImport`,
+  'it makes a call of hosts that has another name':
+    'hosts.sync drill.run failover.confirmFenced deploy.fenceTest backups.makeDisk backups.leaveDisk',
+  'it installs packages or keys': `deploy.installFenceAgent backups.installFileTools backups.prepareMachine
+    backups.leaveMachine`,
+  'it comes before Minime has promised anything, or ends all promises': 'deploy.alone deploy.removeCluster',
+  'embedded hosts have one release; the suite "update" has two': 'deploy.updateHostProgram',
+  'it cuts a call short, as the loss of its host does': 'operations.cancel',
+};
+
+const namesIn = (exempt: Record<string, string>): string[] =>
+  Object.values(exempt).flatMap((names) => names.split(/\s+/));
+
+describe('each call of the contract is drawn by an action, or exempted with a reason', () => {
+  it('on hosts', () => {
+    const drawn = new Set(Object.values(actions).flatMap(({ calls = [] }) => calls));
+    expect([...drawn, ...namesIn(exemptOnHosts)].sort()).toEqual(Object.keys(hostCalls).sort());
+  });
+
+  it('in the console', () => {
+    const own = Object.keys(consoleCalls).filter(
+      (name) => !(name.replace('backups.', 'backup.') in hostCalls),
+    );
+    expect([...Object.keys(drawnInConsole), ...namesIn(exemptInConsole)].sort()).toEqual(own.sort());
+    expect(Object.keys(actions)).toEqual(expect.arrayContaining(Object.values(drawnInConsole)));
+  });
+});

@@ -1,0 +1,123 @@
+import type { BackupTask } from '../../../src/contract/backups/backup.ts';
+import { MinimeError } from '../../../src/contract/errors.ts';
+import { type Finding, inSentences } from '../../../src/contract/finding.ts';
+import { isOfFamily } from '../../../src/contract/findingIds.ts';
+import type {
+  HostCallName,
+  HostCallParams,
+  HostCallResult,
+} from '../../../src/contract/host-api/hostProtocol.ts';
+import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
+import type { Boot } from '../../../src/embedded/world/boot.ts';
+import { type SectionReaders, sectionReaders } from '../../../src/host/api/sectionReaders.ts';
+import type { Scene } from './scene.ts';
+
+/** Mails that leave the admin believing that nothing is down, or that are about something else. */
+const noAlarm = /takes over|continues the failover|(are|is) running( again)?\.$|backed up|backups? of/i;
+
+/** These name a VM that runs just as well. */
+const isAboutSomethingElse = ({ id }: Finding): boolean =>
+  isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
+
+export const refusal = (message: string): MinimeError => new MinimeError({ kind: 'conflict', message });
+
+/** The admin at the console: makes calls, and knows only what hosts show. */
+export class Admin {
+  moves: readonly KvmMove[] = [];
+  /** As of the last `readProblems`. */
+  problems: readonly Finding[] = [];
+  /** Errors that orders have ended with. */
+  readonly errors: { at: number; text: string }[] = [];
+  readonly #scene: Scene;
+  readonly #readers = new WeakMap<Boot, SectionReaders>();
+  #keepers: string[] = [];
+  #waiting: (() => void)[] = [];
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  /** The host that the console asks about the whole cluster, and about VMware. */
+  get keeper(): string | undefined {
+    const quorate = this.#scene.online.filter((host) => this.#scene.hasQuorum(host));
+    return quorate.find((host) => this.#keepers.includes(host)) ?? quorate[0];
+  }
+
+  async call<K extends HostCallName>(
+    host: string | undefined,
+    name: K,
+    params: HostCallParams<K>,
+  ): Promise<HostCallResult<K>> {
+    if (host === undefined) throw refusal('No host has quorum.');
+    return await this.#scene.site.call(host, name, params);
+  }
+
+  /** Repeats a call at each look, until it is accepted. */
+  insist(call: () => Promise<unknown>): void {
+    call().catch(async () => {
+      await this.nextLook();
+      this.insist(call);
+    });
+  }
+
+  moveOf(vm: string): KvmMove | undefined {
+    return this.moves.find(({ name }) => name === vm);
+  }
+
+  /** Undefined while the host does not answer. */
+  async tasksOn(host: string): Promise<BackupTask[] | undefined> {
+    return (await this.#read(host, (readers) => readers.backups()))?.tasks;
+  }
+
+  /** Resolves when the admin has next looked at the console. */
+  nextLook(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  async look(): Promise<void> {
+    const { online, traits } = this.#scene;
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    if (traits.has('esxi')) {
+      const sections = await Promise.all(online.map((host) => this.#read(host, (each) => each.vmware())));
+      this.#keepers = online.filter((_, index) => sections[index]?.keeper !== undefined);
+      this.moves = sections[online.indexOf(this.keeper ?? '')]?.moves ?? this.moves;
+    }
+    for (const resolve of waiting) resolve();
+  }
+
+  async readProblems(): Promise<void> {
+    const all = await this.#scene.site.problems();
+    this.problems = all.filter(({ severity }) => severity === 'error' || severity === 'warning');
+  }
+
+  /** A problem that names the VM now, or a mail or an error that has done so since then. */
+  messageAbout(vm: string, since: number, topic = /./): string | undefined {
+    const mails = this.#scene.site.letters.filter(({ at, subject }) => at >= since && !noAlarm.test(subject));
+    return [
+      ...this.problems
+        .filter((problem) => !isAboutSomethingElse(problem))
+        .map((one) => `${one.id}: ${inSentences(one)} ${one.down?.map(({ name }) => name).join(' ') ?? ''}`),
+      ...mails.map(({ subject, text }) => `mail: ${subject} ${text}`),
+      ...this.errors.filter(({ at }) => at >= since).map(({ text }) => `error: ${text}`),
+    ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
+  }
+
+  /** True if a mail has said that all VMs of this host stay down, or all of the cluster, and a problem still says why. */
+  knowsOfOutage(host: string): boolean {
+    const ofHost = new RegExp(`VMs (of ${host} )?that are down stay down`);
+    return (
+      this.problems.some(({ severity }) => severity === 'error') &&
+      this.#scene.site.mails.some((subject) => ofHost.test(subject))
+    );
+  }
+
+  async #read<T>(host: string, read: (readers: SectionReaders) => Promise<T>): Promise<T | undefined> {
+    const { site } = this.#scene;
+    const { boot } = site.cluster.host(host);
+    if (boot?.booted !== true) return undefined;
+    const readers = this.#readers.get(boot) ?? sectionReaders(site.host(host));
+    this.#readers.set(boot, readers);
+    return await Promise.race([read(readers).catch(() => undefined), boot.ended.then(() => undefined)]);
+  }
+}

@@ -1,0 +1,102 @@
+import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+
+/** Fencing, a failover and a rejoin are over by then. */
+const calmAfterMs = 90_000;
+
+export const isEsxi = (host: string): boolean => host.startsWith('e');
+
+/** The hosts as they really are, and what was done to them. */
+export class Scene {
+  readonly site: VmwareSite;
+  readonly traits: ReadonlySet<string>;
+  /** Faults and states that last, but for hosts that are off. By action and host: `split n1`. */
+  readonly troubles = new Map<string, { since: number; end: () => void }>();
+  /** ESXi hosts that the admin has protected. */
+  readonly protectedHosts = new Set<string>();
+  /** Hosts that stay off: they were removed while dead, and the console says to reinstall them. */
+  readonly scrapped = new Set<string>();
+  /** Hosts that the admin has declared off since they went off. */
+  readonly declaredOff = new Set<string>();
+  readonly #disturbedAt = new Map<string, number>();
+
+  constructor(site: VmwareSite, traits: readonly string[]) {
+    this.site = site;
+    this.traits = new Set(traits);
+  }
+
+  get now(): number {
+    return this.site.clock.elapsed();
+  }
+
+  get members(): string[] {
+    return [...this.site.members];
+  }
+
+  /** Members that a console can talk to. */
+  get online(): string[] {
+    return this.members.filter((host) => this.isUp(host));
+  }
+
+  get esxiHosts(): string[] {
+    return [...this.site.esxi.hosts.keys()].filter((host) => !this.scrapped.has(host));
+  }
+
+  /** Also those outside the cluster, if they have VMs. */
+  get machines(): string[] {
+    const linux = [...this.site.cluster.hosts.values()]
+      .filter(({ name, domains }) => this.members.includes(name) || domains.size > 0)
+      .map(({ name }) => name);
+    return [...linux.filter((host) => !this.scrapped.has(host)), ...this.esxiHosts];
+  }
+
+  isUp(host: string): boolean {
+    const { cluster, esxi } = this.site;
+    return isEsxi(host) ? esxi.host(host).power === 'on' : cluster.host(host).boot?.booted === true;
+  }
+
+  isOff(host: string): boolean {
+    const { cluster, esxi } = this.site;
+    return isEsxi(host) ? esxi.host(host).power === 'off' : cluster.host(host).boot === undefined;
+  }
+
+  hasQuorum(host: string): boolean {
+    const { cluster } = this.site;
+    const { boot } = cluster.host(host);
+    return boot !== undefined && (this.members.length === 1 || cluster.engine.hasQuorum(boot));
+  }
+
+  powerOn(host: string): void {
+    this.disturb(host);
+    this.declaredOff.delete(host);
+    if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
+    else this.site.cluster.powerOn(host);
+  }
+
+  disturb(host: string): void {
+    this.#disturbedAt.set(host, this.now);
+  }
+
+  wasDisturbed(host: string, withinMs = calmAfterMs): boolean {
+    return this.now - (this.#disturbedAt.get(host) ?? -withinMs) < withinMs;
+  }
+
+  mend(trouble: string): void {
+    this.troubles.get(trouble)?.end();
+    this.troubles.delete(trouble);
+    this.disturb(trouble.split(' ')[1] ?? '');
+  }
+
+  /** Nothing is broken, except that hosts may have been off for a while, and are known to be. */
+  get isCalm(): boolean {
+    return (
+      this.troubles.size === 0 &&
+      ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host)) &&
+      this.online.length > this.members.length / 2 &&
+      this.esxiHosts.every((host) => this.isUp(host) || this.declaredOff.has(host))
+    );
+  }
+
+  note(text: string): void {
+    this.site.cluster.tell('', text);
+  }
+}

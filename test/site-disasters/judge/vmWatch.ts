@@ -1,0 +1,194 @@
+import { timeOf } from '../../../src/contract/backups/retention.ts';
+import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { uuidOf } from '../../../src/embedded/description.ts';
+import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import { isEsxi, type Scene } from './scene.ts';
+import type { Verdict } from './verdict.ts';
+
+type Start = VmwareSite['starts'][number];
+export type Copy = ReturnType<VmwareSite['copies']>[number];
+
+/** Each write has a number of its own, so the last one stands for all the data of a disk. */
+export const stateOf = ({ data }: { data: readonly number[] }): number => data.at(-1) ?? 0;
+
+/** The admin was shown that the VM goes back to `state`, and agreed. That holds for one start. */
+export interface Consent {
+  state: number;
+  isFor: (disk: string) => boolean;
+  /** Given for a VM that was lost, so it does not cover what the VM writes if it turns up again. */
+  endsWithStart?: boolean;
+  isUsed?: boolean;
+}
+
+/** The time in the name of a restore point may be that much before or after its snapshot. */
+const snapshotMs = 30_000;
+
+/** Follows one VM by the bytes on its disks: which data is its own, and whether it should run. */
+export class VmWatch {
+  readonly name: string;
+  readonly uuid: string;
+  readonly consents = new Set<Consent>();
+  isWanted = true;
+  /** The admin has allowed a failover to KVM from the last restore point. */
+  mayGoToKvm = false;
+  /** Hosts of which a preview has said that they may start an old copy by themselves. */
+  readonly announced = new Set<string>();
+  /** Set once one of them has. From then on, nobody can say which data is the VM's. */
+  forkedAt: number | undefined;
+  /** Where and when it was last seen running. */
+  last = { host: '', at: 0 };
+  /** By the admin. */
+  readonly deletedPoints = new Set<string>();
+  readonly #scene: Scene;
+  readonly #verdict: Verdict;
+  #state = 0;
+  /** The state before a roll-back. To return to it loses nothing until that is reported as done, or the guest writes. */
+  #former: number | undefined;
+  /** Until when each earlier state was the VM's, in Unix milliseconds. */
+  readonly #validUntil = new Map<number, number>();
+  readonly #points = new Set<string>();
+
+  constructor(name: string, scene: Scene, verdict: Verdict) {
+    this.name = name;
+    this.uuid = uuidOf(name);
+    this.#scene = scene;
+    this.#verdict = verdict;
+  }
+
+  get runsOn(): string[] {
+    return this.#scene.site.runsOn(this.name);
+  }
+
+  get copies(): Copy[] {
+    return this.#scene.site.copies(this.name);
+  }
+
+  /** Oldest first. */
+  get points(): ReturnType<VmwareSite['points']> {
+    return this.#scene.site.points(this.name);
+  }
+
+  get definedOn(): string[] {
+    return [...new Set(this.copies.flatMap(({ definedOn }) => definedOn))];
+  }
+
+  isCurrent(copy: { data: readonly number[] }): boolean {
+    return stateOf(copy) === this.#state;
+  }
+
+  /** Lets the guest write, if it runs. */
+  write(): void {
+    const [host] = this.runsOn;
+    if (host === undefined) return;
+    this.last = { host, at: this.#scene.now };
+    const written = this.#scene.site.write(this.name);
+    if (written.length > 1 && this.forkedAt === undefined)
+      this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
+    if (written[0] !== undefined) this.#become(written[0]);
+  }
+
+  started(start: Start): void {
+    if (this.forkedAt !== undefined) return;
+    const rivals = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
+    if (rivals.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
+    if (rivals.length > 0 || !this.#mayStart(start)) this.#condemn(start, rivals);
+    const used = this.#consentTo(start);
+    if (used !== undefined) used.isUsed = true;
+    for (const each of this.consents) if (each === used || each.endsWithStart) this.consents.delete(each);
+    const before = this.#state;
+    this.#become(stateOf(start));
+    this.#former = before;
+    this.isWanted = true;
+    this.last = { host: start.host, at: this.#scene.now };
+  }
+
+  /** Gives an order with this consent. A refusal takes it back; an order that got no answer may be carried out. */
+  async agreeing(consent: Consent, order: () => Promise<unknown>): Promise<void> {
+    this.consents.add(consent);
+    try {
+      await order();
+    } catch (error) {
+      if (toErrorInfo(error).kind !== 'unreachable') this.consents.delete(consent);
+      throw error;
+    }
+  }
+
+  /** Minime has reported that the VM is set back. From now on its former disks are outdated. */
+  carriedOut(consent: Consent): void {
+    this.#former = undefined;
+    if (!this.consents.delete(consent) || this.forkedAt !== undefined) return;
+    const running = this.copies.find(({ runsOn }) => runsOn.some((host) => !this.#isWithoutStorage(host)));
+    if (running === undefined) this.#become(consent.state);
+    else if (!consent.isFor(running.disk))
+      this.#verdict.fail(
+        'outdated-start',
+        'replaced while it runs',
+        `Another copy was made the VM, while ${this.name} runs on from ${running.disk}.`,
+      );
+  }
+
+  checkPoints(): void {
+    if (this.forkedAt !== undefined) return;
+    const { points, name } = this;
+    for (const point of points.filter((each) => !this.#points.has(each.name))) {
+      this.#points.add(point.name);
+      const state = stateOf(point);
+      const isRecent = (this.#validUntil.get(state) ?? 0) >= timeOf(point.name) - snapshotMs;
+      if (!isRecent && !this.isCurrent(point) && ![...this.consents].some((each) => each.state === state))
+        this.#verdict.fail(
+          'outdated-backup',
+          'new point',
+          `${point.name} is of an outdated copy of ${name}.`,
+        );
+    }
+    const newest = [...this.#points].at(-1) ?? '';
+    if ((points.at(-1)?.name ?? '') < newest && !this.deletedPoints.has(newest))
+      this.#verdict.fail('newest-point-removed', 'unasked', `${newest} of ${name} is gone.`);
+  }
+
+  /** The copies from which it may start. */
+  get goodCopies(): Copy[] {
+    return this.copies.filter((copy) => this.#mayStart(copy));
+  }
+
+  #mayStart(copy: Copy | Start): boolean {
+    if (this.isCurrent(copy) || stateOf(copy) === this.#former || this.#consentTo(copy)) return true;
+    if (!this.mayGoToKvm || copy.platform !== 'kvm' || !isEsxi(this.last.host)) return false;
+    return stateOf(copy) === stateOf(this.points.at(-1) ?? { data: [] });
+  }
+
+  #consentTo(copy: Copy | Start): Consent | undefined {
+    return [...this.consents].find(({ state, isFor }) => state === stateOf(copy) && isFor(copy.disk));
+  }
+
+  #condemn(start: Start, rivals: readonly string[]): void {
+    const { site, members, now } = this.#scene;
+    const { host, disk, platform } = start;
+    const isByItself = isEsxi(host)
+      ? site.esxi.record.starts.findLast(({ vm }) => vm === this.name)?.by === 'autostart'
+      : site.cluster.host(host).domains.get(this.uuid)?.autostart === true;
+    if (isByItself && isEsxi(host) && this.announced.has(host)) {
+      this.#verdict.excused.add('autostart-was-announced');
+      this.forkedAt = now;
+      return;
+    }
+    const where = isEsxi(host) || members.includes(host) ? platform : 'a removed host';
+    const how = `${isByItself ? 'autostart' : 'Minime'} on ${where}`;
+    const text = `${this.name} starts on ${host} from ${disk}`;
+    if (rivals.length > 0)
+      this.#verdict.fail('runs-twice', how, `${text}, and runs on ${rivals.join(', ')}.`);
+    else
+      this.#verdict.fail('outdated-start', how, `${text}, at write ${stateOf(start)}, not ${this.#state}.`);
+  }
+
+  #isWithoutStorage(host: string): boolean {
+    const there = this.#scene.site.esxi.registrations(this.name).filter((vm) => vm.host.name === host);
+    return isEsxi(host) && there.every(({ run }) => run === undefined || run.writers.length === 0);
+  }
+
+  #become(state: number): void {
+    this.#validUntil.set(this.#state, this.#scene.site.clock.now());
+    this.#state = state;
+    this.#former = undefined;
+  }
+}

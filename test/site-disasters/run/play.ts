@@ -1,0 +1,205 @@
+import { toErrorInfo } from '../../../src/contract/errors.ts';
+import type { EsxiSwitches } from '../../../src/embedded/esxi/switches.ts';
+import { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import { actions, type Script } from '../actions/all.ts';
+import type { Sequence, Step } from '../case/sequence.ts';
+import { describeSite } from '../case/traits.ts';
+import { Judge } from '../judge/judge.ts';
+import { isEsxi, Scene } from '../judge/scene.ts';
+import type { Excuse, Failure } from '../judge/verdict.ts';
+import { beginCase } from './repeatable.ts';
+
+export interface Outcome {
+  /** The steps that took place. */
+  sequence: Sequence;
+  failure: Failure | undefined;
+  excused: Excuse[];
+  /** The actions of orders that were carried out. */
+  succeeded: string[];
+  log: string[];
+}
+
+/** The guide promises a notification after 15 minutes at the latest. */
+const patienceS = 20 * 60;
+
+/** `isVerbose`: the log also has what the host programs log. */
+export async function play(traits: readonly string[], script: Script, isVerbose = false): Promise<Outcome> {
+  let game: Game | undefined;
+  const log: string[] = [];
+  const note = (host: string, text: string): void => {
+    if (game === undefined || game.judge.verdict.failure !== undefined) return;
+    log.push(`${(game.judge.scene.now / 1000).toFixed(1).padStart(7)} ${host.padEnd(2)} ${text}`);
+  };
+  await beginCase();
+  await VmwareSite.run(
+    {
+      ...describeSite(traits),
+      onEvent: ({ host, text }) => {
+        note(host, text);
+        if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) game?.judge.noticeFencing(host);
+      },
+      onLog: ({ host, level, fields, message }) => {
+        const { error, ...rest } = fields as { error?: unknown };
+        const info = error instanceof Error ? toErrorInfo(error) : undefined;
+        if (isVerbose)
+          note(host, `  ${level}: ${message} ${JSON.stringify({ ...rest, error: info ?? error })}`);
+        if (error instanceof TypeError || error instanceof RangeError)
+          game?.judge.verdict.fail('defect', message, `${host}: ${info?.details}`);
+      },
+    },
+    async (site) => {
+      game = new Game(new Judge(new Scene(site, traits)));
+      await game.run(script);
+    },
+  );
+  if (game === undefined) throw new Error('the site has not started');
+  const { verdict, succeeded } = game.judge;
+  const sequence = { traits, steps: game.steps };
+  return { sequence, failure: verdict.failure, excused: [...verdict.excused], succeeded, log };
+}
+
+/** One case: the steps, a judgement with the faults still there, the repair of everything, and a second judgement. */
+class Game {
+  readonly judge: Judge;
+  readonly steps: Step[] = [];
+
+  constructor(judge: Judge) {
+    this.judge = judge;
+  }
+
+  get #isOver(): boolean {
+    return this.judge.verdict.failure !== undefined;
+  }
+
+  async run(script: Script): Promise<void> {
+    const { judge } = this;
+    await this.#setUp();
+    for (const next of script) {
+      const wait = next.wait(judge);
+      await this.#wait(wait);
+      if (this.#isOver) return;
+      const step = { ...next.choose(judge), wait };
+      this.steps.push(step);
+      this.#do(step.action, ...step.given);
+    }
+    await this.#settle(false);
+    judge.scene.note('> everything is repaired');
+    // A host that has left shows only at its next boot what it would start.
+    for (const host of judge.scene.machines)
+      if (!isEsxi(host) && !judge.scene.members.includes(host)) this.#do('reset', host);
+    await this.#settle(true);
+  }
+
+  async #setUp(): Promise<void> {
+    const { scene, vms } = this.judge;
+    const { site, traits, members } = scene;
+    const { switches, timing } = site.esxi;
+    for (const name of Object.keys(switches) as (keyof EsxiSwitches)[])
+      if (traits.has(`flip-${name}`)) switches[name] = !switches[name];
+    if (traits.has('slow-guest')) timing.guestShutdownMs = 12 * 60_000;
+    if (traits.has('no-locks')) site.cluster.guests.locks.behaviour = 'none';
+    await this.#wait('0s');
+    const target = members[1] ?? 'n1';
+    if (traits.has('protected')) this.#do('protect');
+    for (const { name, last } of vms)
+      if (name === 'web' && traits.has('ready')) this.#do('prepare', name, target, 'shared');
+      else this.#do('back-up', name, last.host);
+    await this.#wait('done');
+    if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
+    if (traits.has('job')) this.#do('add-job');
+    await this.#wait('15s');
+  }
+
+  #do(name: string, ...given: string[]): void {
+    const { judge } = this;
+    const { scene, orders } = judge;
+    const action = actions[name];
+    if (action === undefined) throw new Error(`No action is called "${name}".`);
+    const words = [name, ...given].join(' ');
+    if (!action.choices(judge).some((each) => each.join() === given.join())) {
+      scene.note(`> ${words}: not possible now`);
+      return;
+    }
+    const isSafe = scene.isCalm && orders.size === 0 && action.isSafe?.(judge, given) === true;
+    for (const order of orders) order.isSafe = false;
+    scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
+    const outcome = action.run(judge, given);
+    if (outcome instanceof Promise) void judge.follow({ action: name, isSafe }, words, outcome);
+  }
+
+  async #wait(wait: string): Promise<void> {
+    const { orders, scene } = this.judge;
+    const count = Number.parseInt(wait, 10);
+    const before = scene.site.events.length;
+    if (wait === 'done') await this.#pass(180, 3, () => orders.size === 0);
+    else if (wait.endsWith('e')) await this.#pass(30, 5, () => scene.site.events.length >= before + count);
+    else await this.#pass(count, 10);
+  }
+
+  /** Every `everyS`, and at the end, the guests write and the admin looks at the console. */
+  async #pass(seconds: number, everyS: number, isEnough = (): boolean => false): Promise<void> {
+    const { judge } = this;
+    const { scene, admin, vms, orders } = judge;
+    const end = scene.now + seconds * 1000;
+    const stop = (): boolean => {
+      judge.noticeStarts();
+      return this.#isOver || isEnough();
+    };
+    for (let isLast = false; !isLast; ) {
+      await scene.site.wait(Math.min(everyS, Math.round(end - scene.now) / 1000), stop);
+      isLast = stop() || scene.now >= end - 1;
+      if (isLast || orders.size > 0) {
+        void admin.look();
+        await scene.site.wait(0);
+        judge.noticeStarts();
+      }
+      for (const vm of vms) {
+        if (isLast) vm.checkPoints();
+        vm.write();
+      }
+    }
+  }
+
+  /** Waits until the judge has no objection, or has had one for too long. */
+  async #settle(isRepaired: boolean): Promise<void> {
+    const { judge } = this;
+    const { scene, admin, verdict } = judge;
+    const leastS = scene.traits.has('watched') ? 420 : isRepaired ? 90 : 45;
+    for (let waitedS = 0; !this.#isOver; ) {
+      if (isRepaired) this.#lookAfterSite();
+      const seconds = waitedS < 180 ? 45 : 120;
+      await this.#pass(seconds, seconds / 3);
+      waitedS += seconds;
+      admin.problems = [];
+      if (waitedS < leastS || (waitedS < patienceS && this.#isShuttingDown())) continue;
+      if (judge.objection(isRepaired) === undefined) return;
+      await admin.readProblems();
+      await this.#wait('0s');
+      const objection = judge.objection(isRepaired);
+      if (objection === undefined) return;
+      if (waitedS < patienceS) continue;
+      for (const text of new Set(
+        admin.problems.map(({ id, title, cause = '' }) => `${id}: ${title} ${cause}`),
+      ))
+        scene.note(`problem ${text}`);
+      verdict.failure ??= objection;
+    }
+  }
+
+  /** A slow guest may have been asked to shut down, and still looks well. */
+  #isShuttingDown(): boolean {
+    const { scene } = this.judge;
+    const wasAsked = this.steps.some(({ action }) => action === 'switch' || action === 'track-changes');
+    return wasAsked && scene.traits.has('slow-guest') && scene.now < patienceS * 1000;
+  }
+
+  /** What only a person can do: mend, switch hosts on, and shut down a guest without Tools whose move waits for that. */
+  #lookAfterSite(): void {
+    const { scene, admin } = this.judge;
+    for (const trouble of scene.troubles.keys()) scene.mend(trouble);
+    for (const host of scene.machines) if (scene.isOff(host)) scene.powerOn(host);
+    const [host] = scene.site.esxi.runsOn('web');
+    if (scene.traits.has('no-tools') && admin.moveOf('web')?.phase === 'switching' && host !== undefined)
+      scene.site.esxi.shutDownVm('web', host);
+  }
+}
