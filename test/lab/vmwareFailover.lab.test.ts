@@ -93,7 +93,8 @@ it('a VM on a local datastore starts on KVM once its host is fenced, and its old
       e1.settings().autostart.entries.every(({ startAction }) => startAction !== 'powerOn'),
     );
     await e1.isolate();
-    await waitUntil('it runs on KVM', () => site.runsOnKvm('local'), { timerS: 120 });
+    // Unless a lock can be tried, the fencing waits five minutes.
+    await waitUntil('it runs on KVM', () => site.runsOnKvm('local'), { timerS: 300 + 120 });
     expect(await e1.isPowered()).toBe(false);
   } finally {
     await bmcs.stop();

@@ -225,7 +225,8 @@ it('a machine that is cut off is fenced before its VM starts on the other', asyn
     };
     await site.call('vmware.protect', { hosts: [a, b], boards: { [b]: board } });
     await site.lab.cutLink(b, 0);
-    await waitUntil(`it runs on ${a}`, () => runs(a, 'mover'), { timerS: 60 });
+    // No lock can be tried, so the fencing waits five minutes.
+    await waitUntil(`it runs on ${a}`, () => runs(a, 'mover'), { timerS: 300 + 60 });
     expect(await site.lab.isPowered(b)).toBe(false);
   } finally {
     await bmcs.stop();

@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
+import { powerOn } from '../../src/embedded/esxi/power.ts';
+import { setAutostart } from '../../src/embedded/esxi/settings.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
-import { confirmOff } from '../../src/host/vmware/recovery/admin.ts';
+import { vmIn, withHost } from '../../src/host/vmware/hosts/reach.ts';
+import { recordRestart } from '../../src/host/vmware/hosts/restarts.ts';
+import { confirmOff, planStop, protect } from '../../src/host/vmware/recovery/admin.ts';
 import { giveOrder } from '../../src/host/vmware/recovery/orders.ts';
 import { web, withSite } from '../esxi-disasters/withSite.ts';
 
@@ -129,6 +133,16 @@ describe('findings', () => {
       expect([keepers.problems, mails()]).toMatchObject([[{ id: 'vmware-keeper-alone', host: 'n1' }], '']);
     }));
 
+  it('are mailed again when a second copy begins to run', () =>
+    withSite({ vms: [{ ...web, running: false }] }, async ({ esxi, keepers, wait, mails }) => {
+      keepers.runningOnKvm.push(uuidOf('web'));
+      await wait(140);
+      expect(keepers.mails).toHaveLength(1);
+      for (const vm of esxi.registrations('web')) powerOn(esxi, vm, 'admin');
+      await wait(15);
+      expect(mails()).toContain('and runs on e1');
+    }));
+
   it('say that the keeper is a VM on a protected host', () =>
     withSite({}, async ({ keepers, wait, mails, problems }) => {
       expect(problems()).toEqual([]);
@@ -181,4 +195,88 @@ describe('a failover that does not end', () => {
       expect(mails()).toContain('web is down. It has not started on e2 within 15 minutes');
     });
   });
+});
+
+it('logs each change of phase with its reason', () =>
+  withSite({}, async ({ esxi, wait, log }) => {
+    esxi.cutPower('e1');
+    await wait(70);
+    expect(log.filter((line) => line.includes(' -> ')).map((line) => line.trim())).toEqual([
+      'n1: web: lost -> to-plan: e1 does not answer',
+      'n1: web: to-plan -> starting: on e2',
+      'n1: web: starting -> running: it runs on e2',
+    ]);
+  }));
+
+it('reports a start that outlasts the timeout of the policy, and goes on with the next tier', () => {
+  const tiers = ['db', 'web'].map((name) => ({
+    name,
+    vms: [uuidOf(name)],
+    readiness: { kind: 'started' as const },
+  }));
+  const policy = { ...initialPolicy, tiers, failover: { ...initialPolicy.failover, startTimeoutS: 10 } };
+  return withSite({ policy, vms: [web, { name: 'db', host: 'e1' }] }, async ({ esxi, wait, mails }) => {
+    esxi.timing.powerOnMs = 200_000;
+    esxi.cutPower('e1');
+    await wait(150);
+    for (const name of ['db', 'web'])
+      expect(mails()).toContain(`${name} is down. Its start on e2 has not ended within 40 s`);
+    await wait(200);
+    expect([esxi.runsOn('db'), esxi.runsOn('web')]).toEqual([['e2'], ['e2']]);
+  });
+});
+
+it('does not fence an isolated host once a stop of it is planned', () =>
+  withSite(
+    { vms: [{ ...web, settings: { 'disk.locking': 'FALSE' } }], boards: ['e1'] },
+    async ({ esxi, keepers, wait }) => {
+      esxi.set('e1', { connected: false });
+      await wait(200);
+      await Promise.all([planStop(keepers.admin, { name: 'e1', stopped: true }), wait(300)]);
+      expect(esxi.runsOn('web')).toEqual(['e1']);
+    },
+  ));
+
+it('fails over a VM that Minime had shut down in order to restart it', () =>
+  withSite({}, async ({ esxi, keepers, wait }) => {
+    const vm = vmIn(esxi.state('e1'), uuidOf('web'), 'e1');
+    await Promise.all([withHost(keepers.admin, 'e1', (reached) => recordRestart(reached, vm)), wait(5)]);
+    esxi.shutDownVm('web');
+    esxi.cutPower('e1');
+    await wait(70);
+    expect(esxi.runsOn('web')).toEqual(['e2']);
+  }));
+
+describe('autostart', () => {
+  const autostartEntry = {
+    startOrder: 1,
+    startDelay: 45,
+    stopAction: 'guestShutdown',
+    stopDelay: 600,
+    waitForHeartbeat: 'yes',
+  };
+
+  it.each([{}, { 'disk.locking': 'FALSE' }] as Record<string, string>[])(
+    'follows a VM with %o whole',
+    (settings) =>
+      withSite({ vms: [{ ...web, settings }], boards: ['e1'] }, async ({ esxi, keepers, wait }) => {
+        for (const vm of esxi.registrations('web')) setAutostart(esxi, vm, true, autostartEntry);
+        await wait(20);
+        esxi.cutPower('e1');
+        await wait(80);
+        expect(esxi.state('e2').vms).toMatchObject([
+          { autostart: !('disk.locking' in settings), autostartEntry },
+        ]);
+        await Promise.all([protect(keepers.admin, { hosts: [] }), wait(20)]);
+        expect(esxi.state('e2').vms).toMatchObject([{ autostart: true, autostartEntry }]);
+      }),
+  );
+
+  it('that cannot be switched off is reported', () =>
+    withSite({ vms: [{ ...web, settings: { 'disk.locking': 'FALSE' } }] }, async ({ esxi, wait, mails }) => {
+      esxi.set('e1', { sshOn: false });
+      for (const vm of esxi.registrations('web')) setAutostart(esxi, vm, true);
+      await wait(150);
+      expect(mails()).toContain('cannot switch the autostart of web off on e1');
+    }));
 });

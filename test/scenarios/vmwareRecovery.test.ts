@@ -12,6 +12,7 @@ import { observedVms } from '../../src/host/api/monitoring/observed.ts';
 import { setNotifications } from '../../src/host/notify/settings.ts';
 import { vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
 import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
+import { rehearseEsxi } from '../../src/host/vmware/recovery/admin.ts';
 
 const web = { name: 'web', host: 'e1', autostart: true };
 const db = { name: 'db', host: 'e1' };
@@ -246,4 +247,14 @@ it('shows a VM of ESXi to monitors, and withholds the ping while it is down', ()
     expect(await monitored()).toMatchObject({ pings: false, vms: [{ isWanted: true, isRunning: false }] });
     site.esxi.powerOn('e1', 10_000);
     expect(await monitored()).toMatchObject({ pings: true, vms: [{ name: 'web', isRunning: true }] });
+  }));
+
+it('finds in a dry run what only the failover itself refuses', () =>
+  VmwareSite.run({ vms: [web] }, async (site) => {
+    await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
+    site.esxi.add({ vms: [{ name: 'twin', host: 'e2', uuid: uuidOf('web') }] });
+    await site.wait(10);
+    expect((await site.outcome(rehearseEsxi(site.host(), 'e1'))).vms).toMatchObject([
+      { name: 'web', outcome: 'stays-down', reasons: ['Another VM with its UUID runs on e2.'] },
+    ]);
   }));

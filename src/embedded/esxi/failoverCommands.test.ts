@@ -6,12 +6,12 @@ import { uuidOf } from '../description.ts';
 import { VmwareSite, vmFolder } from '../testing/vmwareSite.ts';
 
 /** The exit code and all output of `vmcl vmware …`, once the keeper has seen its effect. */
-async function vmcl(site: VmwareSite, line: string, typed = ''): Promise<string> {
+async function vmcl(site: VmwareSite, line: string, typed = '', group = ['vmware']): Promise<string> {
   const output = new PassThrough();
   const codes: number[] = [];
   const terminal = { input: Readable.from([typed]), output, error: output };
   await site.outcome(
-    runVmcl(site.host(), ['vmware', ...line.split(' ')], terminal, (code) => codes.push(code)),
+    runVmcl(site.host(), [...group, ...line.split(' ')], terminal, (code) => codes.push(code)),
   );
   await site.wait(6);
   return `${codes.join()} ${String(output.read())}`;
@@ -55,6 +55,7 @@ it("obeys a planned stop, an admin's word, and decisions about VMs that stay dow
     const { esxi } = site;
     await vmcl(site, 'protect e1 e2');
     expect(await vmcl(site, 'confirm-off e1 --yes')).toContain('e1 answers, so it is not off');
+    expect(await vmcl(site, 'confirm-off e1', 'e1\n', [])).toContain('e1 answers, so it is not off');
     await vmcl(site, 'plan-stop e1');
     esxi.set('e2', { failsToStart: ['web', 'db'] });
     esxi.cutPower('e1');

@@ -14,6 +14,11 @@ import { entryIn, type HostStatus, isMoving, type Observation } from './observat
 import { type FailoverState, isHandled } from './state.ts';
 import type { Steps } from './steps.ts';
 
+/** `off`: takes its autostart. `on`: gives that back. `entry`: gives back all but the start, on a host that is new to it. */
+type Change = { to: 'off' } | { to: 'on' | 'entry'; held: HeldAutostart };
+
+const changeWords = { off: 'off', on: 'on again', entry: 'to its former stop action' };
+
 /**
  * ESXi must not start by itself a copy that is outdated, or a VM that may have started elsewhere without a lock. So their
  * autostart is held, and the keeper starts them after a boot. All other VMs get theirs back.
@@ -53,11 +58,14 @@ export class Autostarts {
     this.#record(observation);
     this.#handOn(observation, held);
     const due = new Set<string>();
+    const byVmx = new Map(held.map((each) => [each.vmx, each]));
+    // ESXi numbers its list without gaps, so the first must come back first.
+    const orderOf = ({ vmx }: VmwareVm): number => byVmx.get(vmx)?.autostartEntry?.startOrder ?? 0;
     for (const [name, status] of observation.statuses) {
       const watch = watches.get(name);
       if (watch === undefined || status.live === undefined) continue;
-      for (const vm of status.live.vms) {
-        const change = this.#changeOf(observation, status, vm, held);
+      for (const vm of [...status.live.vms].sort((a, b) => orderOf(a) - orderOf(b))) {
+        const change = this.#changeOf(observation, status, vm, byVmx.get(vm.vmx));
         if (change === undefined) continue;
         due.add(`${name} ${vm.vmx}`);
         this.#change(watch, vm, change);
@@ -74,44 +82,33 @@ export class Autostarts {
     );
   }
 
-  /** `take`, or the autostart to give back. */
   #changeOf(
     observation: Observation,
     status: HostStatus,
     vm: VmwareVm,
-    held: readonly HeldAutostart[],
-  ): 'take' | HeldAutostart | undefined {
-    const { copies, settings, statuses } = observation;
-    const { known, unlocked } = status;
-    const take = vm.autostart ? 'take' : undefined;
-    if (!vm.valid || isProbeVm(vm)) return undefined;
-    if (isOutdatedOnVmware(copies, vm)) return take;
-    const owed = held.find(({ vmx }) => vmx === vm.vmx);
-    if (take === undefined && owed === undefined) return undefined;
-    if (isMoving(observation, vm) || isHandled(this.#failover, known.name, vm.vmx)) return undefined;
-    if (known.protected !== true || vm.uuid === this.#ownUuid) return owed;
-    const isUnlocked = vm.disks.some(({ shared }) => shared) || unlocked.get(vm.vmx);
-    if (settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true) return take;
-    const all = [...statuses.values()];
-    if (
-      isUnlocked === undefined ||
-      all.some(({ state, silentSince }) => state === undefined && silentSince === undefined)
-    )
-      return undefined;
-    if (!isLocal(vm, status, all)) return owed;
-    // Linux hosts that are VMs themselves must boot without a keeper.
-    return all.some(({ state }) => state?.vms.some(({ uuid }) => uuid === this.#ownUuid)) ? owed : take;
+    held: HeldAutostart | undefined,
+  ): Change | undefined {
+    if (!vm.valid || isProbeVm(vm) || (!vm.autostart && held === undefined)) return undefined;
+    if (isOutdatedOnVmware(observation.copies, vm)) return vm.autostart ? { to: 'off' } : undefined;
+    if (isMoving(observation, vm) || isHandled(this.#failover, status.known.name, vm.vmx)) return undefined;
+    const mustHold = mustBeHeld(observation, status, vm, this.#ownUuid);
+    if (mustHold === true && vm.autostart) return { to: 'off' };
+    if (mustHold === undefined || held === undefined) return undefined;
+    if (!mustHold) return { to: 'on', held };
+    const hasStopAction = (held.autostartEntry?.stopAction.toLowerCase() ?? 'none') !== 'none';
+    return hasStopAction && vm.autostartEntry === undefined ? { to: 'entry', held } : undefined;
   }
 
-  #change(watch: HostWatch, vm: VmwareVm, change: 'take' | HeldAutostart): void {
+  #change(watch: HostWatch, vm: VmwareVm, change: Change): void {
     const { reached } = watch;
     const { name } = reached.known;
-    const what = `switch the autostart of ${vm.name} ${change === 'take' ? 'off' : 'on again'} on ${name}`;
+    const what = `switch the autostart of ${vm.name} ${changeWords[change.to]} on ${name}`;
     this.#steps.run({ key: vm.vmx, what, pauseMs: 20_000 }, async () => {
       try {
         await this.#steps.check();
-        if (change === 'take') await takeAutostart(reached, vm);
-        else await this.#giveBack(watch, vm, change);
+        if (change.to === 'off') await takeAutostart(reached, vm);
+        else if (change.to === 'on') await this.#giveBack(watch, vm, change.held);
+        else await reached.vmware.setAutostart(vm.id, false, change.held.autostartEntry);
         await watch.refresh();
       } catch (error) {
         const { message: cause, remedy = 'Minime keeps trying. Check the SSH service of that host.' } =
@@ -157,15 +154,20 @@ export class Autostarts {
     });
   }
 
-  /** The autostart of an outdated copy goes to the copy on VMware that has replaced it. */
-  #handOn({ copies }: Observation, held: readonly HeldAutostart[]): void {
+  /** The autostart of an outdated copy goes to the copy on VMware that has replaced it. One on KVM may still go back. */
+  #handOn({ copies, moves, statuses }: Observation, held: readonly HeldAutostart[]): void {
     for (const old of held) {
       const vmx = vmxOfCopy(copies.get(old.uuid)?.current?.copy.id ?? '');
-      if (vmx === undefined || !isOutdatedOnVmware(copies, old)) continue;
+      const mayReturn = (): boolean =>
+        moves.some(({ uuid }) => uuid === old.uuid) ||
+        [...statuses.values()].some(
+          ({ state }) => state === undefined || entryIn(state, old.vmx) !== undefined,
+        );
+      if (!isOutdatedOnVmware(copies, old) || (vmx === undefined && mayReturn())) continue;
       this.#steps.run(
         { key: old.vmx, what: `hand on the autostart of ${old.vmx}`, pauseMs: 20_000 },
         async () => {
-          await holdAutostart(this.#host, { ...old, vmx });
+          if (vmx !== undefined) await holdAutostart(this.#host, { ...old, vmx });
           await forgetAutostart(this.#host, old.vmx);
         },
       );
@@ -185,6 +187,26 @@ export class Autostarts {
     if (missing.length > 0)
       this.#steps.run({ key: what, what, pauseMs: 2000 }, () => holdAutostart(this.#host, ...missing));
   }
+}
+
+/** Undefined while that is not known yet. */
+function mustBeHeld(
+  { settings, statuses }: Observation,
+  home: HostStatus,
+  vm: VmwareVm,
+  keeperUuid: string | undefined,
+): boolean | undefined {
+  if (home.known.protected !== true || vm.uuid === keeperUuid) return false;
+  const isUnlocked = vm.disks.some(({ shared }) => shared) || home.unlocked.get(vm.vmx);
+  if (settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true) return true;
+  const all = [...statuses.values()];
+  const isUnasked = ({ state, silentSince }: HostStatus): boolean =>
+    state === undefined && silentSince === undefined;
+  if (isUnlocked === undefined || all.some(isUnasked)) return undefined;
+  // Linux hosts that are VMs themselves must boot without a keeper.
+  return (
+    isLocal(vm, home, all) && !all.some(({ state }) => state?.vms.some(({ uuid }) => uuid === keeperUuid))
+  );
 }
 
 /** True if no other host has its files. After a failure it can only be restored, and no lock guards against that copy. */
