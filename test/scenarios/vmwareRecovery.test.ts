@@ -258,3 +258,25 @@ it('finds in a dry run what only the failover itself refuses', () =>
       { name: 'web', outcome: 'stays-down', reasons: ['Another VM with its UUID runs on e2.'] },
     ]);
   }));
+
+it('remembers a VM that is down while a single host grows, its home leaves, and the cluster shrinks', () =>
+  withSite({ datastores, vms: [db] }, async (site) => {
+    const { esxi, membership } = site;
+    await site.outcome(membership.shrink('n1'));
+    await site.wait(15);
+    esxi.cutPower('e1');
+    await site.wait(40);
+    for (const [change, keeper] of [
+      [() => membership.grow(['n2', 'n3']), 'n1'],
+      [() => membership.remove('n1'), 'n2'],
+      [() => membership.shrink('n3'), 'n3'],
+    ] as const) {
+      await site.outcome(change());
+      await site.wait(30);
+      expect(await problems(site, keeper)).toContain('vmware-vms-down');
+    }
+    esxi.powerOn('e1', 10_000);
+    await site.wait(40);
+    expect(site.runsOn('db')).toEqual(['e1']);
+    expect(site.mails.filter((mail) => mail.includes('e1 failed'))).toHaveLength(1);
+  }));

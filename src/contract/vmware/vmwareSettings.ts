@@ -44,6 +44,8 @@ export const vmwareSettingsSchema = z.object({
   hosts: z.array(knownVmwareHostSchema).max(200),
   /** By the name of the port group. */
   networks: z.record(z.string().max(1000), kvmNetworkSchema),
+  /** UUIDs of VMs on local datastores that the cluster needs in order to start, so that ESXi keeps their autostart. */
+  keptAutostart: z.array(z.string().max(36)).optional(),
   /** The VMs that may fail over to KVM, by UUID. */
   toKvm: z.record(z.string().max(36), kvmFallbackSchema).optional(),
 });

@@ -124,3 +124,19 @@ it('warns when it protects a host that a vCenter manages', () =>
     expect(await vmcl(site, 'protect e1 e2')).toMatch(/^0 .*e2 is managed by the vCenter at 192\.0\.2\.5/s);
     expect(await problems(site)).toEqual(['vmware-vcenter']);
   }));
+
+it('leaves the autostart of a VM on a local datastore to ESXi, if the admin says so', () =>
+  VmwareSite.run(
+    { datastores: [{ name: 'local', hosts: ['e1'] }], vms: [{ ...web, autostart: true }] },
+    async (site) => {
+      for (const [line, autostart] of [
+        ['protect e1', false],
+        ['keep-autostart web', true],
+        ['keep-autostart web --off', false],
+      ] as const) {
+        expect(await vmcl(site, line)).toMatch(/^0 /);
+        await site.wait(10);
+        expect(site.esxi.state('e1').vms).toMatchObject([{ autostart }]);
+      }
+    },
+  ));

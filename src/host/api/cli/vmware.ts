@@ -22,6 +22,7 @@ import {
   chooseKvm,
   confirmOff,
   decideDown,
+  keepAutostart,
   planStop,
   protect,
   vmsDown,
@@ -193,6 +194,18 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
     .description('confirm that a silent host is off')
     .requiredOption('--yes', 'if it is not, VMs may run twice')
     .action((target: string) => give((by) => confirmOff(host, { target, by })));
+  vmware
+    .command('keep-autostart <vm>')
+    .description(
+      'let ESXi itself start a VM on a local datastore, because the cluster needs it in order to start',
+    )
+    .option('--off', 'let Minime start it again')
+    .action((vm: string, { off }: { off?: boolean }) =>
+      give(async (by) => {
+        await mustKeepVmware(host);
+        await keepAutostart(host, oneOf(await keptVms(host), vm), !off, by);
+      }),
+    );
   vmware
     .command('plan-stop <name>')
     .description('let the silence of a host start nothing')

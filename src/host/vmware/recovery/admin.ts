@@ -126,6 +126,19 @@ export async function chooseKvm(
   await note(host, by, `Failover to KVM is ${target === null ? 'off' : 'on'} for ${names.join(', ')}.`);
 }
 
+export async function keepAutostart(
+  host: Host,
+  { uuid, name }: { uuid: string; name: string },
+  keep: boolean,
+  by: string | undefined,
+): Promise<void> {
+  await vmwareSettings.change(host.engine, ({ keptAutostart = [], ...rest }) => ({
+    ...rest,
+    keptAutostart: [...keptAutostart.filter((each) => each !== uuid), ...(keep ? [uuid] : [])],
+  }));
+  await note(host, by, `The autostart of ${name} is ${keep ? 'left to ESXi' : 'no longer left to ESXi'}.`);
+}
+
 export async function confirmOff(
   host: Host,
   { target, by }: HostCallParams<'vmware.confirmOff'>,

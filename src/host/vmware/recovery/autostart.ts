@@ -203,6 +203,7 @@ function mustBeHeld(
   const isUnasked = ({ state, silentSince }: HostStatus): boolean =>
     state === undefined && silentSince === undefined;
   if (isUnlocked === undefined || all.some(isUnasked)) return undefined;
+  if (settings.keptAutostart?.includes(vm.uuid) === true) return false;
   // Linux hosts that are VMs themselves must boot without a keeper.
   return (
     isLocal(vm, home, all) && !all.some(({ state }) => state?.vms.some(({ uuid }) => uuid === keeperUuid))

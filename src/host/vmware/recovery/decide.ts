@@ -213,7 +213,10 @@ export function waitsForTier(
         return {
           tier: its,
           holdsBack: false,
-          up: { since: runningAt, hasAnswered: there?.hasTools !== false },
+          up: {
+            since: runningAt,
+            hasAnswered: there === undefined || (there.hasTools && there.toolsUnconfirmed !== true),
+          },
         };
       }),
   );

@@ -157,10 +157,8 @@ function noteRunning(
       failover.stopping = failover.stopping.filter(({ uuid }) => uuid !== vm.uuid);
     if (!isOurs) continue;
     if (runsWell(state, vm)) entry.wanted.push(facts(vm));
-    else if (was === undefined) {
-      if (hasBooted && startsAtBoot(failover, entry, state, vm))
-        lost.push({ ...facts(vm), ignoresMark: true });
-    } else if (hasBooted) lost.push(was);
+    else if (was === undefined) continue;
+    else if (hasBooted) lost.push(was);
     else if (hasLostLock(vm)) lost.push({ ...was, ignoresMark: true });
     else if (!hasStorage(state, vm)) {
       if (hostsRunning(observation, vm.vmx).length > 0) lost.push(was);
@@ -170,18 +168,25 @@ function noteRunning(
     else if (vm.power === 'off')
       failover.ended.push({ host: entry.name, vm: factsOf(was), at: observation.now });
   }
+  if (hasBooted) entry.startsAtBoot = state.maintenance ? undefined : [...failover.autostart];
+  for (const vm of takeAutostarts(entry, state)) {
+    // The shutdown of its host has left the mark of a clean shutdown.
+    const known = [...lost, ...failover.down].find(({ vmx }) => vmx === vm.vmx);
+    if (known !== undefined) known.ignoresMark = true;
+    else if (
+      isFree(failover, observation, vm) &&
+      !isStale(failover, entry.name, vm.vmx) &&
+      !isWanted(failover, vm.vmx)
+    )
+      lost.push({ ...facts(vm), ignoresMark: true });
+  }
   openIncident(failover, observation, entry, 'rejoin', lost);
 }
 
-/** In place of ESXi's autostart. */
-const startsAtBoot = (
-  failover: FailoverState,
-  { name }: HostEntry,
-  state: VmwareState,
-  { vmx, valid }: VmwareVm,
-): boolean =>
-  valid &&
-  !state.maintenance &&
-  failover.autostart.includes(vmx) &&
-  !isStale(failover, name, vmx) &&
-  !isWanted(failover, vmx);
+/** The VMs to start now in place of ESXi's autostart. A host that has just booted may still call some invalid. */
+function takeAutostarts(entry: HostEntry, state: VmwareState): VmwareVm[] {
+  const owed = (entry.startsAtBoot ?? []).flatMap((vmx) => entryIn(state, vmx) ?? []);
+  const later = owed.filter(({ valid }) => !valid).map(({ vmx }) => vmx);
+  entry.startsAtBoot = later.length === 0 ? undefined : later;
+  return owed.filter(({ valid }) => valid);
+}

@@ -27,6 +27,8 @@ const hostSchema = z.object({
   /** The proof that it is off. Ends with any sign of life. */
   off: z.object({ at: z.number(), how: z.string() }).optional(),
   drill: drillSchema.optional(),
+  /** The `.vmx` with held autostart that its last boot would have started, until they can be. */
+  startsAtBoot: z.array(z.string()).optional(),
   /** The `at` of the planned stop during which it was silent, or has booted. */
   awayInStop: z.number().optional(),
   /** The `.vmx` of the pending restarts that the failover has taken over since `lostAt`. */

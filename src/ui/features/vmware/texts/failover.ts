@@ -6,7 +6,8 @@ export const protect = {
   summary: (on: number, all: number) =>
     on === 0 ? 'Failover is off' : `Failover is on for ${on} of ${count(all, 'host')}`,
   title: 'Protect VMware hosts',
-  intro: 'If one of these hosts fails, its VMs restart on the others, in the order of Priorities.',
+  intro:
+    'If one of these hosts fails, its VMs restart on the others, in the order of Priorities. Minime takes over the autostart of VMs without locks or on a local datastore.',
   workstation:
     'Workstation needs the same folder at the same path on both hosts, and a management board or your word that the failed host is off. Minime then removes that host’s locks, and sets uuid.action = "keep" in the .vmx file.',
   hosts: 'Protected hosts',
@@ -53,7 +54,7 @@ export const stop = {
   action: (begins: boolean) => (begins ? 'Plan the stop' : 'End the stop'),
   meaning: (begins: boolean) =>
     begins
-      ? 'Until you end the stop, it gets no VMs, and nothing restarts when it goes silent. Minime does not shut it down: do that on the host.'
+      ? 'Until it is back or you end the stop, it gets no VMs, and nothing restarts when it goes silent. Minime does not shut it down: do that on the host.'
       : 'It gets VMs again. If it is silent, its VMs restart on the others.',
 };
 
