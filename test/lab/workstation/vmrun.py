@@ -182,10 +182,11 @@ class Vm:
         for number, (slot, file) in enumerate(frozen.items()):
             entry.update({'disk%d.fileName' % number: file, 'disk%d.node' % number: slot})
             delta = '%s-%06d.vmdk' % (re.sub(r'(-\d{6})?\.vmdk$', '', file), uid)
+            subprocess.check_call(['qemu-img', 'create', '-q', '-f', 'vmdk', '-b', file, '-F', 'vmdk', delta])
             if self.is_on:
-                self.qmp('blockdev-snapshot-sync', device=slot.replace(':', '-'), format='vmdk', **{'snapshot-file': delta})
-            else:
-                subprocess.check_call(['qemu-img', 'create', '-q', '-f', 'vmdk', '-b', file, '-F', 'vmdk', delta])
+                # QEMU's lock on this delta would prevent the next snapshot.
+                unlocked = 'json:' + json.dumps({'file': {'driver': 'file', 'filename': delta, 'locking': 'off'}})
+                self.qmp('blockdev-snapshot-sync', device=slot.replace(':', '-'), format='vmdk', mode='existing', **{'snapshot-file': unlocked})
             self.relink(slot, delta)
         if self.is_on:
             self.qmp('cont')
