@@ -51,7 +51,8 @@ export async function gaveUpSince(
   since: number,
 ): Promise<StartOutcome | undefined> {
   const { endedAt = 0, gaveUp } = (await readNote(pathOf(host, uuid))) ?? {};
-  return endedAt > since ? gaveUp : undefined;
+  // An end in the future is from before the clock was set back, and would answer every request until then.
+  return endedAt > since && endedAt <= host.clock.now() ? gaveUp : undefined;
 }
 
 /**
