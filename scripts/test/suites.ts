@@ -122,9 +122,10 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],
-    minutes: 4,
+    minutes: 5,
     guards: [
       'src/embedded',
+      'src/host/failover',
       'electron/console/embedded',
       'test/embedded',
       'electron/console/backups',

@@ -340,7 +340,7 @@ export class EmbeddedCluster {
     const power = this.powerOf(boot);
     this.heartbeats.stops(name);
     for (const instance of [...boot.instances.values()]) {
-      this.guests.locks.leave(instance.guest, name, this.options.clock.now());
+      this.guests.locks.leave(instance.guest, name, this.options.clock.elapsed());
       power.drop(instance);
     }
     this.#powers.delete(boot);

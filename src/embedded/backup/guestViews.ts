@@ -25,7 +25,7 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
     if (disk === undefined || guest === undefined)
       throw new MinimeError({ kind: 'storage', message: `The disk of ${vm.name} is not there.` });
     if (excluded.includes(disk.target)) throw noDisks([excludedDisk(disk.target)]);
-    if (!boot.instances.has(vm.uuid) && cluster.guests.isLocked(guest.disk, boot.host, host.clock.now()))
+    if (!boot.instances.has(vm.uuid) && cluster.guests.isLocked(guest.disk, boot.host, host.clock.elapsed()))
       throw new MinimeError({
         kind: 'conflict',
         message: `Another process has locked the disk of ${vm.name}.`,

@@ -125,7 +125,7 @@ export class EmbeddedEngine {
   /** The engine of this host has started. */
   join(boot: Boot): void {
     boot.engineUp = true;
-    boot.engineSince = this.#options.clock.now();
+    boot.engineSince = this.#options.clock.elapsed();
     this.#left.delete(boot.host);
     // A host that was removed while it was off stays a cluster of its own, without quorum.
     if (!this.#hosts.includes(boot.host))

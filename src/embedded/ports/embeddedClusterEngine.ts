@@ -108,7 +108,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   async lossOf(target: string): Promise<HostLoss> {
     const { boot, clock, engine } = this.#options;
     if (!boot.engineUp) this.#mustRun();
-    const happenings = engine.happenings.since(boot.host, boot.engineSince - 1);
+    const startedAt = clock.now() - (clock.elapsed() - boot.engineSince);
+    const happenings = engine.happenings.since(boot.host, startedAt - 1);
     return lossFrom(await this.state(), target, { events: alertsOf(happenings, clock.now()) });
   }
 

@@ -99,7 +99,7 @@ export class EmbeddedMachine implements Machine {
 
   async isLocked(path: string): Promise<boolean> {
     if (path.endsWith(lockedFile)) return this.#guests.locks.behaviour !== 'none';
-    return this.#guests.isLocked(path, this.#host.name, this.#clock.now());
+    return this.#guests.isLocked(path, this.#host.name, this.#clock.elapsed());
   }
 
   async space(folder: string): Promise<{ size: number; free: number }> {

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { sep } from 'node:path';
 import type { FileStat, Files, OpenFile } from '../../host/ports/files.ts';
+import { routeFiles } from '../../host/util/files.ts';
 import { fileError } from '../files/fileError.ts';
 
 interface Entry {
@@ -297,4 +298,12 @@ function flagsOf(flags: string | number): OpenFlags {
     truncate: has(constants.O_TRUNC),
     exclusive: has(constants.O_EXCL),
   };
+}
+
+/** From now on, host code finds everything below `folder` in `files`. */
+export function routeToMemory(folder: string, files: MemoryFiles): { stop(): void } {
+  const watchFolder = (): never => {
+    throw new Error(`${folder} cannot be watched`);
+  };
+  return routeFiles(folder, Object.assign(files, { watchFolder }));
 }

@@ -54,15 +54,8 @@ export class ThreeHosts {
   }
 
   /** Lets time pass until the promise is settled. */
-  async outcome<T>(promise: Promise<T>, withinMs = 120_000): Promise<T> {
-    let settled = false;
-    const settle = (): void => {
-      settled = true;
-    };
-    promise.then(settle, settle);
-    await this.clock.runUntil(this.clock.elapsed() + withinMs, () => settled);
-    if (!settled) throw new Error('nothing came of it');
-    return await promise;
+  outcome<T>(promise: Promise<T>, withinMs = 120_000): Promise<T> {
+    return this.clock.until(promise, withinMs);
   }
 
   async until(condition: () => Promise<boolean>, withinMs = 300_000): Promise<void> {

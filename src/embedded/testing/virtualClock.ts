@@ -1,4 +1,4 @@
-import type { WorldClock } from '../time/worldClock.ts';
+import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 
 interface Timer {
   at: number;
@@ -17,6 +17,7 @@ interface Timer {
 export class VirtualClock implements WorldClock {
   readonly #start: number;
   #now: number;
+  #ahead = 0;
   /** Sorted by time. Timers for the same time keep the order in which they were set. */
   readonly #timers: Timer[] = [];
 
@@ -26,7 +27,12 @@ export class VirtualClock implements WorldClock {
   }
 
   now(): number {
-    return this.#now;
+    return this.#now + this.#ahead;
+  }
+
+  /** Sets the time of day, as a time server may do. */
+  adjust(ms: number): void {
+    this.#ahead += ms;
   }
 
   elapsed(): number {
@@ -65,6 +71,20 @@ export class VirtualClock implements WorldClock {
       next.call();
     }
     this.#now = Math.max(this.#now, end);
+  }
+
+  sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    return sleepOn(this, ms, signal);
+  }
+
+  /** Lets time pass until `work` settles. */
+  async until<T>(work: Promise<T>, withinMs = 3_600_000): Promise<T> {
+    let isSettled = false;
+    const settle = (): void => void (isSettled = true);
+    work.then(settle, settle);
+    await this.runUntil(this.elapsed() + withinMs, () => isSettled);
+    if (!isSettled) throw new Error(`nothing came of it within ${withinMs / 1000} s`);
+    return await work;
   }
 
   #next(): Timer | undefined {

@@ -23,7 +23,6 @@ import { makeRepository } from '../../host/backup/targets/repository/folder/plac
 import type { Host } from '../../host/host.ts';
 import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
-import { routeFiles } from '../../host/util/files.ts';
 import { plainImages } from '../backup/plainImages.ts';
 import type { EmbeddedClusterOptions, WorldEvent } from '../clusterOptions.ts';
 import { clusterDescriptionSchema, uuidOf } from '../description.ts';
@@ -34,7 +33,7 @@ import { consoleCall, onHost } from './consoleCall.ts';
 import { type Copy, copiesOf, hostsRunning, pointsOf, writeData } from './copies.ts';
 import { addEsxi } from './esxi.ts';
 import { Membership } from './membership.ts';
-import { MemoryFiles } from './memoryFiles.ts';
+import { MemoryFiles, routeToMemory } from './memoryFiles.ts';
 import { VirtualClock } from './virtualClock.ts';
 
 export const repository = '/shared/backup';
@@ -291,10 +290,7 @@ export class VmwareSite {
   async #keepQueueInMemory(): Promise<{ stop(): void }> {
     const files = new MemoryFiles(() => this.clock.now());
     await files.mkdir(this.cluster.at(repository), { recursive: true });
-    const watchFolder = (): never => {
-      throw new Error('the queue cannot be watched');
-    };
-    return routeFiles(this.cluster.at(`${repository}/.queue`), Object.assign(files, { watchFolder }));
+    return routeToMemory(this.cluster.at(`${repository}/.queue`), files);
   }
 
   async #start(description: SiteDescription): Promise<void> {

@@ -67,7 +67,7 @@ export class Boot {
   readonly host: string;
   readonly id: string;
   /** When its kernel booted, in Unix milliseconds. */
-  readonly at: number;
+  at: number;
   readonly life = new Life();
   /** Resolves when the host is off or reset. */
   readonly ended: Promise<void>;
@@ -75,7 +75,7 @@ export class Boot {
   booted = false;
   /** True if the cluster engine is running. */
   engineUp = false;
-  /** Last start of the engine, in Unix milliseconds. */
+  /** Last start of the engine, by `clock.elapsed`. */
   engineSince = 0;
   /** By VM UUID. */
   readonly instances = new Map<string, Instance>();

@@ -44,7 +44,7 @@ export class Guests {
     return this.hasFile(disk, host) ? this.#byDisk.get(diskKey(disk, host)) : undefined;
   }
 
-  /** True if a start from this disk would meet a lock. */
+  /** True if a start from this disk would meet a lock. `now`: by `clock.elapsed`. */
   isLocked(disk: string, host: string, now: number): boolean {
     const guest = this.on(disk, host);
     if (guest === undefined || this.locks.behaviour === 'none') return false;
@@ -117,7 +117,7 @@ const foremost = (copies: readonly Guest[]): Guest | undefined =>
  */
 type LockBehaviour = number | 'until-boot' | 'none';
 
-/** Locks of hosts that have died. */
+/** Locks of hosts that have died. Times are `clock.elapsed()`. */
 class ImageLocks {
   behaviour: LockBehaviour = 0;
   readonly #left = new Map<Guest, { host: string; until: number }>();

@@ -44,6 +44,10 @@ export class Network {
     this.#unheard.set(host, new Set([...(this.#unheard.get(host) ?? []), ...to]));
   }
 
+  openPort(host: string): void {
+    this.#unheard.delete(host);
+  }
+
   /** True if a call from one host reaches the other. */
   hears(host: string, from: string): boolean {
     return this.connected(from, host) && this.#unheard.get(host)?.has(from) !== true;

@@ -183,7 +183,7 @@ export class Power {
         `start ${name}: ${other.guest === guest ? 'its disk is in use' : 'another copy runs'} on ${other.boot.host}`,
       );
     }
-    if (guests.isLocked(disk, host.name, clock.now())) {
+    if (guests.isLocked(disk, host.name, clock.elapsed())) {
       tell(`start ${name} refused: its disk is locked`);
       throw this.#failed(name, `Failed to get "write" lock: is another process using the image [${disk}]?`);
     }

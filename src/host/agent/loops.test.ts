@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../failover/testing/virtualClock.ts';
+import { VirtualClock } from '../../embedded/testing/virtualClock.ts';
 import { PeriodicLoop, type PeriodicLoopOptions } from './periodicLoop.ts';
 import { RetryLoop } from './retryLoop.ts';
 

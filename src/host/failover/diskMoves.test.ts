@@ -1,67 +1,62 @@
-import { beforeEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
+import { FailoverRig } from '../../embedded/testing/failoverRig.ts';
+import { GiB } from '../../util/units.ts';
 import { ownFailovers } from './owner.ts';
-import { FakeCluster, GB } from './testing/fakeCluster.ts';
 
-let cluster: FakeCluster;
+let rig: FailoverRig;
 let a: string;
-const pass = (ms: number): Promise<void> => cluster.clock.until(cluster.clock.sleep(ms));
 
 /** n1 and n4 fail together. A VM of n4 finds no room, so the failover on n2 continues while n4 is down. */
-beforeEach(() => {
-  cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-  a = cluster.vm('a', 'n1');
-  cluster.vm('big', 'n4', { memory: 65 * GB });
-  cluster.host('n2').memory = GB;
-  cluster.host('n3').startMs = 5000;
-  cluster.kill('n1');
-  cluster.kill('n4');
-});
+async function failTogether(): Promise<void> {
+  rig = await FailoverRig.start(4, 1);
+  a = await rig.vm('a', 'n1');
+  rig.host('n4').memory = 128 * GiB;
+  await rig.vm('big', 'n4', { memory: 65 * GiB });
+  rig.host('n2').memory = GiB;
+  rig.timing.vmStartMs = 5000;
+  await rig.kill('n1', 'n4');
+}
 
 it('starts no VM whose quorum disk moved to another host just before', async () => {
-  const disk = cluster.disk('n1');
-  disk.onAppend = async ({ what }) => {
-    if (what !== 'starting' || disk.mountedOn !== 'n2') return;
-    disk.mountedOn = 'n3';
-    throw new MinimeError({ kind: 'not-found', message: 'gone' });
-  };
-  void ownFailovers(cluster.world('n2'), new AbortController().signal);
-  await pass(60_000);
-  expect(disk.mountedOn).toBe('n3');
-  expect(cluster.whereIs(a)).toEqual([]);
+  await failTogether();
+  rig.onAppend = ({ what }) => what === 'starting' && rig.pullDisk('n1', 'n3');
+  void ownFailovers(await rig.world('n2'), new AbortController().signal);
+  await rig.pass(60_000);
+  expect(rig.mountedOn('n1')).toBe('n3');
+  expect(rig.whereIs(a)).toEqual([]);
 });
 
 it('leaves a VM alone whose quorum disk moved to another host during its start', async () => {
-  void ownFailovers(cluster.world('n2'), new AbortController().signal);
-  while (!cluster.host('n3').running.has(a)) await pass(100);
-  cluster.host('n1').up = true;
-  cluster.disk('n1').mountedOn = 'n1';
-  await pass(60_000);
-  expect(cluster.whereIs(a)).toEqual(['n3']);
-  expect(cluster.shown.map(({ id }) => id)).toEqual(['vms-stay-down']);
+  await failTogether();
+  void ownFailovers(await rig.world('n2'), new AbortController().signal);
+  await rig.until(() => rig.whereIs(a).includes('n3'));
+  await rig.boot('n1');
+  await rig.pass(60_000);
+  expect(rig.whereIs(a)).toEqual(['n3']);
+  expect(rig.shown.map(({ id }) => id)).toEqual(['vms-stay-down']);
   // It moves home, where its owner shuts it down.
-  cluster.host('n3').running.delete(a);
-  await pass(600_000);
-  expect(cluster.whereIs(a)).toEqual([]);
+  await rig.program('n3').hypervisor.destroy(a);
+  await rig.pass(600_000);
+  expect(rig.whereIs(a)).toEqual([]);
 });
 
 it('adds a host that came back, and fails again before the failover has ended', async () => {
-  cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-  a = cluster.vm('a', 'n1', { off: true });
-  cluster.vm('b', 'n4');
-  for (const host of ['n2', 'n3']) cluster.host(host).startMs = 30_000;
-  cluster.kill('n1');
-  cluster.kill('n4');
-  const work = ownFailovers(cluster.world('n2'), new AbortController().signal);
-  await pass(5000);
-  Object.assign(cluster.host('n1'), { up: true, running: new Map([[a, false]]) });
-  cluster.disk('n1').mountedOn = 'n1';
-  cluster.sync('n1');
-  await pass(5000);
-  cluster.kill('n1');
-  await cluster.clock.until(work);
-  expect(cluster.whereIs(a)).toHaveLength(1);
-  const [record, ...others] = cluster.records.values();
+  rig = await FailoverRig.start(4, 1);
+  a = await rig.vm('a', 'n1', { off: true });
+  await rig.vm('b', 'n4');
+  rig.timing.vmStartMs = 30_000;
+  await rig.kill('n1', 'n4');
+  const work = ownFailovers(await rig.world('n2'), new AbortController().signal);
+  await rig.pass(5000);
+  await rig.boot('n1');
+  rig.timing.vmStartMs = 1000;
+  await rig.vm('a', 'n1');
+  await rig.pass(5000);
+  await rig.kill('n1');
+  await rig.clock.until(work);
+  expect(rig.whereIs(a)).toHaveLength(1);
+  const [record, ...others] = rig.records.values();
   expect(others).toEqual([]);
   expect(record?.vms.map(({ name, outcome }) => `${name} ${outcome}`).sort()).toEqual([
     'a running',
@@ -70,40 +65,44 @@ it('adds a host that came back, and fails again before the failover has ended', 
 });
 
 it('writes another record for the other host if the first of two failed hosts comes back', async () => {
-  cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-  cluster.vm('a', 'n1');
-  const b = cluster.vm('b', 'n4');
-  for (const host of ['n2', 'n3']) cluster.host(host).startMs = 10_000;
-  cluster.kill('n1');
-  cluster.kill('n4');
-  const work = ownFailovers(cluster.world('n2'), new AbortController().signal);
-  await pass(5000);
-  cluster.host('n1').up = true;
-  cluster.disk('n1').mountedOn = 'n1';
-  await cluster.clock.until(work);
-  expect(cluster.whereIs(b)).toHaveLength(1);
+  rig = await FailoverRig.start(4, 1);
+  await rig.vm('a', 'n1');
+  const b = await rig.vm('b', 'n4');
+  rig.timing.vmStartMs = 10_000;
+  await rig.kill('n1', 'n4');
+  const work = ownFailovers(await rig.world('n2'), new AbortController().signal);
+  await rig.pass(5000);
+  await rig.boot('n1');
+  await rig.clock.until(work);
+  expect(rig.whereIs(b)).toHaveLength(1);
   // n1 continues the record that its own disk names.
-  const ofHome = cluster.disk('n1').lines[0]?.id;
-  expect([...cluster.records.values()].filter(({ times }) => times.ended !== undefined)).toMatchObject([
+  const ofHome = (await rig.disk('n1').journal()).lines[0]?.id;
+  expect([...rig.records.values()].filter(({ times }) => times.ended !== undefined)).toMatchObject([
     { id: expect.not.stringMatching(ofHome ?? ''), failed: ['n4'], vms: [{ name: 'b', outcome: 'running' }] },
   ]);
 });
 
 it('still tries its VMs again while the quorum disk of another failed host cannot be read', async () => {
-  cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-  a = cluster.vm('a', 'n1', { memory: 20 * GB });
-  cluster.vm('b', 'n4');
-  for (const host of ['n2', 'n3', 'n4']) cluster.host(host).memory = 8 * GB;
-  cluster.kill('n1');
-  void ownFailovers(cluster.world('n2'), new AbortController().signal);
-  await pass(60_000);
-  cluster.disk('n4').definitions = async () => {
-    await cluster.clock.sleep(5000);
+  rig = await FailoverRig.start(4, 1);
+  a = await rig.vm('a', 'n1', { memory: 20 * GiB });
+  await rig.vm('b', 'n4');
+  for (const host of ['n2', 'n3', 'n4']) rig.host(host).memory = 8 * GiB;
+  await rig.kill('n1');
+  const world = await rig.world('n2');
+  const failSlowly = async (): Promise<never> => {
+    await rig.clock.sleep(5000);
     throw new MinimeError({ kind: 'storage', message: 'Input/output error' });
   };
-  cluster.kill('n4');
-  await pass(10_000);
-  cluster.host('n3').memory = 64 * GB;
-  await pass(300_000);
-  expect(cluster.whereIs(a)).toEqual(['n3']);
+  const awayDisks: typeof world.awayDisks = async () => {
+    const disks = await world.awayDisks();
+    for (const disk of disks) if (disk.home === 'n4') disk.definitions = failSlowly;
+    return disks;
+  };
+  void ownFailovers({ ...world, awayDisks }, new AbortController().signal);
+  await rig.pass(60_000);
+  await rig.kill('n4');
+  await rig.pass(10_000);
+  rig.host('n3').memory = 64 * GiB;
+  await rig.pass(300_000);
+  expect(rig.whereIs(a)).toEqual(['n3']);
 });

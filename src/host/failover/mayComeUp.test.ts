@@ -1,12 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { HostSurvey } from '../../contract/host-api/survey.ts';
+import { FailoverRig } from '../../embedded/testing/failoverRig.ts';
+import { GiB } from '../../util/units.ts';
 import type { BoardVm } from './model/board.ts';
 import { newRoundState, type RoundState } from './model/roundState.ts';
 import { ownFailovers } from './owner.ts';
 import { apply } from './plan/apply.ts';
 import { refreshMembers } from './plan/planning.ts';
 import { tryAgain } from './round/tryAgain.ts';
-import { FakeCluster, GB } from './testing/fakeCluster.ts';
 
 const never = new AbortController().signal;
 const times = { begunAt: 0, mountedAt: 0 };
@@ -19,59 +20,57 @@ const vmCalled = (uuid: string): BoardVm => ({
 
 describe('a VM whose start may still succeed on a silent host', () => {
   it('is not started elsewhere while the hypervisor there does not answer', async () => {
-    const cluster = new FakeCluster('n1', 'n2', 'n3');
-    const a = cluster.vm('a', 'n1');
-    cluster.host('n2').starts.set(a, 'fails');
-    cluster.host('n3').starts.set(a, 'hangs-for-good');
-    cluster.policy = { ...cluster.policy, failover: { ...cluster.policy.failover, startTimeoutS: 10 } };
-    cluster.kill('n1');
-    void ownFailovers(cluster.world('n2'), never);
-    const pass = (ms: number): Promise<void> => cluster.clock.until(cluster.clock.sleep(ms));
-    while (!cluster.host('n3').running.has(a)) await pass(100);
-    cluster.host('n3').hypervisorAnswers = false;
-    cluster.host('n2').starts.clear();
-    await pass(600_000);
-    expect(cluster.whereIs(a)).toEqual(['n3']);
+    const rig = await FailoverRig.start(3);
+    const a = await rig.vm('a', 'n1');
+    rig.breakStart('n2', a, 'fails');
+    rig.breakStart('n3', a, 'hangs-undying');
+    rig.policy = { ...rig.policy, failover: { ...rig.policy.failover, startTimeoutS: 10 } };
+    await rig.kill('n1');
+    void ownFailovers(await rig.world('n2'), never);
+    await rig.until(() => rig.whereIs(a).includes('n3'));
+    rig.host('n3').hypervisorAnswers = false;
+    rig.host('n2').startFaults.clear();
+    await rig.pass(600_000);
+    expect(rig.whereIs(a)).toEqual(['n3']);
   });
 
   it('is not started elsewhere, even if no host had room for it at first', async () => {
-    const cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-    const a = cluster.vm('a', 'n1', { memory: 20 * GB });
-    cluster.host('n2').memory = 8 * GB;
-    for (const host of ['n3', 'n4']) cluster.host(host).silent = true;
-    cluster.policy = { ...cluster.policy, failover: { ...cluster.policy.failover, startTimeoutS: 10 } };
-    cluster.kill('n1');
-    void ownFailovers(cluster.world('n2'), never);
-    const pass = (ms: number): Promise<void> => cluster.clock.until(cluster.clock.sleep(ms));
-    await pass(5000);
-    cluster.host('n3').silent = false;
-    while (!cluster.host('n3').running.has(a)) await pass(100);
-    cluster.host('n3').silent = true;
-    await pass(2000);
-    cluster.host('n4').silent = false;
-    cluster.host('n2').silent = true;
-    await pass(60_000);
-    expect(cluster.whereIs(a)).toEqual(['n3']);
-    expect(cluster.violations).toEqual([]);
+    const rig = await FailoverRig.start(4, 1);
+    const a = await rig.vm('a', 'n1', { memory: 20 * GiB });
+    rig.host('n2').memory = 8 * GiB;
+    for (const host of ['n3', 'n4']) rig.setSilent(host, true);
+    rig.policy = { ...rig.policy, failover: { ...rig.policy.failover, startTimeoutS: 10 } };
+    await rig.kill('n1');
+    void ownFailovers(await rig.world('n2'), never);
+    await rig.pass(5000);
+    rig.setSilent('n3', false);
+    await rig.until(() => rig.whereIs(a).includes('n3'));
+    rig.setSilent('n3', true);
+    await rig.pass(2000);
+    rig.setSilent('n4', false);
+    rig.host('n2').hypervisorAnswers = false;
+    await rig.pass(60_000);
+    expect(rig.whereIs(a)).toEqual(['n3']);
+    expect(rig.violations).toEqual([]);
   });
 });
 
 describe('a failover that has ended, but left VMs down that may be running on another host', () => {
-  let cluster: FakeCluster;
+  let rig: FailoverRig;
   /** Hosts whose fate was looked up. */
   let asked: string[];
   let state: RoundState;
   beforeEach(async () => {
-    cluster = new FakeCluster('n1', 'n2', 'n3');
-    const uuids = [cluster.vm('a', 'n1'), cluster.vm('b', 'n1')];
-    cluster.kill('n1');
-    const world = cluster.world('n2');
+    rig = await FailoverRig.start(3, 2);
+    const uuids = [await rig.vm('a', 'n1'), await rig.vm('b', 'n1')];
+    await rig.kill('n1');
+    const world = await rig.world('n2');
     asked = [];
     const of: typeof world.fates.of = (host, options) => {
       asked.push(host);
       return world.fates.of(host, options);
     };
-    const { policy } = cluster;
+    const { policy } = rig;
     const beginning = { kind: 'failover' as const, atHome: false, policy, owners: [], ...times };
     state = newRoundState({ ...world, fates: { of } }, beginning);
     for (const disk of await world.awayDisks()) state.notes.disks.set(disk.home, disk);
@@ -81,24 +80,25 @@ describe('a failover that has ended, but left VMs down that may be running on an
     state.vms = uuids.map((uuid) => ({ ...vmCalled(uuid), phase: 'down', mayComeUpOn: 'n3', retry }));
   });
   const phases = async (): Promise<string[]> => {
-    await cluster.clock.until(tryAgain(state));
+    await rig.clock.until(tryAgain(state));
     return state.vms.map(({ phase }) => phase);
   };
 
   it('tries them at once when that host is dead, and looks only once for all of them', async () => {
-    cluster.kill('n3', 'unfenced');
+    rig.host('n3').fencing = 'fails';
+    await rig.kill('n3');
     expect(await phases()).toEqual(['down', 'down']);
     expect(asked).toEqual(['n3']);
-    cluster.losses.set('n3', { state: 'fenced' });
+    await rig.program('n2').engine.confirmFenced('n3');
     expect(await phases()).toEqual(['to-plan', 'to-plan']);
   });
 
   it('tries them within a minute when that host answers again', async () => {
-    cluster.host('n3').silent = true;
+    rig.setSilent('n3', true);
     state.mute.add('n3');
     expect(await phases()).toEqual(['down', 'down']);
-    cluster.host('n3').silent = false;
-    await cluster.clock.until(cluster.clock.sleep(60_000));
+    rig.setSilent('n3', false);
+    await rig.pass(60_000);
     expect(await phases()).toEqual(['to-check', 'to-check']);
     expect(state.mute.size).toBe(0);
   });
@@ -107,10 +107,10 @@ describe('a failover that has ended, but left VMs down that may be running on an
 describe('what a survey shows', () => {
   let state: RoundState;
   let vm: BoardVm;
-  beforeEach(() => {
-    const cluster = new FakeCluster('n1', 'n2', 'n3');
-    const policy = cluster.policy;
-    const world = cluster.world('n2');
+  beforeEach(async () => {
+    const rig = await FailoverRig.start(3);
+    const policy = rig.policy;
+    const world = await rig.world('n2');
     state = newRoundState(world, { kind: 'failover', atHome: false, policy, owners: [], ...times });
     vm = vmCalled('a');
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HostLoss, HostSurvey } from '../../contract/host-api/survey.ts';
-import { FakeCluster } from '../failover/testing/fakeCluster.ts';
+import { FailoverRig } from '../../embedded/testing/failoverRig.ts';
 import { type Fate, Fates, runsNothing } from './fates.ts';
 
 const left: HostLoss = { state: 'left' };
@@ -79,14 +79,17 @@ describe('a host is confirmed to run nothing', () => {
 
 describe('the fate of a host', () => {
   it('is known from a member that saw it fenced if this one did not', async () => {
-    const cluster = new FakeCluster('n1', 'n2', 'n3');
-    cluster.kill('n3');
-    const world = cluster.world('n1');
+    const rig = await FailoverRig.start(3);
+    await rig.kill('n3');
+    const world = await rig.world('n1');
     const { engine } = world;
-    const bootedLater = { ...engine, lossOf: () => Promise.resolve(left) };
+    const bootedLater = Object.setPrototypeOf(
+      { lossOf: () => Promise.resolve(left) },
+      engine,
+    ) as typeof engine;
     const fates = new Fates({ ...world, engine: bootedLater });
     let found: Fate | undefined;
-    await cluster.clock.until(
+    await rig.clock.until(
       fates.of('n3').then((fate) => {
         found = fate;
       }),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
 import type { HostSurvey } from '../../contract/host-api/survey.ts';
-import { VirtualClock } from '../failover/testing/virtualClock.ts';
+import { VirtualClock } from '../../embedded/testing/virtualClock.ts';
 import type { Peers } from '../ports/peers.ts';
 import { survey } from './survey.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Announced, HostSurvey } from '../../../contract/host-api/survey.ts';
+import { FailoverRig } from '../../../embedded/testing/failoverRig.ts';
 import type { BoardVm } from '../model/board.ts';
 import { newRoundState } from '../model/roundState.ts';
-import { FakeCluster } from '../testing/fakeCluster.ts';
 import { apply } from './apply.ts';
 import { check, type Owner } from './check.ts';
 
@@ -63,9 +63,9 @@ describe('a VM that two owners have announced', () => {
   });
 
   it('may still come up on a silent host that was asked to start it before', async () => {
-    const cluster = new FakeCluster('n1', 'n2', 'n3', 'n4');
-    const { clock, policy } = cluster;
-    const state = newRoundState(cluster.world('n2'), {
+    const rig = await FailoverRig.start(4, 1);
+    const { clock, policy } = rig;
+    const state = newRoundState(await rig.world('n2'), {
       ...{ kind: 'failover', atHome: false, policy, owners: [], begunAt: 0, mountedAt: 0 },
     });
     const since = clock.elapsed() - policy.failover.startTimeoutS * 1000;

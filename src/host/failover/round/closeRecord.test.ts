@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
+import { FailoverRig } from '../../../embedded/testing/failoverRig.ts';
 import { ownFailovers } from '../owner.ts';
-import { FakeCluster } from '../testing/fakeCluster.ts';
 import { closeOrphans } from './closeRecord.ts';
 
 it('closes a start after the end of a failover that no owner continues', async () => {
-  const cluster = new FakeCluster('n1', 'n2', 'n3');
-  cluster.vm('a', 'n1');
-  cluster.kill('n1');
-  const world = cluster.world('n2');
-  await cluster.clock.until(ownFailovers(world, new AbortController().signal));
+  const rig = await FailoverRig.start(3);
+  await rig.vm('a', 'n1');
+  await rig.kill('n1');
+  const world = await rig.world('n2');
+  await rig.clock.until(ownFailovers(world, new AbortController().signal));
   const [ended] = await world.records();
   if (ended === undefined) throw new Error('The failover left no record.');
   const attempts = [{ host: 'n3', startedAt: Math.floor(world.clock.now()) }];
