@@ -63,6 +63,8 @@ export interface Disaster {
   faults: Fault[];
 }
 
+export const hasLocks = ({ settings }: DisasterVm): boolean => Object.keys(settings).length === 0;
+
 const withoutLocks: Record<string, string>[] = [
   { 'scsi0:0.sharing': 'multi-writer' },
   { 'disk.locking': 'FALSE' },

@@ -1,9 +1,10 @@
 import type { EsxiWorld } from '../../src/embedded/esxi/esxiWorld.ts';
 import type { EsxiHost, Vm } from '../../src/embedded/esxi/model.ts';
 import { GiB } from '../../src/util/units.ts';
-import type { Disaster, DisasterVm, Fault } from './disaster.ts';
+import { type Disaster, type DisasterVm, type Fault, hasLocks } from './disaster.ts';
 import { type Excuse } from './excuses.ts';
 import type { Keepers } from './keepers.ts';
+import { outOfOrder, type PowerCut } from './restartOrder.ts';
 
 interface Wish {
   /**
@@ -28,7 +29,6 @@ const noticeMs = 8000;
 const unseen = ({ to }: Wish): Wish['to'] =>
   to === 'run' || to === 'be reported' ? 'be reported' : 'either';
 
-const hasLocks = ({ settings }: DisasterVm): boolean => Object.keys(settings).length === 0;
 const writes = ({ run }: Vm): boolean => (run?.writers.length ?? 0) > 0;
 const hasStorage = ({ mounts }: EsxiHost): boolean => mounts.every(({ accessible }) => accessible);
 
@@ -47,7 +47,7 @@ export class Judge {
   /** A call that began before its host was back gets no answer, and the keeper cannot know that until its time is up. */
   readonly #waitsUntil = new Map<EsxiHost, number>();
   /** Power cuts of a site that was whole, until something else happens. */
-  readonly #cuts: { vms: DisasterVm[]; from: number; until?: number }[] = [];
+  readonly #cuts: PowerCut[] = [];
   /** When the keeper could last see each VM run, with time to spare. */
   readonly #seenAt = new Map<string, number>();
   readonly #crashes: string[] = [];
@@ -219,7 +219,7 @@ export class Judge {
       ...twoWriters.map(({ disk, hosts, at }) => `two writers of ${disk}: ${hosts.join(', ')} at ${at}`),
       ...lost.map((path) => `${path} was deleted`),
       ...this.#wrong,
-      ...this.#outOfOrder(),
+      ...outOfOrder(this.#disaster, this.#esxi, this.#cuts, this.#excuses),
     ];
   }
 
@@ -293,37 +293,5 @@ export class Judge {
       isWell(ranOn) ||
       hosts.some((host) => isWell(host) && host.memory - all >= policy.thresholds.cluster.minFreeMemory)
     );
-  }
-
-  /** Among VMs that wait for the same: a lower tier neither starts before a higher one is ready, nor takes its room. */
-  #outOfOrder(): string[] {
-    const { starts } = this.#esxi.record;
-    // These locks outlast the limit of a start. So the next tier is asked for meanwhile, and what counts is when it runs.
-    const isSlow = this.#esxi.switches.slowNfsLocks && this.#esxi.datastore('shared').type === 'nfs';
-    return this.#cuts.flatMap(({ vms, from, until = Number.POSITIVE_INFINITY }) => {
-      const startOf = ({ name }: DisasterVm) =>
-        starts.find(({ vm, at }) => vm === name && at > from && at < until);
-      const alike = vms.filter(({ datastore }) => datastore === 'shared');
-      return alike.flatMap((high) =>
-        alike.flatMap((low) => {
-          const [first, second] = [startOf(high), startOf(low)];
-          if (high.tier >= low.tier || hasLocks(high) !== hasLocks(low) || second === undefined) return [];
-          if (first === undefined)
-            return high.memory <= low.memory ? `${low.name} runs, but not ${high.name}` : [];
-          const ready = this.#disaster.policy.tiers[high.tier]?.readiness;
-          const waitMs =
-            ready?.kind === 'delay'
-              ? ready.seconds * 1000
-              : ready?.kind === 'guest-agent' && high.tools
-                ? this.#esxi.timing.toolsMs
-                : 0;
-          if (isSlow && second.askedAt < first.at + waitMs)
-            this.#excuses.add('a tier is asked for early under slow NFS');
-          return (isSlow ? second.at : second.askedAt) < first.at + waitMs
-            ? `${low.name} started before ${high.name} was ready`
-            : [];
-        }),
-      );
-    });
   }
 }

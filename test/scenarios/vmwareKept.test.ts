@@ -9,5 +9,5 @@ const folder = join(import.meta.dirname, '..', 'esxi-disasters', 'kept');
 
 it.each(readdirSync(folder))('the VMs of ESXi hosts survive %s', async (name) => {
   const { wrong, log } = await survive(JSON.parse(readFileSync(join(folder, name), 'utf8')) as Disaster);
-  expect(wrong, log.slice(0, 200).join('\n')).toEqual([]);
+  expect(wrong, `${log.slice(0, 200).join('\n')}\n`).toEqual([]);
 });

@@ -1,5 +1,4 @@
 import type { Rehearsal, RehearsedVm } from '../../contract/cluster/drill.ts';
-import { refusalText, staysDownText, yieldedTexts } from '../../contract/cluster/planText.ts';
 import type { Policy } from '../../contract/cluster/policy.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';

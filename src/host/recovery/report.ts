@@ -1,5 +1,5 @@
 import type { FailoverRecord } from '../../contract/cluster/failover.ts';
-import { endedMessage, type Message, runAgainMessage, staysDownMessage } from '../notify/message.ts';
+import { endedMessage, type Message, staysDownMessage } from '../notify/message.ts';
 
 export interface Outcome {
   /** True when every VM has an outcome for the first time. */

@@ -1,10 +1,8 @@
-import { join } from 'node:path';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { aborted, pause } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import type { VmwareStatus } from '../run-files/vmwareStatus.ts';
-import { rm } from '../util/files.ts';
 import { keeperHome, kvmMoves, vmwareSettings } from './hosts/settings.ts';
 import { VmwareKeeper } from './keeper.ts';
 import { keeperDisk } from './keptFiles.ts';

@@ -90,7 +90,8 @@ export class KeeperStandby {
   async #whyNoKeeper(state: EngineState, home: string): Promise<string | undefined> {
     const { peers, log } = this.#host;
     const holder = holderOf(state, home);
-    if (!state.quorate) return `${this.#self} has no quorum, and reaches no host that has.`;
+    if (!state.quorate)
+      return `${this.#self} has no quorum. If the hosts that it cannot reach have, one of them still does.`;
     if (holder === undefined) return `No host can mount the quorum disk of ${home}, which holds their state.`;
     if (!this.#working(state).includes(holder))
       return `${holder} has the quorum disk of ${home}, but is offline or has no agent.`;

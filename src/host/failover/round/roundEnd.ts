@@ -1,6 +1,6 @@
 import type { FailoverRecord } from '../../../contract/cluster/failover.ts';
 import { endDrill } from '../../history/drillMark.ts';
-import { endedMessage, runAgainMessage, staysDownMessage } from '../../notify/message.ts';
+import { runAgainMessage } from '../../notify/message.ts';
 import { endAlarm, raiseAlarm } from '../../recovery/alarm.ts';
 import { outcomeMessage } from '../../recovery/report.ts';
 import { isWaiting } from '../model/again.ts';

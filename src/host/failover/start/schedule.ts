@@ -1,4 +1,4 @@
-import type { Policy, ReadinessCondition } from '../../../contract/cluster/policy.ts';
+import type { Policy } from '../../../contract/cluster/policy.ts';
 import { lastOpenTier, type TierMember, withinStartLimit } from '../../recovery/tiers.ts';
 import { type BoardVm, hasHung, isSettled, runsSomewhere, waitsForLock } from '../model/board.ts';
 

@@ -1,15 +1,12 @@
-import type { Rehearsal, RehearsedVm } from '../../../contract/cluster/drill.ts';
-import { refusalText, staysDownText, yieldedTexts } from '../../../contract/cluster/planText.ts';
+import type { Rehearsal } from '../../../contract/cluster/drill.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallParams, HostCallResult } from '../../../contract/host-api/hostProtocol.ts';
 import type { Board } from '../../../contract/vmware/board.ts';
 import type { KnownVmwareHost } from '../../../contract/vmware/vmwareSettings.ts';
-import { plan } from '../../../planner/plan.ts';
-import { vmwarePlanInput } from '../../../planner/vmware/planInput.ts';
+
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
-import { policyForFailover } from '../../policy/policyInForce.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { keptVms } from '../hosts/keptVms.ts';

@@ -5,8 +5,8 @@ import { isOn, parseVmx } from '../../../vmware/vmx.ts';
 import { registerOnVmware, startOnVmware } from '../../copies/gate.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { hasNoLocks } from '../keptFiles.ts';
-import { entryIn, hasLostLock, runsWell } from './observation.ts';
-import type { Facts, PendingVm, Stale } from './state.ts';
+import { entryIn, hasLostLock } from './observation.ts';
+import type { Facts, PendingVm } from './state.ts';
 
 /**
  * `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks.

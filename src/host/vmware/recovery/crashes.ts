@@ -1,6 +1,5 @@
 import { hasPassed } from '../../../contract/vmware/probe.ts';
 import { pause } from '../../../util/time.ts';
-import { minuteMs } from '../../../util/units.ts';
 import { nextRestartAt, rememberedMs } from '../../recovery/crashes.ts';
 import { type HostWatch } from '../hostWatch.ts';
 import { markOf } from './attempt.ts';

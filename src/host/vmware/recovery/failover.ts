@@ -16,7 +16,7 @@ import type { HostWatch } from '../hostWatch.ts';
 import { inheritKeeperState } from '../keeperState.ts';
 import { Autostarts } from './autostart.ts';
 import { readMark } from './crashes.ts';
-import { decide, isToBeFenced } from './decide.ts';
+import { decide } from './decide.ts';
 import { FailureDetector } from './failureDetector.ts';
 import { Fencer } from './fencer.ts';
 import { failoverFindings } from './findings.ts';

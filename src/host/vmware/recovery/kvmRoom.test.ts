@@ -7,11 +7,9 @@ import { placeOnKvm, surveyLinux } from './kvmRoom.ts';
 
 const web = { uuid: 'web', name: 'web', vmx: '/web.vmx', memory: GiB, vcpus: 1, networks: [] };
 const settings = { ...noVmware, toKvm: { web: { to: 'n2', folder: '/vms', repository: 'Main' } } };
-const [same, another, unreadable] = [
-  { id: 'a' },
-  { id: 'b' },
-  { error: { kind: 'storage', message: 'Gone.' } },
-];
+const same = { id: 'a' };
+const another = { id: 'b' };
+const unreadable = { error: { kind: 'storage', message: 'Gone.' } };
 
 /** Where web goes. `views`: what each Linux host says of its repository, or null if that host is silent. */
 async function placeWith(views: Record<string, object | null>, allowedHosts?: string[]): Promise<unknown> {

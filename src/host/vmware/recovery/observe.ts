@@ -1,8 +1,5 @@
-import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState.ts';
-import { restartOrder } from '../../../planner/restartOrder.ts';
 import { needsOf } from '../../../planner/vmware/places.ts';
-import { minuteMs } from '../../../util/units.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { isProbeVm } from '../hosts/ownThings.ts';
 import { afterEnd } from './crashes.ts';
@@ -14,25 +11,12 @@ import {
   hasStorage,
   hostsRunning,
   isMoving,
-  kvmTurn,
   type Observation,
   runsWell,
 } from './observation.ts';
 import { close } from './phase.ts';
 import { settle } from './settle.ts';
-import {
-  endAttempt,
-  entryOf,
-  type Facts,
-  type FailoverState,
-  factsOf,
-  type HostEntry,
-  isStale,
-  markStale,
-  noteFailure,
-  type PendingVm,
-  recordEntryOf,
-} from './state.ts';
+import { entryOf, type Facts, type FailoverState, factsOf, type HostEntry, isStale } from './state.ts';
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;

@@ -2,13 +2,7 @@ import { type FailoverRecord, nextStamp, summaryOf } from '../../../contract/clu
 import type { Plan } from '../../../contract/cluster/plan.ts';
 import { getRecord, storeRecord } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
-import {
-  begunMessage,
-  endedMessage,
-  type Message,
-  runAgainMessage,
-  staysDownMessage,
-} from '../../notify/message.ts';
+import { begunMessage, type Message, runAgainMessage } from '../../notify/message.ts';
 import { notify } from '../../notify/send.ts';
 import { RecordSender } from '../../recovery/recordSender.ts';
 import { outcomeMessage } from '../../recovery/report.ts';

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { drillSchema } from '../../../contract/cluster/drill.ts';
 import { type FailoverVm, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
 import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
-import { minuteMs } from '../../../util/units.ts';
 import { retryPauseMs } from '../../recovery/retry.ts';
 
 /** What is needed to start a VM whose host cannot tell any more. VMs go by their `.vmx`: UUIDs can be shared. */
