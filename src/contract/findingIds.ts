@@ -87,6 +87,7 @@ export type FindingId =
   | 'vmware-device-left-out' | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
   | 'vmware-boot-loader-copied' | 'vmware-boot-loader-missing' | 'vmware-files-not-checked'
   | 'vmware-ovf-properties' | 'vmware-snapshots-merged'
+  | 'vmware-move-differs' | 'vmware-move-not-compared' | 'vmware-restart-failed' | 'vmware-restart-pending'
   | 'vmware-other-processor' | 'vmware-tpm' | 'vmware-disk-serial'
   | 'vmware-autostart-unproved' | 'vmware-locks-unproved' | 'vmware-vcenter'
   | 'section-vmware' | 'vmware-disk-left-out' | 'vmware-files-not-copied' | 'vmware-host-silent' | 'vmware-leftover'

@@ -1,35 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import type { MoveOrder } from '../../src/contract/host-api/kvmMove.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
+import { order, prepare, ready, runsOn, watched, web } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import { setNetworks } from '../../src/host/vmware/admin.ts';
-import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
-
-const web = { name: 'web', host: 'e1', autostart: true };
-const prepare = { kind: 'prepare', to: 'n2', folder: vmFolder, repository: 'Main' };
-
-const order = (site: VmwareSite, what: object, vms = ['web'], host = 'n1'): Promise<void> =>
-  site.outcome(orderMoves(site.host(host), { ...what, uuids: vms.map(uuidOf) } as MoveOrder, 'admin'));
-
-async function ready(site: VmwareSite, vms = ['web']): Promise<void> {
-  await order(site, prepare, vms);
-  for (const vm of vms) await site.phase(vm, 'ready');
-}
-
-/** Everywhere, on VMware and on KVM. */
-const runsOn = (site: VmwareSite, vm = 'web'): string[] => [
-  ...site.esxi.runsOn(vm),
-  ...site.cluster.guests.all().flatMap(({ name, holder }) => (name === vm ? (holder?.boot.host ?? []) : [])),
-];
-
-/** Lets time pass, and fails if the VM ever runs twice. */
-const watched = (site: VmwareSite, seconds: number): Promise<void> =>
-  site.wait(seconds, () => {
-    if (runsOn(site).length > 1) throw new Error(`web runs on ${runsOn(site).join(' and ')}`);
-    return false;
-  });
 
 async function expectSameDisk(
   site: VmwareSite,

@@ -52,7 +52,7 @@ export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOp
     'vmware.networks': ({ clusterId, networks }) => ask(keeperOf(clusterId), 'vmware.networks', { networks }),
     'vmware.act': ({ clusterId, ...order }) =>
       ask(keeperOf(clusterId), 'vmware.act', { ...order, by }, patient),
-    'vmware.move': ({ clusterId, order }) => ask(keeperOf(clusterId), 'vmware.move', { order, by }),
+    'vmware.move': ({ clusterId, order }) => ask(keeperOf(clusterId), 'vmware.move', { order, by }, patient),
     'vmware.protect': ({ clusterId, ...order }) =>
       ask(keeperOf(clusterId), 'vmware.protect', { ...order, by }, patient),
     'vmware.testBoard': ({ clusterId, ...board }) =>

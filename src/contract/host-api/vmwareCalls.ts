@@ -42,6 +42,6 @@ export const vmwareCalls = {
     params: z.object({ host: name, uuids: z.array(vmUuidSchema).min(1), action: z.enum(vmwareActions), by }),
     result: z.object({ results: z.array(vmResultSchema) }),
   },
-  /** Returns at once. The section `vmware` shows how the moves go on. */
+  /** Returns once the order is checked. The section `vmware` shows how the moves go on. */
   'vmware.move': { params: z.object({ order: moveOrderSchema, by }), result: empty },
 } as const;

@@ -30,6 +30,10 @@ export const vmwareVmViewSchema = vmwareVmSchema
     size: z.number(),
     /** The names of its disks in backups: sda, … */
     disks: z.array(z.string()).optional(),
+    /** Set if another copy is the VM. */
+    outdated: z.literal(true).optional(),
+    /** Set if its host starts it at a boot. */
+    autostart: z.literal(true).optional(),
     /** Absent while it is not valid. */
     needs: vmwareNeedsSchema.optional(),
     /** What limits its backups or a move. With an `error`, it is not backed up whole. */

@@ -1,21 +1,25 @@
 import pMap from 'p-map';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
-import { isOnKvm } from '../../contract/host-api/kvmMove.ts';
+import { isInTransit, isOnKvm } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareAction } from '../../contract/host-api/vmwareCalls.ts';
 import { limits } from '../../contract/limits.ts';
 import type { VmResult } from '../../contract/vm/vmPower.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
-import { minuteMs } from '../../util/units.ts';
 import { editVmx } from '../../vmware/vmx.ts';
+import { vmwareCopyId, vmxOfCopy } from '../copies/entry.ts';
+import { mustBeTheVm, startOnVmware } from '../copies/gate.ts';
+import { locateCopies } from '../copies/locate.ts';
+import { mustHaveNoOrder } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { lockOf } from './hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn, withHost } from './hosts/reach.ts';
+import { type Reached, vmIn, withHost } from './hosts/reach.ts';
+import { dropRestarts, recordRestart } from './hosts/restarts.ts';
 import { knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { becomesOff, restart, restartLockOf, shutdownMs } from './power.ts';
 import { giveOrder } from './recovery/orders.ts';
-
-export const shutdownMs = 5 * minuteMs;
 
 const doneWords: Record<VmwareAction, string> = {
   start: 'Started',
@@ -32,9 +36,14 @@ export async function actOnVmware(
   const done: string[] = [];
   const stops = action === 'shut-down' || action === 'force-off';
   const { protected: isProtected } = knownHost(await vmwareSettings.read(host.engine), name);
+  // Wishes go by UUID, and to stop an outdated copy says nothing about the VM.
+  const listed =
+    (await readVmwareStatus(host)).keeper?.hosts.find((each) => each.name === name)?.state?.vms ?? [];
+  const current = uuids.filter((uuid) => !listed.some((vm) => vm.uuid === uuid && vm.outdated === true));
   // First, so that no other host starts them if this one dies a second later.
+  if (stops) await dropRestarts(host, current);
   if (isProtected && action !== 'track-changes')
-    await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids });
+    await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids: current });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     const act = async (uuid: string): Promise<VmResult> => {
@@ -57,42 +66,62 @@ export async function actOnVmware(
   return results;
 }
 
-/** False if it is still on when the time is up. */
-export async function becomesOff(
-  reached: Reached,
-  { id }: VmwareVm,
-  ms: number,
-  signal?: AbortSignal,
-): Promise<boolean> {
-  const state = await stateOnce(
-    reached,
-    ({ vms }) => vms.some((vm) => vm.id === id && vm.valid && vm.power === 'off'),
-    { ms, signal },
-  );
-  return state !== undefined;
-}
-
-async function shutDown(reached: Reached, vm: VmwareVm): Promise<void> {
+async function shutDown(reached: Reached, vm: VmwareVm, ifLate: string): Promise<void> {
   if (vm.power === 'off') return;
   await reached.vmware.shutdown(vm.id);
   if (await becomesOff(reached, vm, shutdownMs)) return;
   throw new MinimeError({
     kind: 'timeout',
-    message: `${vm.name} has not shut down within five minutes. It may still do so, and stays off then.`,
+    message: `${vm.name} has not shut down within five minutes. It may still do so, and ${ifLate}.`,
     remedy: 'Look at its screen in VMware, or force it off.',
   });
 }
 
-async function start({ host, vmware }: Reached, vm: VmwareVm): Promise<void> {
+async function mustBeStartable({ host, known }: Reached, vm: VmwareVm): Promise<void> {
   const move = (await kvmMoves.read(host.engine)).moves.find(({ uuid }) => uuid === vm.uuid);
-  if (move !== undefined && (isOnKvm(move) || move.phase === 'switching')) {
+  if (move !== undefined && (isOnKvm(move) || isInTransit(move) || move.phase === 'switching')) {
     throw new MinimeError({
       kind: 'conflict',
-      message: `${vm.name} is not started on VMware: it is on KVM, or on its way there.`,
-      remedy: 'Cancel its move, or choose Go back.',
+      message: `${vm.name} is not started on VMware: it is on KVM, or is being moved.`,
+      remedy: 'Wait for its move, cancel that, or choose Go back.',
     });
   }
-  if (vm.power !== 'on') await vmware.start(vm.id);
+  await mustHaveNoOrder(host, vm);
+  const own = vmwareCopyId(vm.vmx);
+  const entry = await mustBeTheVm(host, vm, { id: own, host: known.name }, 'started');
+  // Release 0.3.0 recorded no move or restore. Then a copy on KVM is the newer one, even while it is off.
+  const other = (await locateCopies(host, vm.uuid, { hurried: true })).copies.find(
+    ({ id, power, silent }) =>
+      id !== own &&
+      ((power === 'on' && silent !== true) || (entry?.current === undefined && vmxOfCopy(id) === undefined)),
+  );
+  if (other === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${vm.name} is not started on ${known.name}: ${other.host} ${other.power === 'on' ? 'runs' : 'has'} another copy of it.`,
+    remedy: 'Shut down and remove the one that you do not need.',
+  });
+}
+
+async function start(reached: Reached, vm: VmwareVm): Promise<void> {
+  await mustBeStartable(reached, vm);
+  if (vm.power === 'on') return;
+  await startOnVmware(reached, vm, { thorough: true });
+  await dropRestarts(reached.host, [vm.uuid]);
+}
+
+/** If this ends early, the keeper starts the VM when it goes off. */
+async function shutDownForRestart(reached: Reached, vm: VmwareVm): Promise<void> {
+  await mustBeStartable(reached, vm);
+  if (!vm.hasTools) {
+    throw new MinimeError({
+      kind: 'unsupported',
+      message: `${vm.name} cannot be restarted: VMware Tools do not run in it.`,
+      remedy: 'Shut it down from within, then choose Track changes again.',
+    });
+  }
+  await recordRestart(reached, vm);
+  await shutDown(reached, vm, 'is started again then, without change tracking');
 }
 
 /** A running VM would write over the change in its `.vmx`. The lock keeps backups away meanwhile. */
@@ -108,7 +137,7 @@ async function trackChanges(reached: Reached, vm: VmwareVm, isFree: boolean): Pr
   }
   if (!isFree) return await vmware.enableTracking(vm.id);
   const edit = async (): Promise<void> => {
-    await shutDown(reached, vm);
+    if (vm.power === 'on') await shutDownForRestart(reached, vm);
     try {
       const disks = vm.disks.filter(
         ({ kind, independent, shared }) => kind !== 'physical-rdm' && !independent && !shared,
@@ -122,15 +151,15 @@ async function trackChanges(reached: Reached, vm: VmwareVm, isFree: boolean): Pr
       );
       await vmware.reload(vm.id);
     } finally {
-      if (vm.power === 'on') await vmware.start(vm.id);
+      if (vm.power === 'on') await restart(reached, vm);
     }
   };
-  await host.exclusively(lockOf(vm.uuid), edit, 5);
+  await host.exclusively(lockOf(vm.uuid), () => host.exclusively(restartLockOf(vm.uuid), edit, 5), 5);
 }
 
 const actions: Record<VmwareAction, (reached: Reached, vm: VmwareVm, isFree: boolean) => Promise<void>> = {
   start,
-  'shut-down': shutDown,
+  'shut-down': (reached, vm) => shutDown(reached, vm, 'stays off then'),
   'force-off': async ({ vmware }, vm) => (vm.power === 'off' ? undefined : await vmware.powerOff(vm.id)),
   'track-changes': trackChanges,
 };

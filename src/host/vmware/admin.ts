@@ -10,6 +10,7 @@ import { heldAutostarts } from './hosts/autostart.ts';
 import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { dropMovesFrom } from './moves/orders.ts';
 import { keepBoards } from './recovery/bmc.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
@@ -79,11 +80,7 @@ export async function removeVmwareHost(
     () => true,
     (error: unknown) => (force ? false : Promise.reject(error as Error)),
   );
-  await kvmMoves.change(host.engine, (all) =>
-    all.moves.some(({ from }) => from === name)
-      ? { moves: all.moves.filter(({ from }) => from !== name) }
-      : all,
-  );
+  await dropMovesFrom(host, name);
   await vmwareSettings.change(host.engine, (settings) => ({
     ...settings,
     hosts: settings.hosts.filter((each) => each.name !== name),

@@ -46,6 +46,10 @@ export class HostWatch {
     return this.#files.unlocked;
   }
 
+  get uuids(): ReadonlyMap<string, string> {
+    return this.#files.uuids;
+  }
+
   /** Asks now. An answer that comes late does not replace that to a later call. */
   async refresh(): Promise<VmwareState> {
     const askedAt = this.reached.host.clock.elapsed();

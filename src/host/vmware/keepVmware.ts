@@ -30,12 +30,12 @@ export async function keepVmware(
     const settings = await vmwareSettings.read(host.engine);
     if (settings.home === '') return true;
     const { moves } = await kvmMoves.read(host.engine);
-    arrivals?.look(moves);
+    arrivals?.reconcile(moves);
     if (settings.hosts.length === 0 || (await keeperHome(host, settings)) !== home) {
       await keeper?.forgetAllBut(settings.hosts);
       await keeper?.stop();
       keeper = undefined;
-      return moves.every(({ phase }) => phase !== 'starting' && phase !== 'stopping');
+      return moves.every(({ phase }) => !['starting', 'stopping', 'returning'].includes(phase));
     }
     if (keeper === undefined) {
       const disk = await keeperDisk(host, home);

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwareSettings.ts';
 import { minuteMs } from '../../util/units.ts';
+import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { endAlarm } from '../recovery/alarm.ts';
@@ -10,12 +11,14 @@ import { notKeeper, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
 import { vmsOnKvm } from './hosts/onKvm.ts';
 import { reach } from './hosts/reach.ts';
+import { pendingRestarts } from './hosts/restarts.ts';
 import { HostWatch } from './hostWatch.ts';
 import { KeptFiles } from './keptFiles.ts';
 import { Departures } from './moves/departures.ts';
 import { Prober } from './prober.ts';
 import { ProblemNotifier } from './problemNotifier.ts';
 import { EsxiFailover } from './recovery/failover.ts';
+import { Restarter } from './restarter.ts';
 import { keeperView } from './view.ts';
 
 const surveyEveryMs = 2 * minuteMs;
@@ -30,6 +33,7 @@ export class VmwareKeeper {
   readonly #status: StatusFile<VmwareStatus>;
   readonly #watches = new Map<string, HostWatch>();
   readonly #prober: Prober;
+  readonly #restarter: Restarter;
   readonly #departures: Departures;
   #onKvm: { at: number; vms: ReadonlyMap<string, string> } = { at: Number.NEGATIVE_INFINITY, vms: new Map() };
   readonly #notifier: ProblemNotifier;
@@ -44,6 +48,7 @@ export class VmwareKeeper {
     this.#wake = wake;
     this.#notifier = new ProblemNotifier(host);
     this.#prober = new Prober(host);
+    this.#restarter = new Restarter(host);
     this.#departures = new Departures(host, wake);
   }
 
@@ -54,7 +59,12 @@ export class VmwareKeeper {
     this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
     const watches = await this.#follow(settings.hosts);
     this.#prober.startDue(watches);
-    this.#departures.look(moves);
+    const [record, { restarts }] = await Promise.all([
+      knownCopies(this.#host),
+      pendingRestarts.read(this.#host.engine),
+    ]);
+    const isFailingOver = (name: string, vmx: string): boolean => this.#failover?.handles(name, vmx) === true;
+    this.#departures.reconcile(moves, watches, record);
     this.#surveyKvm(moves);
     const probing = this.#prober.current?.name;
     const view = () =>
@@ -63,12 +73,17 @@ export class VmwareKeeper {
         moves,
         onKvm: this.#onKvm.vms,
         probing,
-        isFailingOver: (name, vmx) => this.#failover?.handles(name, vmx) === true,
+        record,
+        restarts,
+        isFailingOver,
         now: clock.now(),
       });
     const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
     const { hosts, problems } = view();
-    problems.push(...found);
+    problems.push(
+      ...found,
+      ...this.#restarter.reconcile({ restarts, moves, record, watches, isFailingOver }),
+    );
     await this.#status.show({
       keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.kvm.points },
       problems,
@@ -83,6 +98,7 @@ export class VmwareKeeper {
 
   async stop(): Promise<void> {
     this.#prober.stop();
+    this.#restarter.stop();
     const watches = [...this.#watches.values()].map((watch) => watch.stop());
     await Promise.all([
       this.#failover?.stop(),

@@ -17,7 +17,11 @@ import { isProbeVm } from './hosts/ownThings.ts';
 import type { Reached } from './hosts/reach.ts';
 
 export const stateFile = 'state.json';
-const keptStateSchema = z.object({ format: z.literal(1), state: vmwareStateSchema });
+const keptStateSchema = z.object({
+  format: z.literal(1),
+  state: vmwareStateSchema,
+  uuids: z.array(z.tuple([z.string(), z.string()])).optional(),
+});
 const copySchema = z.object({
   format: z.literal(1),
   name: z.string(),
@@ -51,10 +55,20 @@ const withoutLoad = (state: VmwareState): string =>
     ['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value,
   );
 
+const uuidsOf = ({ vms }: VmwareState, before: ReadonlyMap<string, string>): Map<string, string> =>
+  new Map(
+    vms.flatMap((vm) => {
+      const uuid = vm.valid ? vm.uuid : before.get(vm.vmx);
+      return uuid === undefined ? [] : [[vm.vmx, uuid]];
+    }),
+  );
+
 /** What the next keeper knows of a VMware host that does not answer: its last state, and a copy of each `.vmx`. */
 export class KeptFiles {
   /** By the path of each `.vmx` that was read: whether it switches `disk.locking` off, which the API does not tell. */
   readonly unlocked = new Map<string, boolean>();
+  /** By `.vmx`: its last UUID, which a host does not report while it cannot read the file. */
+  uuids: ReadonlyMap<string, string> = new Map();
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #isClosed = false;
@@ -68,7 +82,9 @@ export class KeptFiles {
 
   async lastState(): Promise<VmwareState | undefined> {
     const found = await readSigned(this.#disk, stateFile, 'vmware', keptStateSchema);
-    return found.state === 'good' ? found.value.state : undefined;
+    if (found.state !== 'good') return undefined;
+    this.uuids = uuidsOf(found.value.state, new Map(found.value.uuids));
+    return found.value.state;
   }
 
   async vmx(uuid: string): Promise<VmxCopy | undefined> {
@@ -79,8 +95,10 @@ export class KeptFiles {
   /** Writes only if more than the load has changed. */
   async keepState(state: VmwareState): Promise<void> {
     if (this.#state?.seen === state) return;
+    this.uuids = uuidsOf(state, this.uuids);
     const text = withoutLoad(state);
-    if (this.#state?.text !== text) await this.#write(stateFile, keptStateSchema, { format: 1, state });
+    if (this.#state?.text !== text)
+      await this.#write(stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] });
     this.#state = { seen: state, text };
   }
 

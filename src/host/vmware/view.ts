@@ -1,24 +1,28 @@
 import type { Finding } from '../../contract/finding.ts';
-import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
+import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
 import { targetsOf } from '../../vmware/drives.ts';
+import { type CopyRecord, isOutdatedOnVmware } from '../copies/entry.ts';
 import { findingOf } from '../util/findingOf.ts';
 import { isProbeVm } from './hosts/ownThings.ts';
 import { unproved } from './hosts/reach.ts';
+import type { PendingRestart } from './hosts/restarts.ts';
 import type { HostWatch } from './hostWatch.ts';
 import { protectionFindings } from './protectionFindings.ts';
 import { vmFindings } from './vmFindings.ts';
 
 type Watched = Pick<
   HostWatch,
-  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers' | 'unlocked'
+  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers' | 'unlocked' | 'uuids'
 >;
 
 export interface Situation {
   watches: readonly Watched[];
   moves: readonly KvmMove[];
+  record: CopyRecord;
+  restarts: readonly PendingRestart[];
   /** See `OnKvm`. */
   onKvm: ReadonlyMap<string, string>;
   probing: string | undefined;
@@ -36,14 +40,29 @@ const quiet: ReadonlySet<string> = new Set(['vmware-vm-unsupported', 'vmware-dis
 const passing: ReadonlySet<string> = new Set(['vmware-vm-invalid', 'vmware-vm-asks']);
 
 /** What consoles show of the VMware hosts. Pure. */
-export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now }: Situation): {
-  hosts: VmwareHostView[];
-  problems: Finding[];
-} {
-  const byUuid = new Map<string, VmwareVm[]>();
-  for (const vm of watches.flatMap(({ live }) => live?.vms ?? []))
-    byUuid.set(vm.uuid, [...(byUuid.get(vm.uuid) ?? []), vm]);
+export function keeperView(situation: Situation): { hosts: VmwareHostView[]; problems: Finding[] } {
+  const { watches, moves, record, restarts, onKvm, probing, isFailingOver, now } = situation;
+  // Also those of silent hosts: otherwise an old twin would pass for the VM during an outage.
+  const byUuid = new Map<string, { vmx: string; label: string }[]>();
+  for (const { state, live, reached, uuids } of watches) {
+    for (const { vmx, name, valid, uuid: own } of state?.vms ?? []) {
+      const uuid = valid ? own : uuids.get(vmx);
+      if (uuid === undefined || isOutdatedOnVmware(record, { uuid, vmx })) continue;
+      const label =
+        live === undefined
+          ? `${name} (on ${reached.known.name}, until that host answers or is removed)`
+          : name;
+      byUuid.set(uuid, [...(byUuid.get(uuid) ?? []), { vmx, label }]);
+    }
+  }
   const moveOf = new Map(moves.map((move) => [move.uuid, move]));
+  /** With an entry in the record, one of the two is reported as outdated instead. */
+  const kvmHostOf = (uuid: string): string | undefined => {
+    if (record.get(uuid)?.current !== undefined) return undefined;
+    const move = moveOf.get(uuid);
+    if (move === undefined) return onKvm.get(uuid);
+    return move.phase === 'moved' ? move.to : undefined;
+  };
   const problems: Finding[] = [];
   const hosts = watches.map((watch): VmwareHostView => {
     const { reached, state, live, silent, copiedAt } = watch;
@@ -53,22 +72,18 @@ export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now 
     if (state === undefined) return view;
     const vms = state.vms
       .filter((vm) => !isProbeVm(vm))
-      .map((vm) => {
-        const move = moveOf.get(vm.uuid);
+      .map((vm): VmwareVmView => {
+        const outdated = isOutdatedOnVmware(record, vm) || undefined;
         const findings = vmFindings(vm, {
           host: name,
           prefix: reached.prefix,
           state,
           isWorkstation: reached.known.workstation !== undefined,
-          twin: live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.name,
-          onKvm:
-            live &&
-            (move === undefined
-              ? onKvm.get(vm.uuid)
-              : isOnKvm(move) && move.phase !== 'starting'
-                ? move.to
-                : undefined),
+          twin: outdated ? undefined : live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.label,
+          onKvm: live && kvmHostOf(vm.uuid),
         });
+        if (moveOf.get(vm.uuid)?.phase !== 'switching' && restarts.some(({ vmx }) => vmx === vm.vmx))
+          findings.push(restartPending(name, vm));
         for (const finding of live === undefined ? [] : findings) {
           const { id, severity } = finding;
           if (severity !== 'info' && !quiet.has(id) && !(passing.has(id) && isFailingOver(name, vm.vmx)))
@@ -76,12 +91,25 @@ export function keeperView({ watches, moves, onKvm, probing, isFailingOver, now 
         }
         const needs = vm.valid ? needsOf(state, vm) : undefined;
         if (needs !== undefined && watch.unlocked.get(vm.vmx) === true) needs.unlocked = true;
-        return viewOf(vm, findings, needs);
+        return {
+          ...viewOf(vm, findings, needs),
+          outdated,
+          lastUuid: vm.valid ? undefined : watch.uuids.get(vm.vmx),
+        };
       });
     return { ...view, state: { ...state, vms } };
   });
   return { hosts, problems };
 }
+
+const restartPending = (host: string, { name }: VmwareVm): Finding => ({
+  id: 'vmware-restart-pending',
+  severity: 'info',
+  host,
+  subject: name,
+  title: `${name} may still be shutting down for Minime, which starts it again when it goes off.`,
+  remedy: 'To keep it off, choose Shut down or Force off.',
+});
 
 function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs']): VmwareVmView {
   const { uuid, name, vmx, power, valid, memory, vcpus, cpuMhz, hasTools, tracksChanges, networks } = vm;
@@ -99,6 +127,7 @@ function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs'])
     tracksChanges,
     networks,
     size,
+    autostart: vm.autostart || undefined,
     disks: [...targetsOf(vm).values()],
     findings,
     needs,
@@ -144,7 +173,8 @@ function hostProblems(
   const refusal = known.probe && (unproved(known, 'backup') ?? unproved(known, 'restore'));
   if (refusal !== undefined)
     found.push(findingOf(refusal, { ...of, id: 'vmware-probe-failed', severity: 'error' }));
-  const [versions, inWords] = known.workstation ? [/^(1[67]|25)/, '16 to 25'] : [/^[78]\./, '7 and 8'];
+  const versions = known.workstation ? /^(1[67]|25)/ : /^[78]\./;
+  const inWords = known.workstation ? '16 to 25' : '7 and 8';
   if (state !== undefined && !versions.test(state.version)) {
     const title = `${known.name} runs ${state.product} ${state.version}. Minime is made for ${inWords}.`;
     found.push({

@@ -284,12 +284,12 @@ function addMoveCommands(move: Command, context: HostContext): void {
     '--force',
     'cut the power of a guest that does not shut down',
   );
-  decide('cancel', 'leave them on VMware');
-  decide('go-back', 'remove them from KVM, and start their old files on VMware').requiredOption(
-    '--yes',
-    'they lose all that they have written on KVM',
-  );
-  decide('forget', 'drop moves that have ended from the list');
+  decide('cancel', 'leave them on VMware; during go-back, on KVM');
+  decide(
+    'go-back',
+    'shut them down, start their old files on VMware, then remove them from KVM',
+  ).requiredOption('--yes', 'they lose all that they have written on KVM');
+  decide('forget', 'drop moves that have ended or are stuck from the list; starts and deletes nothing');
 }
 
 function oneOf<T extends { uuid: string; name: string }>(vms: readonly T[], wanted: string): T {

@@ -1,5 +1,5 @@
 import type { ErrorInfo } from '../../../contract/errors.ts';
-import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { type KvmMove, oldFilesText } from '../../../contract/host-api/kvmMove.ts';
 import type { KeeperView, VmwareHostView, VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { printableLine } from '../../../contract/printable.ts';
 import {
@@ -53,6 +53,7 @@ function moveLines(move: KvmMove, progress: KeeperView['progress'][string] | und
     sentences(progress?.step, share),
     ...(phase === 'ready' ? ready : []),
     downtimeS === undefined ? '' : `It was off for ${downtimeS} s.`,
+    phase === 'moved' ? oldFilesText(move) : '',
     errorText(move.error),
     errorText(move.stuck),
   ];

@@ -1,11 +1,11 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { readStandbyProblems, readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { kvmMoves, vmwareSettings } from '../../vmware/hosts/settings.ts';
+import { moveProblems } from '../../vmware/moves/problems.ts';
 
 export async function readVmwareSection(host: Host): Promise<VmwareSection> {
   const { keeper, problems } = await readVmwareStatus(host);
@@ -24,7 +24,7 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
         ...problems,
         ...(await readStandbyProblems(host)),
         ...(await missingTools(host, settings)),
-        ...(keeper === undefined ? [] : moves.flatMap(problemOf)),
+        ...(keeper === undefined ? [] : moves.flatMap(moveProblems)),
       ],
     };
   } catch (error) {
@@ -49,23 +49,4 @@ async function missingTools(host: Host, { hosts }: VmwareSettings): Promise<Find
     found.push({ id: 'vmware-tool-missing', severity: 'error', host: self, subject: tool, title, remedy });
   }
   return found;
-}
-
-function problemOf({ name, from, phase, stuck, error }: KvmMove): Finding[] {
-  const trouble = stuck ?? (phase === 'ready' ? undefined : error);
-  if (trouble === undefined) return [];
-  const { message, cause = '', remedy } = trouble;
-  const title = `The move of ${name} to KVM ${stuck === undefined ? 'has failed' : 'does not get on'}.`;
-  const severity = phase === 'failed' ? 'warning' : 'error';
-  return [
-    {
-      id: 'vmware-move-failed',
-      severity,
-      host: from,
-      subject: name,
-      title,
-      cause: `${message} ${cause}`.trim(),
-      remedy,
-    },
-  ];
 }

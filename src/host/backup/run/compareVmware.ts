@@ -88,7 +88,11 @@ async function withReader<T>(
   const { host, vmware } = reached;
   const readFlat = async (path: string): Promise<T> => {
     const reader = await vmware.openFlatDisk(path);
-    return await work(reader).finally(() => reader.close());
+    try {
+      return await work(reader);
+    } finally {
+      await reader.close();
+    }
   };
   if (!hasParent) return await readFlat(file);
   return await host.exclusively(lockOf(id), async () => {

@@ -22,7 +22,8 @@ export async function keptVms(host: Host): Promise<KeptVm[]> {
   const ranked = keeper.hosts.flatMap(({ name, state, silent }) =>
     (state?.vms ?? []).flatMap((vm) => {
       const move = moves.get(vm.uuid);
-      if (!vm.valid || vm.uuid === '' || (move !== undefined && isOnKvm(move))) return [];
+      if (!vm.valid || vm.uuid === '' || vm.outdated === true || (move !== undefined && isOnKvm(move)))
+        return [];
       const rank = (silent === undefined ? 2 : 0) + (vm.power === 'on' ? 1 : 0);
       return { rank, vm: { ...vm, host: name, isSwitching: move?.phase === 'switching' } };
     }),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
-import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../../planner/vmware/places.ts';
 import type { Host } from '../../host.ts';
 import { SharedDocument } from '../../util/sharedDocument.ts';
@@ -30,10 +30,14 @@ export const pendingRestarts = new SharedDocument(
   'The list of VMware VMs to restart',
 );
 
-/** Must precede every shutdown after which the VM is to run again. */
-export async function recordRestart({ host, known, vmware }: Reached, vm: VmwareVm): Promise<void> {
+/** Must precede every shutdown after which the VM is to run again. `lastState`: of a host that is silent. */
+export async function recordRestart(
+  { host, known, vmware }: Reached,
+  vm: VmwareVm,
+  lastState?: VmwareState,
+): Promise<void> {
   const { uuid, name, vmx, memory, vcpus, networks } = vm;
-  const state = await vmware.state();
+  const state = lastState ?? (await vmware.state());
   const restart: PendingRestart = {
     uuid,
     name,

@@ -7,7 +7,10 @@ import { kvmMoves } from '../hosts/settings.ts';
 
 /** One phase of one move. */
 const isSamePhase = (one: KvmMove, other: KvmMove): boolean =>
-  one.uuid === other.uuid && one.phase === other.phase && one.since === other.since;
+  one.uuid === other.uuid &&
+  one.phase === other.phase &&
+  one.since === other.since &&
+  one.back?.step === other.back?.step;
 
 /** Records a step. Rejects with `cancelled` if an admin or another host has ended that phase, or `holds` no longer does. */
 export async function advance(
@@ -26,6 +29,16 @@ export async function advance(
   });
 }
 
+/** Takes it off the list, unless it has left that phase. */
+export async function dropMove(host: Host, move: KvmMove): Promise<void> {
+  await kvmMoves.change(host.engine, ({ moves }) => ({
+    moves: moves.filter((each) => !isSamePhase(each, move)),
+  }));
+}
+
+export const isTransient = ({ kind }: ErrorInfo): boolean =>
+  ['unreachable', 'timeout', 'busy'].includes(kind);
+
 export function tell(host: Host, title: string, { message, cause, remedy }: ErrorInfo): void {
   notifyInBackground(host, {
     kind: 'vmware',
@@ -35,6 +48,8 @@ export function tell(host: Host, title: string, { message, cause, remedy }: Erro
 }
 
 const retryMs = 10_000;
+
+export type Work = (move: KvmMove, signal: AbortSignal) => Promise<void>;
 
 /**
  * Runs the work of one phase at a time, and ends it when the move leaves that phase. Work that rejects is repeated, so each
@@ -50,9 +65,15 @@ export class Lane {
     this.#wake = wake;
   }
 
+  /** UUID of the VM whose work has not ended yet. */
+  get busyWith(): string | undefined {
+    return this.#current?.move.uuid;
+  }
+
   /** `due`: the moves that this lane has to work on, the next one first. */
-  look(due: readonly KvmMove[], work: (move: KvmMove, signal: AbortSignal) => Promise<void>): void {
-    const [current, move] = [this.#current, due[0]];
+  reconcile(due: readonly KvmMove[], work: Work): void {
+    const current = this.#current;
+    const [move] = due;
     if (current !== undefined && !due.some((each) => isSamePhase(each, current.move))) current.stop.abort();
     if (current !== undefined || move === undefined) return;
     const stop = new AbortController();
@@ -80,8 +101,33 @@ export class Lane {
         () => false,
       );
       if (noted && move.stuck === undefined)
-        tell(this.#host, `The move of ${move.name} does not get on. It may be down.`, error);
+        tell(this.#host, `The move of ${move.name} is stuck. It may be down.`, error);
     }
     await pause(this.#host.clock, error.kind === 'cancelled' ? 500 : retryMs, { signal });
+  }
+}
+
+/** A lane for each move, so that one that is stuck keeps no other VM down. */
+export class Lanes {
+  readonly #lanes = new Map<string, Lane>();
+  readonly #newLane: () => Lane;
+
+  constructor(host: Host, wake: () => void) {
+    this.#newLane = () => new Lane(host, wake);
+  }
+
+  reconcile(due: readonly KvmMove[], work: Work): void {
+    for (const { uuid } of due) if (!this.#lanes.has(uuid)) this.#lanes.set(uuid, this.#newLane());
+    for (const [uuid, lane] of this.#lanes) {
+      lane.reconcile(
+        due.filter((move) => move.uuid === uuid),
+        work,
+      );
+      if (lane.busyWith === undefined) this.#lanes.delete(uuid);
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#lanes.values()].map((lane) => lane.stop()));
   }
 }

@@ -1,54 +1,67 @@
-import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
-import type { PowerAction } from '../../../contract/vm/vmPower.ts';
+import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
+import { autostartOnKvm } from '../../copies/gate.ts';
+import { locateCopies } from '../../copies/locate.ts';
+import { readEntry } from '../../copies/majority.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
-import type { VmRecord } from '../../ports/hypervisor.ts';
-import { powerVms } from '../../vm-actions/power.ts';
-import { vmsOnKvm } from '../hosts/onKvm.ts';
-import { advance, Lane, tell } from './advance.ts';
-import { repositoryOf } from './copying.ts';
+import { dropRestarts } from '../hosts/restarts.ts';
+import { advance, Lane, Lanes, tell } from './advance.ts';
+import { currentCopyHere, leaveHere, power } from './kvmCopy.ts';
+import { repositoryOf } from './preconditions.ts';
+import { isKvmCopy, successorOf } from './record.ts';
+import { afterFailedArrival } from './returning.ts';
 
 /** A Linux host's part of the moves to KVM: it starts the VMs that come to it, and gives up those that go back. */
 export class Arrivals {
   readonly #host: Host;
   readonly #self: string;
   readonly #starting: Lane;
-  readonly #stopping: Lane;
+  readonly #leaving: Lanes;
 
   constructor(host: Host, self: string, wake: () => void) {
     this.#host = host;
     this.#self = self;
     this.#starting = new Lane(host, wake);
-    this.#stopping = new Lane(host, wake);
+    this.#leaving = new Lanes(host, wake);
   }
 
-  look(moves: readonly KvmMove[]): void {
+  reconcile(moves: readonly KvmMove[]): void {
     const coming = moves.filter(({ phase, to }) => phase === 'starting' && to === this.#self);
-    this.#starting.look(coming, (move, signal) => this.#start(move, signal));
-    const going = moves.filter(({ phase }) => phase === 'stopping');
-    this.#stopping.look(going, async (_first, signal) => {
-      // It may have migrated to any host.
-      for (const move of going) await this.#giveUp(move, signal);
-      await this.#host.clock.sleep(2000, signal);
+    coming.sort((one, other) => Number(one.stuck !== undefined) - Number(other.stuck !== undefined));
+    this.#starting.reconcile(coming, (move, signal) => this.#start(move, signal));
+    // They may have migrated to any host.
+    const going = moves.filter(
+      ({ phase, back }) => phase === 'stopping' || (phase === 'returning' && back !== undefined),
+    );
+    this.#leaving.reconcile(going, async (move, signal) => {
+      await leaveHere(this.#host, move, signal);
+      await this.#host.clock.sleep(1000, signal);
     });
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#starting.stop(), this.#stopping.stop()]);
+    await Promise.all([this.#starting.stop(), this.#leaving.stop()]);
   }
 
   async #start(move: KvmMove, signal: AbortSignal): Promise<void> {
     const host = this.#host;
     const isRunning = move.was?.running === true;
-    if ((await this.#here(move)) !== undefined) {
+    // The keeper ends such a move.
+    if (successorOf(move, await readEntry(host, move), []) !== undefined)
+      return await host.clock.sleep(2000, signal);
+    if (move.claimed === true && (await currentCopyHere(host, move)) !== undefined) {
       // An earlier agent has defined it, and it may have run since. So there is no way back without the admin's word.
-      const problem = isRunning ? await this.#power(move, 'start', signal) : undefined;
+      const problem = isRunning ? await power(host, move, 'start', signal) : undefined;
+      // As just after a boot.
+      if (problem?.kind === 'busy') throw problem;
       if (problem !== undefined)
         tell(host, `${move.name} is on ${this.#self}, but may be down.`, problem.info);
       return await this.#arrived(move, { error: problem?.info });
     }
+    if (move.claimed === true && (await this.#isElsewhere(move))) return await this.#arrived(move, {});
     await advance(host, move, { claimed: true });
     try {
       const to = { kind: 'in-place', folder: move.folder, start: isRunning ? 'at-once' : 'no' } as const;
@@ -61,28 +74,37 @@ export class Arrivals {
       await host.backupWork.do('restore', params, { signal });
     } catch (error) {
       signal.throwIfAborted();
-      const vm = await this.#here(move);
-      // An earlier agent may have started it, and a failover taken it elsewhere.
+      const vm = await currentCopyHere(host, move);
       const hasRun =
-        vm === undefined
-          ? (await vmsOnKvm(host)).defined.has(move.uuid)
-          : !isOff(vm.state) || vm.off === 'by-will';
-      if (!hasRun && move.failover === true) {
-        // If no earlier agent has begun, only this host can have it. So a silent one does not hold up the next try.
-        const phase = move.claimed === true || !(await this.#forget(move, vm)) ? 'stopping' : 'failed';
-        return await advance(host, move, { phase, error: toErrorInfo(error), stuck: undefined });
-      }
-      if (!hasRun) {
-        // The keeper makes sure that no host has it.
-        await advance(host, move, { phase: 'stopping', error: toErrorInfo(error), stuck: undefined });
-        return tell(
-          host,
-          `${move.name} does not start on ${this.#self}. It goes back to ${move.from}.`,
-          toErrorInfo(error),
-        );
-      }
+        vm === undefined ? await this.#isElsewhere(move) : !isOff(vm.state) || vm.off === 'by-will';
+      if (!hasRun) return await this.#failed(move, error, vm !== undefined);
     }
     await this.#arrived(move, {});
+  }
+
+  /** An earlier agent may have started it, and a failover taken it to another host. */
+  async #isElsewhere(move: KvmMove): Promise<boolean> {
+    const [entry, { copies }] = await Promise.all([
+      readEntry(this.#host, move),
+      locateCopies(this.#host, move.uuid),
+    ]);
+    return copies.some((copy) => isKvmCopy(copy) && standingOf(entry, copy.id) === 'current');
+  }
+
+  async #failed(move: KvmMove, failure: unknown, isDefined: boolean): Promise<void> {
+    const host = this.#host;
+    const error = toErrorInfo(failure);
+    // If no host has ever had it, a silent one does not hold up its return.
+    const isUntouched =
+      !isDefined &&
+      move.claimed !== true &&
+      standingOf(await readEntry(host, move), vmwareCopyId(move.vmx)) === 'current';
+    const change: Partial<KvmMove> = isUntouched
+      ? { phase: afterFailedArrival(move), claimed: undefined }
+      : { phase: 'stopping' };
+    await advance(host, move, { ...change, error, stuck: undefined });
+    if (move.failover !== true)
+      tell(host, `${move.name} does not start on ${this.#self}. It goes back to ${move.from}.`, error);
   }
 
   async #arrived(move: KvmMove, change: Partial<KvmMove>): Promise<void> {
@@ -91,7 +113,9 @@ export class Arrivals {
       move.was?.running === true && move.offAt !== undefined
         ? Math.round((host.clock.now() - move.offAt) / 100) / 10
         : undefined;
-    if (move.was?.autostart === true) await host.hypervisor.setAutostart(move.uuid, true);
+    if (move.was?.autostart === true && (await currentCopyHere(host, move)) !== undefined)
+      await autostartOnKvm(host, move);
+    await dropRestarts(host, [move.uuid]);
     await advance(host, move, { ...change, phase: 'moved', downtimeS, stuck: undefined });
     await noteEvent(host, {
       kind: 'vmware',
@@ -100,40 +124,5 @@ export class Arrivals {
     });
     // Copies its disks out of the repository.
     await host.agent.lookAtBackups();
-  }
-
-  /** False if it is still defined here. */
-  async #forget({ uuid }: KvmMove, vm: VmRecord | undefined): Promise<boolean> {
-    return (
-      vm === undefined ||
-      (await this.#host.hypervisor.undefine(uuid).then(
-        () => true,
-        () => false,
-      ))
-    );
-  }
-
-  /** Its disks stay. */
-  async #giveUp(move: KvmMove, signal: AbortSignal): Promise<void> {
-    const vm = await this.#here(move);
-    if (vm === undefined) return;
-    if (!isOff(vm.state) && (await this.#power(move, 'shut-down', signal)) !== undefined) {
-      const problem = await this.#power(move, 'force-off', signal);
-      if (problem !== undefined) throw problem;
-    }
-    await this.#host.hypervisor.undefine(move.uuid);
-  }
-
-  async #here({ uuid }: KvmMove): Promise<VmRecord | undefined> {
-    return (await this.#host.hypervisor.vms()).find((vm) => vm.uuid === uuid);
-  }
-
-  async #power(
-    { uuid, by }: KvmMove,
-    action: PowerAction,
-    signal: AbortSignal,
-  ): Promise<MinimeError | undefined> {
-    const [result] = await powerVms(this.#host, { uuids: [uuid], action, by }, signal);
-    return result?.problem && new MinimeError(result.problem);
   }
 }

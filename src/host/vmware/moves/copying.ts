@@ -3,40 +3,32 @@ import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { MiB } from '../../../util/units.ts';
-import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { trackingMissed } from '../../backup/run/readDisks.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { whyLeftOut } from '../hosts/obstacles.ts';
 import { vmIn, withHost } from '../hosts/reach.ts';
+import type { HostWatch } from '../hostWatch.ts';
 import { advance, tell } from './advance.ts';
+import { notesOnOtherHosts, repositoryOf } from './preconditions.ts';
 
 /** What the work of a phase gets. */
 export interface Step {
   host: Host;
   move: KvmMove;
+  /** Of the host that it comes from. */
+  watch: HostWatch | undefined;
   signal: AbortSignal;
   show: (step: string, share?: number) => void;
-}
-
-export async function repositoryOf({ host, move }: Pick<Step, 'host' | 'move'>): Promise<string> {
-  const found = (await readBackupSettings(host)).settings.repositories.find(
-    ({ name }) => name === move.repository,
-  );
-  if (found !== undefined) return found.folder;
-  throw new MinimeError({
-    kind: 'not-found',
-    message: `There is no backup repository ${move.repository} any more.`,
-    remedy: 'Begin the move again, with another one.',
-  });
 }
 
 /** Backs the VM up, without the limits of jobs: all disks, at full speed, and nothing is deleted. Waits while it is busy. */
 export async function pass(
   step: Step,
   what: string,
-  freeze = true,
+  { freeze = true, readAll = false } = {},
 ): Promise<BackupWorkResult<'back-up'> & { seconds: number }> {
   const { host, move, signal, show } = step;
-  const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze };
+  const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze, readAll };
   for (;;) {
     show(what);
     const start = host.clock.elapsed();
@@ -53,6 +45,17 @@ export async function pass(
       await host.clock.sleep(2000, signal);
     }
   }
+}
+
+/** For each disk of a point: why it was read whole, or undefined if its change tracking was trusted. */
+export async function whyReadWhole(step: Step, point: string): Promise<(string | undefined)[]> {
+  const { host, move, signal } = step;
+  const { points } = await host.backupWork.do(
+    'points',
+    { folder: await repositoryOf(step), vm: move.uuid },
+    { signal },
+  );
+  return points.find(({ name }) => name === point)?.disks.map(({ readAll }) => readAll) ?? [undefined];
 }
 
 /** To unregister the VM, and to define and start it on KVM. */
@@ -73,7 +76,8 @@ export async function copy(step: Step): Promise<void> {
         remedy: 'Detach it, move the VM, and attach it on KVM.',
       });
     }
-    let last = await pass(step, 'Copying its disks');
+    let last = await pass(step, 'Copying its disks', { readAll: true });
+    const hasMissed = (await whyReadWhole(step, last.point.name)).includes(trackingMissed);
     const rate = last.read / last.seconds;
     const whole = last.read;
     for (
@@ -83,14 +87,18 @@ export async function copy(step: Step): Promise<void> {
     )
       last = await pass(step, 'Copying what has changed');
     const at = { folder: await repositoryOf(step), vm: move.uuid, point: last.point.name };
-    const readsAll = (await host.backupWork.do('points', at, { signal })).points
-      .at(-1)
-      ?.disks.find(({ readAll }) => readAll)?.readAll;
+    const readsAll = (await whyReadWhole(step, at.point)).find(Boolean);
     const late = vm.power === 'off' ? [] : vm.disks.filter(({ independent }) => independent);
     const notes = [
       ...(readsAll === undefined
         ? []
         : [`Its disks are read whole while it is down, because ${readsAll.replace(/\.$/, '')}.`]),
+      ...(hasMissed
+        ? [
+            'Its change tracking had missed changes. So the switch reads its disks whole again, before the shutdown.',
+          ]
+        : []),
+      ...(await notesOnOtherHosts(host, move)),
       ...late.map(({ slot }) => `${slot} is independent, so it is copied only while the VM is down.`),
       ...(vm.hasTools || vm.power === 'off'
         ? []
@@ -107,6 +115,8 @@ export async function copy(step: Step): Promise<void> {
       phase: 'ready',
       boot,
       notes,
+      trackingChecked: hasMissed ? undefined : true,
+      stuck: undefined,
       forecastS: Math.ceil(last.seconds + lateS + switchS),
     });
   } catch (error) {
@@ -114,7 +124,7 @@ export async function copy(step: Step): Promise<void> {
     await advance(host, move, { phase: 'failed', error: toErrorInfo(error) });
     tell(
       host,
-      `${move.name} could not be copied for its move to KVM. It is on ${move.from} as before.`,
+      `${move.name} could not be copied for its move to KVM. The move has not changed it.`,
       toErrorInfo(error),
     );
   }

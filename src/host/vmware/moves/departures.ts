@@ -1,46 +1,65 @@
-import type { KvmMove, MovePhase } from '../../../contract/host-api/kvmMove.ts';
+import { isInTransit, type KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KeeperView } from '../../../contract/host-api/vmwareSection.ts';
+import type { CopyRecord } from '../../copies/entry.ts';
 import type { Host } from '../../host.ts';
-import { advance, Lane } from './advance.ts';
+import type { HostWatch } from '../hostWatch.ts';
+import { advance, dropMove, Lane, Lanes, type Work } from './advance.ts';
+import { compareOldFiles } from './comparing.ts';
 import { copy, type Step } from './copying.ts';
+import { goBack } from './goingBack.ts';
+import { isKvmCopy } from './record.ts';
 import { awaitArrival, leaveKvm, returnToVmware } from './returning.ts';
 import { switchOver } from './switching.ts';
 
 /** The keeper's part of the moves to KVM. */
 export class Departures {
   readonly #host: Host;
-  readonly #lanes: Record<'copying' | 'switching' | 'starting' | 'stopping' | 'returning', Lane>;
+  readonly #lanes: Record<'copying' | 'switching' | 'comparing', Lane> & { rest: Lanes };
   readonly #progress = new Map<string, KeeperView['progress'][string]>();
 
   constructor(host: Host, wake: () => void) {
     this.#host = host;
     const lane = (): Lane => new Lane(host, wake);
-    this.#lanes = {
-      copying: lane(),
-      switching: lane(),
-      starting: lane(),
-      stopping: lane(),
-      returning: lane(),
-    };
+    this.#lanes = { copying: lane(), switching: lane(), comparing: lane(), rest: new Lanes(host, wake) };
   }
 
-  look(moves: readonly KvmMove[]): void {
-    // One that is stuck must not keep the others down.
-    const inPhase = (wanted: MovePhase): KvmMove[] =>
-      moves
-        .filter(({ phase }) => phase === wanted)
-        .sort((one, other) => Number(one.stuck !== undefined) - Number(other.stuck !== undefined));
-    const { copying, switching, starting, stopping, returning } = this.#lanes;
-    copying.look(inPhase('copying'), this.#shown(copy));
-    starting.look(inPhase('starting'), this.#shown(awaitArrival));
-    stopping.look(inPhase('stopping'), this.#shown(leaveKvm));
-    returning.look(inPhase('returning'), this.#shown(returnToVmware));
+  reconcile(moves: readonly KvmMove[], watches: readonly HostWatch[], record: CopyRecord): void {
+    const { copying, switching, comparing, rest } = this.#lanes;
+    const watchOf = ({ from }: KvmMove): HostWatch | undefined =>
+      watches.find(({ reached }) => reached.known.name === from);
+    const shown =
+      (work: (step: Step) => Promise<void>): Work =>
+      (move, signal) => {
+        const show = (step: string, share?: number): void =>
+          void this.#progress.set(move.uuid, { step, share });
+        return work({ host: this.#host, move, watch: watchOf(move), signal, show }).finally(() =>
+          this.#progress.delete(move.uuid),
+        );
+      };
+    copying.reconcile(
+      moves.filter(({ phase }) => phase === 'copying'),
+      shown(copy),
+    );
     // The next VM goes down only when the one before it runs again.
     const isWaiting = moves.some(({ phase }) => phase === 'starting');
-    const due = moves.filter(({ phase, was }) => phase === 'switching' && (!isWaiting || was !== undefined));
-    switching.look(
-      due,
-      this.#shown((step) => switchUnlessOneFailed(step, moves)),
+    switching.reconcile(
+      moves.filter(({ phase, was }) => phase === 'switching' && (!isWaiting || was !== undefined)),
+      shown((step) => switchUnlessOneFailed(step, moves)),
+    );
+    comparing.reconcile(
+      moves.filter(
+        (move) =>
+          move.phase === 'moved' &&
+          move.comparison?.outcome === 'pending' &&
+          watchOf(move)?.live !== undefined,
+      ),
+      shown(compareOldFiles),
+    );
+    // A switch that was cancelled may still be unregistering the VM.
+    const others = moves.filter(({ uuid, phase }) => phase !== 'switching' && uuid !== switching.busyWith);
+    rest.reconcile(
+      others.filter((move) => isInTransit(move) || isBackOnVmware(move, record)),
+      shown(continueMove),
     );
   }
 
@@ -51,22 +70,28 @@ export class Departures {
   async stop(): Promise<void> {
     await Promise.all(Object.values(this.#lanes).map((lane) => lane.stop()));
   }
+}
 
-  #shown(work: (step: Step) => Promise<void>): (move: KvmMove, signal: AbortSignal) => Promise<void> {
-    return (move, signal) => {
-      const show = (step: string, share?: number): void =>
-        void this.#progress.set(move.uuid, { step, share });
-      return work({ host: this.#host, move, signal, show }).finally(() => this.#progress.delete(move.uuid));
-    };
-  }
+/** By a restore, or because an admin has made the old files the VM. Its move would keep it from being started and protected. */
+function isBackOnVmware({ uuid, phase, since }: KvmMove, record: CopyRecord): boolean {
+  const current = record.get(uuid)?.current;
+  return phase === 'moved' && current !== undefined && !isKvmCopy(current.copy) && current.at > since;
+}
+
+function continueMove(step: Step): Promise<void> {
+  const { phase, back, error } = step.move;
+  if (phase === 'moved') return dropMove(step.host, step.move);
+  if (phase === 'starting') return awaitArrival(step);
+  if (back !== undefined || (phase === 'stopping' && error === undefined)) return goBack(step);
+  return phase === 'stopping' ? leaveKvm(step) : returnToVmware(step);
 }
 
 /** VMs that are switched together may need each other. So after a failure, the rest waits for the admin again. */
 async function switchUnlessOneFailed(step: Step, moves: readonly KvmMove[]): Promise<void> {
   const { host, move } = step;
   const failed = moves.find(
-    ({ error, was, since, phase }) =>
-      error !== undefined && since >= move.since && (was !== undefined || phase === 'failed'),
+    ({ error, since, back }) =>
+      error !== undefined && error.kind !== 'cancelled' && back === undefined && since >= move.since,
   );
   if (failed === undefined || move.was !== undefined) return await switchOver(step);
   const error = {

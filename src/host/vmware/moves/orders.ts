@@ -1,22 +1,23 @@
-import { MinimeError } from '../../../contract/errors.ts';
-import type { KvmMove, MoveOrder, MovePhase } from '../../../contract/host-api/kvmMove.ts';
+import pMap from 'p-map';
+import {
+  decisionsFor,
+  isInTransit,
+  type KvmMove,
+  type MoveDecision,
+  type MoveOrder,
+  type MovePhase,
+} from '../../../contract/host-api/kvmMove.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { keptVms } from '../hosts/keptVms.ts';
 import { mustHaveProved } from '../hosts/reach.ts';
+import { dropRestarts, pendingRestarts } from '../hosts/restarts.ts';
 import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
-
-type Decision = Exclude<MoveOrder['kind'], 'prepare'>;
-
-/** What each decision makes of a move in each phase. Null: it leaves the list. `same`: the decision came twice. */
-const outcomes: Record<Decision, Partial<Record<MovePhase, MovePhase | null | 'same'>>> = {
-  switch: { ready: 'switching', switching: 'switching', starting: 'same', moved: 'same' },
-  cancel: { copying: null, ready: null, failed: null, switching: 'returning', returning: 'same' },
-  'go-back': { moved: 'stopping', stopping: 'same', returning: 'same' },
-  forget: { moved: null, failed: null },
-};
+import { tell } from './advance.ts';
+import { mustBeSwitchable, mustHaveBridges, mustHaveWayBack, refuse } from './preconditions.ts';
+import { kvmCopyOf } from './record.ts';
 
 const phaseWords: Record<MovePhase, string> = {
   copying: 'is still being copied',
@@ -32,16 +33,14 @@ const phaseWords: Record<MovePhase, string> = {
 const orderWords: Record<MoveOrder['kind'], string> = {
   prepare: 'Copying to KVM began',
   switch: 'The switch to KVM was ordered',
-  cancel: 'The move to KVM was cancelled',
+  cancel: 'The move was cancelled',
   'go-back': 'The way back to VMware was ordered',
   forget: 'The move to KVM was dropped from the list',
 };
 
-const refuse = (message: string, remedy: string): MinimeError =>
-  new MinimeError({ kind: 'conflict', message, remedy });
-
 /** Takes an admin's order for all its VMs, or for none. The agents carry it out. */
 export async function orderMoves(host: Host, order: MoveOrder, by: string | undefined): Promise<void> {
+  const copies = order.kind === 'prepare' ? undefined : await checkDecision(host, order.kind, order.uuids);
   const stamp = { since: host.clock.now(), by };
   const added = order.kind === 'prepare' ? await newMoves(host, order, stamp) : [];
   let names: string[] = [];
@@ -51,7 +50,11 @@ export async function orderMoves(host: Host, order: MoveOrder, by: string | unde
     if (order.kind !== 'prepare') {
       if (chosen.length < new Set(order.uuids).size)
         throw refuse('One of these VMs is not being moved.', 'Look at the list of moves.');
-      return { moves: moves.flatMap((move) => (chosen.includes(move) ? decided(move, order, stamp) : move)) };
+      return {
+        moves: moves.flatMap((move) =>
+          chosen.includes(move) ? decided(move, order, stamp, copies?.get(move.uuid)) : move,
+        ),
+      };
     }
     const busy = chosen.find(({ phase }) => phase !== 'failed' && phase !== 'ready');
     if (busy !== undefined)
@@ -66,22 +69,91 @@ export async function orderMoves(host: Host, order: MoveOrder, by: string | unde
   });
 }
 
+/** True if the decision has come twice, or asks for what happens anyway. */
+function isUnderWay({ phase, back }: KvmMove, kind: MoveDecision): boolean {
+  const isGoingBack = phase === 'stopping' || phase === 'returning';
+  if (kind === 'switch') return phase === 'starting' || phase === 'moved';
+  if (kind === 'go-back') return isGoingBack && back?.step !== 'undo';
+  return kind === 'cancel' && isGoingBack && (back === undefined || back.step === 'undo');
+}
+
+/** Two of these are possible, although no console offers them. */
+const isPossible = (move: KvmMove, kind: MoveDecision): boolean =>
+  decisionsFor(move).includes(kind) ||
+  (kind === 'switch' && move.phase === 'switching') ||
+  (kind === 'cancel' && move.phase === 'failed');
+
+/** Checks what the decision needs. Resolves with the copies on KVM that it gives up, by UUID. */
+async function checkDecision(
+  host: Host,
+  kind: MoveDecision,
+  uuids: readonly string[],
+): Promise<Map<string, string>> {
+  const { moves } = await kvmMoves.read(host.engine);
+  const copies = new Map<string, string>();
+  const check = async (move: KvmMove): Promise<void> => {
+    if (kind === 'switch') await mustBeSwitchable(host, move);
+    if (kind !== 'go-back') return;
+    await mustHaveWayBack(host, move);
+    copies.set(move.uuid, await kvmCopyOf(host, move));
+  };
+  await pMap(
+    moves.filter((move) => uuids.includes(move.uuid) && isPossible(move, kind)),
+    check,
+    { concurrency: 4 },
+  );
+  return copies;
+}
+
+/** Empty if it leaves the list. `copy`: see `checkDecision`. */
 function decided(
   move: KvmMove,
-  order: MoveOrder & { kind: Decision },
+  order: MoveOrder & { kind: MoveDecision },
   stamp: Pick<KvmMove, 'since' | 'by'>,
+  copy: string | undefined,
 ): KvmMove[] {
-  const phase = outcomes[order.kind][move.phase];
-  if (phase === undefined)
-    throw refuse(
-      `That is not possible now: ${move.name} ${phaseWords[move.phase]}.`,
-      'Look at the list of moves.',
-    );
-  if (phase === 'same') return [move];
-  // Its switch has not begun, so there is nothing to undo.
-  if (phase === null || (phase === 'returning' && move.was === undefined)) return [];
-  const force = order.kind === 'switch' ? { force: order.force } : {};
-  return [{ ...move, ...stamp, ...force, phase, error: undefined, stuck: undefined }];
+  const { name, phase, was, back } = move;
+  if (isUnderWay(move, order.kind)) return [move];
+  const notNow = refuse(
+    `That is not possible now: ${name} ${phaseWords[phase]}.`,
+    'Look at the list of moves.',
+  );
+  if (!isPossible(move, order.kind)) throw notNow;
+  const next = { ...move, ...stamp, error: undefined, stuck: undefined };
+  switch (order.kind) {
+    case 'switch':
+      return [{ ...next, phase: 'switching', force: order.force }];
+    case 'go-back': {
+      if (copy === undefined) throw notNow;
+      const running = phase === 'starting' ? was?.running : undefined;
+      return [{ ...next, phase: 'stopping', back: { step: 'check', copy, running } }];
+    }
+    case 'cancel':
+      if (!isInTransit(move)) return [];
+      return [
+        back === undefined ? { ...next, phase: 'returning' } : { ...next, back: { ...back, step: 'undo' } },
+      ];
+    case 'forget':
+      return [];
+  }
+}
+
+/** When a VMware host is removed. Names the VMs that this may leave down. */
+export async function dropMovesFrom(host: Host, from: string): Promise<void> {
+  const moves = (await kvmMoves.read(host.engine)).moves.filter((move) => move.from === from);
+  const restarts = (await pendingRestarts.read(host.engine)).restarts.filter((each) => each.host === from);
+  for (const name of new Set([...moves.filter(isInTransit), ...restarts].map((vm) => vm.name)))
+    tell(host, `${name} may be down.`, {
+      kind: 'cancelled',
+      message: `${from} was removed while Minime was moving or restarting it.`,
+      remedy: 'Check whether it runs. If not, start or restore it.',
+    });
+  await dropRestarts(
+    host,
+    restarts.map(({ uuid }) => uuid),
+  );
+  if (moves.length > 0)
+    await kvmMoves.change(host.engine, (all) => ({ moves: all.moves.filter((move) => move.from !== from) }));
 }
 
 async function newMoves(
@@ -115,12 +187,7 @@ async function newMoves(
       const obstacle = vm.findings.find(({ severity }) => severity === 'error');
       if (obstacle !== undefined)
         throw refuse(`${obstacle.title} ${obstacle.cause ?? ''}`.trim(), obstacle.remedy ?? '');
-      const network = vm.networks.find((name) => name !== '' && !Object.hasOwn(settings.networks, name));
-      if (network !== undefined)
-        throw refuse(
-          `${vm.name} would have no network on KVM.`,
-          `Choose a bridge for its port group "${network}".`,
-        );
+      mustHaveBridges(vm, settings.networks);
       return {
         uuid,
         name: vm.name,

@@ -1,21 +1,47 @@
-import { MinimeError } from '../../../contract/errors.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove, MovePhase } from '../../../contract/host-api/kvmMove.ts';
+import { standingOf } from '../../copies/entry.ts';
+import { type Located, locateCopies } from '../../copies/locate.ts';
+import { readEntry } from '../../copies/majority.ts';
 import { noteEvent } from '../../history/note.ts';
-import { becomesOff, shutdownMs } from '../actions.ts';
-import { vmsOnKvm } from '../hosts/onKvm.ts';
+import { holdAutostart } from '../hosts/autostart.ts';
 import { withHost } from '../hosts/reach.ts';
+import { dropRestarts, recordRestart, updateRestart } from '../hosts/restarts.ts';
 import { kvmMoves } from '../hosts/settings.ts';
-import { advance, tell } from './advance.ts';
+import { registered, restart } from '../power.ts';
+import { advance, dropMove, isTransient, tell } from './advance.ts';
 import type { Step } from './copying.ts';
+import { isKvmCopy, makeTheVm, oldCopyOf, successorOf } from './record.ts';
+
+/* The keeper's part when a switch is cancelled or fails. */
 
 const arrivalMs = 60_000;
+/** A host that restarts its management agent is back by then. */
+const patienceMs = 30_000;
 
 /** The VM of a failed host has nowhere to return to, unless an admin says so. */
-const afterKvm = ({ failover, error }: KvmMove): MovePhase =>
-  failover === true && error !== undefined ? 'failed' : 'returning';
+export const afterFailedArrival = ({ failover }: KvmMove): MovePhase =>
+  failover === true ? 'failed' : 'returning';
+
+/** Where the copies of the VM are. Ends the move, and rejects with `cancelled`, if an admin has made another one the VM. */
+export async function locateUnlessReplaced({ host, move }: Step): Promise<Located> {
+  const [entry, found] = await Promise.all([readEntry(host, move), locateCopies(host, move.uuid)]);
+  const successor = successorOf(move, entry, found.copies);
+  if (successor === undefined) return found;
+  await dropRestarts(host, [move.uuid]);
+  // Without an entry, only the list of moves says that the old files are outdated.
+  if (entry?.current === undefined && isKvmCopy(successor))
+    await advance(host, move, { phase: 'moved', to: successor.host, error: undefined, stuck: undefined });
+  else await dropMove(host, move);
+  const message = `Another copy on ${successor.host} has become the VM meanwhile.`;
+  const info = { kind: 'cancelled' as const, message, remedy: 'Start it there if it is off.' };
+  tell(host, `The move of ${move.name} has ended.`, info);
+  throw new MinimeError(info);
+}
 
 /** Makes sure that a VM does not stay down in silence because the host that was to start it has failed. */
-export async function awaitArrival({ host, move, signal, show }: Step): Promise<void> {
+export async function awaitArrival(step: Step): Promise<void> {
+  const { host, move, signal, show } = step;
   show(`Starting it on ${move.to}`);
   await host.clock.sleep(arrivalMs, signal);
   const { moves } = await kvmMoves.read(host.engine);
@@ -26,78 +52,104 @@ export async function awaitArrival({ host, move, signal, show }: Step): Promise<
       message,
       remedy: `Check ${move.to}, and begin the move again.`,
     };
-    await advance(
-      host,
-      move,
-      { phase: afterKvm({ ...move, error }), error },
-      ({ claimed }) => claimed !== true,
-    );
+    await advance(host, move, { phase: afterFailedArrival(move), error }, ({ claimed }) => claimed !== true);
     if (move.failover !== true) tell(host, `${move.name} goes back to ${move.from}.`, error);
     return;
   }
   // A failover may have taken it to another host.
-  if ((await vmsOnKvm(host)).running.has(move.uuid))
-    return await advance(host, move, { phase: 'moved', stuck: undefined });
+  const { copies } = await locateUnlessReplaced(step);
+  const running = copies.find((copy) => isKvmCopy(copy) && copy.power === 'on');
+  if (running !== undefined)
+    return await advance(host, move, { phase: 'moved', to: running.host, stuck: undefined });
   throw new MinimeError({
     kind: 'timeout',
     message,
     cause: 'It may have run there for a moment, so it does not go back by itself.',
-    remedy: `Bring ${move.to} back, which continues the move. Or restore the VM on another host from its last restore point.`,
+    remedy: `Bring ${move.to} back, which continues the move. Or choose Go back, or restore the VM on another host.`,
   });
 }
 
-/** Waits until every Linux host says that it does not have the VM. One that is silent could start it when it is back. */
-export async function leaveKvm({ host, move, signal, show }: Step): Promise<void> {
+/** After a failed start on KVM: waits until that copy is undefined, and makes the old files the VM again. */
+export async function leaveKvm(step: Step): Promise<void> {
+  const { host, move, signal, show } = step;
   show('Removing it from KVM');
-  const end = host.clock.elapsed() + 2 * shutdownMs;
-  for (;;) {
-    const { defined, silent } = await vmsOnKvm(host);
-    const where = defined.get(move.uuid);
-    if (where === undefined && silent.length === 0)
-      return await advance(host, move, { phase: afterKvm(move), stuck: undefined });
-    if (where === undefined || host.clock.elapsed() > end) {
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `${move.name} is not started on ${move.from} yet: ${where === undefined ? `${silent.join(', ')} may still have it` : `${where} still has it`}.`,
-        remedy: 'Bring that host back, or remove it from the cluster.',
-      });
-    }
-    await host.clock.sleep(1000, signal);
-  }
+  const { copies } = await locateUnlessReplaced(step);
+  const entry = await readEntry(host, move);
+  const left = copies.find((copy) => isKvmCopy(copy) && standingOf(entry, copy.id) !== 'outdated');
+  const isOverdue = host.clock.now() - move.since > patienceMs;
+  if (left !== undefined && !isOverdue) return await host.clock.sleep(500, signal);
+  // An admin has got it to start after all.
+  if (left?.power === 'on')
+    return await advance(host, move, { phase: 'moved', error: undefined, stuck: undefined });
+  await makeTheVm(host, move, oldCopyOf(move), signal);
+  await advance(host, move, { phase: afterFailedArrival(move), stuck: undefined });
 }
 
 /** Leaves the VM on VMware as it was before its switch, however far that came. */
-export async function returnToVmware({ host, move, signal, show }: Step): Promise<void> {
-  const { was = { running: false, autostart: false } } = move;
+export async function returnToVmware(step: Step): Promise<void> {
+  const { host, move, signal, show } = step;
   show(`Starting it on ${move.from}`);
-  await withHost(host, move.from, async (reached) => {
-    const { vmware } = reached;
-    const find = async () =>
-      (await vmware.state()).vms.find(({ uuid, vmx }) => uuid === move.uuid || vmx === move.vmx);
-    let vm = await find();
-    if (vm?.valid !== true) {
-      if (vm !== undefined) await vmware.unregister(vm.id);
-      await vmware.register(move.vmx);
-      vm = await find();
-    }
-    if (vm?.valid !== true) {
-      throw new MinimeError({
-        kind: 'not-found',
-        message: `${move.from} cannot read the old files of ${move.name}.`,
-        remedy: `Register ${move.vmx} there, or restore the VM from a backup.`,
-      });
-    }
-    if (was.autostart && !vm.autostart) await vmware.setAutostart(vm.id, true);
-    // Its guest may have been asked to shut down a moment ago.
-    const mayGoOff = vm.power === 'on' && move.offAt === undefined && was.running;
-    if (mayGoOff) show('Waiting whether it still shuts down');
-    const isOff = mayGoOff ? await becomesOff(reached, vm, shutdownMs, signal) : vm.power === 'off';
+  await locateUnlessReplaced(step);
+  await makeTheVm(host, move, oldCopyOf(move), signal);
+  const error = await failureOf(step, () => startOldVm(step));
+  if (error !== undefined) return await leaveToRestart(step, error);
+  if (move.error === undefined) await dropMove(host, move);
+  else await advance(host, move, { phase: 'failed', stuck: undefined });
+}
+
+/** Repeats work on the VMware host during a short outage. Resolves with its last error. */
+export async function failureOf(
+  { host, move, signal, watch }: Step,
+  work: () => Promise<void>,
+): Promise<ErrorInfo | undefined> {
+  for (;;) {
+    const error = await work().then(() => undefined, toErrorInfo);
     signal.throwIfAborted();
-    if (was.running && isOff) await vmware.start(vm.id);
+    if (error?.kind === 'cancelled') throw new MinimeError(error);
+    const since = Math.min(move.since, watch?.silent?.since ?? move.since);
+    if (error === undefined || !isTransient(error) || host.clock.now() - since > patienceMs) return error;
+    await host.clock.sleep(2000, signal);
+  }
+}
+
+export const isToRun = ({ was, back }: KvmMove): boolean => was?.running === true || back?.running === true;
+
+/** A guest that is still shutting down is left to its pending restart. The keeper gives autostart back after the move. */
+export async function startOldVm({ host, move, signal }: Step): Promise<void> {
+  if (move.was?.autostart === true) await holdAutostart(host, move);
+  await withHost(host, move.from, async (reached) => {
+    const vm = await registered(reached, move);
+    signal.throwIfAborted();
+    if (!isToRun(move) || (vm.power === 'on' && move.offAt !== undefined))
+      return await dropRestarts(host, [move.uuid]);
+    await recordRestart(reached, vm);
+    if (vm.power !== 'on') await restart(reached, vm);
   });
   await noteEvent(host, { kind: 'vmware', severity: 'info', text: `${move.name} is on ${move.from} again.` });
-  if (move.error !== undefined) return await advance(host, move, { phase: 'failed', stuck: undefined });
-  await kvmMoves.change(host.engine, ({ moves }) => ({
-    moves: moves.filter(({ uuid }) => uuid !== move.uuid),
-  }));
+}
+
+/** Ends a move whose host does not start the old VM. Its pending restart stays, for the keeper and the failover. */
+export async function leaveToRestart({ host, move, watch }: Step, why: ErrorInfo): Promise<void> {
+  const { uuid, name, from, vmx } = move;
+  const lastSeen = watch?.state?.vms.find((vm) => vm.valid && vm.vmx === vmx);
+  const keepRestart = (): Promise<boolean> => updateRestart(host, uuid, { register: true });
+  // A switch of release 0.3.0 has recorded none.
+  if (isToRun(move) && !(await keepRestart()) && watch !== undefined && lastSeen !== undefined)
+    await recordRestart(watch.reached, lastSeen, watch.state);
+  const remedies = [
+    (await keepRestart())
+      ? `Minime starts it as soon as ${from} can, or fails it over if ${from} is protected.`
+      : `Register ${vmx} if no host has it, and start it if it should run.`,
+    move.back === undefined
+      ? `If ${from} is gone for good, you can restore it from a backup.`
+      : `Its copy on KVM is kept. If ${from} is gone for good, you can make that the VM.`,
+  ];
+  const error = {
+    kind: why.kind,
+    message: `${from} has not taken ${name} back.`,
+    cause: [...new Set([move.error?.message, why.message, why.cause])].filter(Boolean).join(' '),
+    remedy: remedies.join(' '),
+  };
+  await advance(host, move, { phase: 'failed', error, stuck: undefined, failover: undefined });
+  tell(host, `The move of ${name} has ended. It may be down.`, error);
 }

@@ -1,64 +1,74 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import type { MovePhase } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { pause } from '../../../util/time.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { becomesOff, shutdownMs } from '../actions.ts';
+import { hasAutostart, takeAutostart } from '../hosts/autostart.ts';
 import { ownSnapshots } from '../hosts/ownThings.ts';
 import { type Reached, stateOnce, vmIn, withHost } from '../hosts/reach.ts';
+import { recordRestart } from '../hosts/restarts.ts';
+import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
+import { mustBeSwitchable, refuse } from './preconditions.ts';
 
 /**
  * Shuts the VM down, copies its last changes, and unregisters it. `was` is recorded before anything is changed, and `point`
  * before it is unregistered, so the next keeper can continue or undo it.
  */
 export async function switchOver(step: Step): Promise<void> {
-  const { host, move, signal } = step;
+  const { host, move, signal, watch } = step;
   let { was } = move;
+  /** Where a failure leads. */
+  let fallback: MovePhase = was === undefined ? 'ready' : 'returning';
   try {
     await withHost(host, move.from, async (reached) => {
       const { vmware } = reached;
       const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), move.uuid, move.from);
-      const isThere = (await vmware.state()).vms.some(
-        ({ uuid, vmx }) => uuid === move.uuid || vmx === move.vmx,
-      );
-      if (move.point !== undefined && !isThere) return;
+      const isThere = (await vmware.state()).vms.some(({ vmx }) => vmx === move.vmx);
+      if (move.point !== undefined && !isThere) return await vmware.saveSettings();
       if (was === undefined) {
-        if ((await vmNow()).power === 'on') await pass(step, 'Copying what has changed', false);
+        const readAll = move.trackingChecked !== true;
+        fallback = 'failed';
+        if (readAll || (await vmNow()).power === 'on')
+          await pass(step, 'Copying what has changed', { freeze: false, readAll });
         await settled(reached, step);
-        const { power, autostart, vmx, name } = await vmNow();
-        if (power === 'suspended')
-          throw new MinimeError({ kind: 'conflict', message: `${name} is suspended.`, remedy: 'Resume it.' });
-        await advance(host, move, { was: { running: power === 'on', autostart }, vmx });
-        was = { running: power === 'on', autostart };
+        fallback = 'ready';
+        await mustBeSwitchable(host, move);
+        const vm = await vmNow();
+        if (vm.power === 'suspended') throw refuse(`${vm.name} is suspended.`, 'Resume it.');
+        was = { running: vm.power === 'on', autostart: await hasAutostart(host, vm) };
+        await advance(host, move, { was, vmx: vm.vmx });
+        fallback = 'returning';
       }
-      let vm = await vmNow();
+      const before = await vmNow();
       // From now on, a boot of its host must not start it.
-      if (vm.autostart) await vmware.setAutostart(vm.id, false);
-      await bringDown(reached, vm, step);
-      const offAt = move.offAt ?? host.clock.now();
-      const noting = advance(host, move, { offAt, stuck: undefined });
+      await takeAutostart(reached, before);
+      signal.throwIfAborted();
+      if (was.running) await recordRestart(reached, before);
+      await bringDown(reached, before, step);
+      const noting = advance(host, move, { offAt: move.offAt ?? host.clock.now(), stuck: undefined });
       const [last] = await Promise.all([pass(step, 'Copying the last changes'), noting]);
       mustBeWhole(last);
-      await advance(host, move, { point: last.point.name });
-      const before = vm;
-      vm = await vmNow();
+      // The guest may have taken hours.
+      await Promise.all([mustBeSwitchable(host, move), advance(host, move, { point: last.point.name })]);
+      const vm = await vmNow();
       if (last.point.consistency !== 'clean' || vm.power !== 'off' || vm.id !== before.id)
         throw startedAgain(vm.name);
       signal.throwIfAborted();
       await vmware.unregister(vm.id);
     });
-  } catch (error) {
+  } catch (failure) {
     signal.throwIfAborted();
-    if (toErrorInfo(error).kind === 'cancelled') throw error;
-    await advance(host, move, {
-      phase: was === undefined ? 'failed' : 'returning',
-      error: toErrorInfo(error),
-      stuck: undefined,
-    });
-    tell(host, `${move.name} could not be moved to KVM. It stays on ${move.from}.`, toErrorInfo(error));
-    return;
+    const error = toErrorInfo(failure);
+    if (error.kind === 'cancelled') throw failure;
+    await advance(host, move, { phase: fallback, error, stuck: undefined });
+    return tell(host, `${move.name} was not switched to KVM.`, error);
   }
-  await advance(host, move, { phase: 'starting', stuck: undefined });
+  // The last poll may still list it, which would read as a second copy.
+  const polled = watch?.refresh().catch(() => undefined);
+  await pause(host.clock, 2000, { woken: Promise.resolve(polled).then(() => undefined) });
+  await advance(host, move, { phase: 'starting', comparison: { outcome: 'pending' }, stuck: undefined });
 }
 
 /** A snapshot that is being removed would add to the downtime. */
@@ -71,13 +81,24 @@ async function settled(reached: Reached, { move, signal, show }: Step): Promise<
   );
 }
 
-/** Waits for as long as it takes: a guest that shuts down after its move was given up would stay down. */
+/** False without VMware Tools, which may have ended since the host last reported them. */
+async function askToShutDown({ vmware }: Reached, vm: VmwareVm): Promise<boolean> {
+  try {
+    if (vm.hasTools) await vmware.shutdown(vm.id);
+    return vm.hasTools;
+  } catch (error) {
+    if (toErrorInfo(error).kind === 'unsupported') return false;
+    throw error;
+  }
+}
+
+/** Waits for as long as it takes. */
 async function bringDown(reached: Reached, vm: VmwareVm, { host, move, signal, show }: Step): Promise<void> {
   if (vm.power === 'off') return;
-  show(vm.hasTools ? 'Shutting it down' : 'Waiting until you shut it down from within');
   signal.throwIfAborted();
-  if (vm.hasTools) await reached.vmware.shutdown(vm.id);
-  const mayWait = vm.hasTools || move.force !== true;
+  const isAsked = await askToShutDown(reached, vm);
+  show(isAsked ? 'Shutting it down' : 'Waiting until you shut it down from within');
+  const mayWait = isAsked || move.force !== true;
   if (mayWait && (await becomesOff(reached, vm, shutdownMs, signal))) return;
   if (move.force === true) return await reached.vmware.powerOff(vm.id);
   const stuck = {

@@ -1,6 +1,6 @@
 import { Alert, Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
-import type { KvmMove, MoveOrder } from '../../../../contract/host-api/kvmMove.ts';
+import { type KvmMove, type MoveDecision, oldFilesText } from '../../../../contract/host-api/kvmMove.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { useNow } from '../../../components/time/clock.ts';
@@ -9,7 +9,7 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { decide as words } from '../texts/moves.ts';
 
 export interface Decision {
-  kind: Exclude<MoveOrder['kind'], 'prepare'>;
+  kind: MoveDecision;
   /** Several only for a switch. */
   moves: readonly KvmMove[];
 }
@@ -26,7 +26,7 @@ export function DecideDialog({
   const [force, setForce] = useState(false);
   const [move] = moves;
   if (move === undefined) return null;
-  const { name, from, vmx, offAt = move.since } = move;
+  const { name, from, offAt = move.since } = move;
   const uuids = moves.map(({ uuid }) => uuid);
   const order = kind === 'switch' ? { kind, uuids, force } : { kind, uuids };
   const dialog = { perform: () => call('vmware.move', { clusterId, order }), close };
@@ -55,7 +55,7 @@ export function DecideDialog({
     case 'cancel':
       return (
         <ActionDialog title={words.cancel.title(name)} action={words.cancel.action} {...dialog}>
-          <p>{words.cancel.meaning}</p>
+          <p>{move.back === undefined ? words.cancel.meaning : words.cancel.ofGoBack}</p>
         </ActionDialog>
       );
     case 'go-back':
@@ -78,8 +78,26 @@ export function DecideDialog({
     case 'forget':
       return (
         <ActionDialog title={words.forget.title(name)} action={words.forget.action} {...dialog}>
-          <p className="mm-esxi-plan">{words.forget.meaning(vmx)}</p>
+          <Forgetting move={move} />
         </ActionDialog>
       );
   }
+}
+
+function Forgetting({ move }: { move: KvmMove }) {
+  if (move.phase === 'failed') return <p>{words.forget.failed}</p>;
+  const isMoved = move.phase === 'moved';
+  return (
+    <>
+      <p className="mm-esxi-plan">
+        {isMoved ? words.forget.meaning(move.vmx) : words.forget.stuck(move.vmx)}
+      </p>
+      <Alert
+        variant={isMoved && move.comparison?.outcome === 'same' ? 'info' : 'warning'}
+        isInline
+        component="p"
+        title={isMoved ? oldFilesText(move) : words.forget.mayBeDown}
+      />
+    </>
+  );
 }

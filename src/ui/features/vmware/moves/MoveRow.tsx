@@ -1,5 +1,10 @@
 import { Td, Tr } from '@patternfly/react-table';
-import type { KvmMove, MovePhase } from '../../../../contract/host-api/kvmMove.ts';
+import {
+  decisionsFor,
+  type KvmMove,
+  type MovePhase,
+  oldFilesText,
+} from '../../../../contract/host-api/kvmMove.ts';
 import type { KeeperView } from '../../../../contract/host-api/vmwareSection.ts';
 import { formatDuration, formatSpan } from '../../../components/format.ts';
 import { HostName } from '../../../components/HostName.tsx';
@@ -13,15 +18,15 @@ import type { Decision } from './DecideDialog.tsx';
 
 const { columns } = words;
 
-const ofPhase: Record<MovePhase, { tone: Tone; offers: Decision['kind'][] }> = {
-  copying: { tone: 'working', offers: ['cancel'] },
-  ready: { tone: 'info', offers: ['switch', 'cancel'] },
-  switching: { tone: 'working', offers: ['cancel'] },
-  starting: { tone: 'working', offers: [] },
-  moved: { tone: 'ok', offers: ['go-back', 'forget'] },
-  stopping: { tone: 'working', offers: [] },
-  returning: { tone: 'working', offers: [] },
-  failed: { tone: 'error', offers: ['forget'] },
+const tones: Record<MovePhase, Tone> = {
+  copying: 'working',
+  ready: 'info',
+  switching: 'working',
+  starting: 'working',
+  moved: 'ok',
+  stopping: 'working',
+  returning: 'working',
+  failed: 'error',
 };
 const bootTones = { booted: 'ok', failed: 'error', unclear: 'unknown' } as const;
 
@@ -35,7 +40,8 @@ interface MoveRowProps {
 
 export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveRowProps) {
   const { uuid, name, from, to, repository, phase, since, boot, notes = [], stuck, error } = move;
-  const { tone, offers } = ofPhase[phase];
+  const isWrong = stuck !== undefined || (phase === 'moved' && move.comparison?.outcome === 'differs');
+  const label = words.phases[phase === 'stopping' && move.back?.step === 'undo' ? 'starting' : phase];
   const trouble = stuck ?? error;
   return (
     <Tr className={live ? '' : 'mm-stale'}>
@@ -46,8 +52,8 @@ export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveR
         </div>
       </Td>
       <Td dataLabel={columns.phase} modifier="breakWord">
-        <Status tone={!live ? 'unknown' : stuck === undefined ? tone : 'error'}>
-          {stuck === undefined ? words.phases[phase] : words.stuck(words.phases[phase])}
+        <Status tone={!live ? 'unknown' : isWrong ? 'error' : tones[phase]}>
+          {stuck === undefined ? label : words.stuck(label)}
         </Status>
         <span className="mm-dim mm-after">
           {phase === 'failed' ? (
@@ -60,6 +66,7 @@ export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveR
         </span>
         {progress && <div className="mm-because">{progress.step}</div>}
         {trouble && <div>{[trouble.message, trouble.cause, trouble.remedy].join(' ')}</div>}
+        {phase === 'moved' && <div className="mm-because">{oldFilesText(move)}</div>}
         {notes.map((note) => (
           <div key={note} className="mm-because">
             {note}
@@ -83,7 +90,7 @@ export function MoveRow({ clusterKey: key, move, progress, live, decide }: MoveR
       </Td>
       <Td dataLabel={columns.actions} modifier="fitContent">
         <div className="mm-cell-actions">
-          {offers.map((kind) => (
+          {decisionsFor(move).map((kind) => (
             <CellAction
               key={kind}
               text={words.actions[kind]}

@@ -61,13 +61,14 @@ export const decide = {
     title: (vm: string) => `Cancel the move of ${vm}?`,
     action: 'Cancel the move',
     meaning:
-      'It stays on VMware, and is started again if it was shut down for the switch. Its restore points stay.',
+      'It stays on VMware. If the switch has begun, Minime starts it again when it goes off, up to a day later. Its restore points stay.',
+    ofGoBack: 'It stays on KVM, with its data. If its shutdown has begun, it is restarted.',
   },
   goBack: {
     title: (vm: string, host: string) => `Take ${vm} back to ${host}?`,
     action: 'Go back',
     meaning: (vm: string) =>
-      `${vm} is shut down and removed from KVM, and starts from its old files on VMware.`,
+      `${vm} is shut down, and starts from its old files on VMware. Only then is it removed from KVM. If the old files do not start, it starts on KVM again.`,
     loss: (moment: string, span: string) => `It loses all that it has written since ${moment} (${span}).`,
   },
   forget: {
@@ -75,6 +76,10 @@ export const decide = {
     action: 'Remove from the list',
     meaning: (vmx: string) =>
       `It stays on KVM, and Minime no longer offers the way back. Its old files stay on VMware until you delete them: ${vmx}`,
+    failed: 'This changes neither the VM nor its restore points.',
+    stuck: (vmx: string) =>
+      `Minime gives up this move. Its restore points stay, and so do its files on VMware: ${vmx}`,
+    mayBeDown: 'If the VM is down, it stays down until you start or restore it.',
   },
   several: (number: number) => count(number, 'VM'),
 };

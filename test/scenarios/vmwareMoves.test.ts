@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import type { RestoreTarget } from '../../src/contract/backups/backupWork.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import { register } from '../../src/embedded/esxi/registry.ts';
+import {
+  act,
+  localStores,
+  moved,
+  order,
+  runsOn,
+  small,
+  watched,
+  web,
+} from '../../src/embedded/testing/moveSteps.ts';
+import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
+import { actOnVmware } from '../../src/host/vmware/actions.ts';
+
+const restore = (site: VmwareSite, point: string, to: RestoreTarget) =>
+  site.work('restore', { folder: repository, vm: uuidOf('web'), point, to });
+const toKvm = { kind: 'in-place', folder: vmFolder, start: 'at-once' } as const;
+const toE2 = { kind: 'vmware', host: 'e2', datastore: 'local2' } as const;
+
+describe('a second copy of a VMware VM', () => {
+  it('is neither started nor backed up after its move has left the list', () =>
+    VmwareSite.run({ ...small, vms: [web] }, async (site) => {
+      const vmx = site.esxi.registrations('web')[0]?.vmx ?? '';
+      await moved(site);
+      expect(site.mails).toEqual([]);
+      await order(site, { kind: 'forget' });
+      register(site.esxi, site.esxi.host('e1'), vmx);
+      await site.wait(10);
+      expect((await act(site, 'e1', 'start'))?.kind).toBe('conflict');
+      await expect(site.backUp('web')).rejects.toThrow('There is no VM');
+      expect(runsOn(site)).toEqual(['n2']);
+    }));
+
+  it('is not backed up in place of the VM while the host of that is silent', () =>
+    VmwareSite.run({ ...small, vms: [web], datastores: localStores }, async (site) => {
+      const old = { name: 'web-old', host: 'e2', datastore: 'local2', uuid: uuidOf('web'), running: false };
+      site.esxi.add({ hosts: [], datastores: [], vms: [old] });
+      await site.wait(10);
+      site.esxi.cutPower('e1');
+      await site.wait(60);
+      await expect(site.backUp('web')).rejects.toThrow('have the same UUID');
+    }));
+
+  it('is restored only once, and is then the one that is backed up', () =>
+    VmwareSite.run({ ...small, vms: [web], datastores: localStores }, async (site) => {
+      const { point } = await site.backUp('web');
+      site.esxi.cutPower('e1');
+      await restore(site, point.name, toE2);
+      for (const to of [toE2, toKvm])
+        await expect(restore(site, point.name, to)).rejects.toThrow('still exists on e2');
+      expect(site.esxi.state('e2').vms).toHaveLength(1);
+      await site.wait(10);
+      expect((await site.backUp('web')).point.name).not.toBe(point.name);
+    }));
+
+  it('is not restored while its host has only lost its storage', () =>
+    VmwareSite.run({ ...small, vms: [web] }, async (site) => {
+      site.esxi.switches.invalidWithoutStorage = true;
+      const { point } = await site.backUp('web');
+      await site.wait(10);
+      site.esxi.setStorage('e1', false);
+      await site.wait(60);
+      await expect(restore(site, point.name, toKvm)).rejects.toThrow('e1');
+      site.esxi.setStorage('e1', true);
+      await watched(site, 30);
+      expect(runsOn(site)).toEqual(['e1']);
+    }));
+});
+
+describe('Track changes under the free licence', () => {
+  const untracked = { hosts: [{ name: 'e1', freeLicence: true }], vms: [{ ...web, tracking: false }] };
+
+  it('has the next keeper start the VM', () =>
+    VmwareSite.run(untracked, async (site) => {
+      actOnVmware(site.host(), { host: 'e1', uuids: [uuidOf('web')], action: 'track-changes' }).catch(
+        () => undefined,
+      );
+      await site.wait(5);
+      site.cluster.kill('n1');
+      await site.wait(60, () => runsOn(site).length === 0);
+      expect(runsOn(site)).toEqual([]);
+      await site.wait(90);
+      expect(runsOn(site)).toEqual(['e1']);
+    }));
+
+  it('starts a guest that shuts down too late', () =>
+    VmwareSite.run(untracked, async (site) => {
+      site.esxi.timing.guestShutdownMs = 320_000;
+      expect((await act(site, 'e1', 'track-changes'))?.message).toContain('is started again');
+      await site.wait(60);
+      expect(runsOn(site)).toEqual(['e1']);
+    }));
+});
