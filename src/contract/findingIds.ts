@@ -18,6 +18,7 @@ export type FindingId =
   | 'autostart-not-taken-over' | 'autostart-unreadable' | 'backup-damaged' | 'backup-disk-not-mounted'
   | 'backup-does-not-boot' | 'backup-repository-full-soon' | 'backup-repository-unusable'
   | 'backup-settings-unreadable'
+  | 'autostart-withheld'
   | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-runs' | 'order-interrupted'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'
   | 'clocks' | 'corosync-conf-unparsable' | 'corosync-no-answer' | 'data-folder-in-use'

@@ -1,4 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../../../src/contract/errors.ts';
+import { type Finding } from '../../../../src/contract/finding.ts';
 import type { ExecResult } from '../../ssh/remoteHost.ts';
 import { pause, throwIfAborted } from '../context.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
@@ -17,6 +18,7 @@ export async function applyStep(
   step: Step,
   signal: AbortSignal,
   onLine: (line: string) => void,
+  onFinding: (finding: Finding) => void,
 ): Promise<'done' | 'unchanged'> {
   const { node, action } = step;
   const probe = probeOf(node.remote, signal);
@@ -25,7 +27,7 @@ export async function applyStep(
     throwIfAborted(signal);
     if (await isDone(step, probe, readFile)) return 'unchanged';
     if (action.kind === 'file') await writeFile(step, action, probe, signal);
-    else await runCommand(step, action, probe, signal, onLine);
+    else await runCommand(step, action, probe, signal, onLine, onFinding);
     return 'done';
   } catch (error) {
     throw new MinimeError({ ...toErrorInfo(error), host: node.name }, { cause: error });
@@ -44,6 +46,7 @@ async function runCommand(
   probe: Probe,
   signal: AbortSignal,
   onLine: (line: string) => void,
+  onFinding: (finding: Finding) => void,
 ): Promise<void> {
   await command.guard?.(probe);
   const interruptible = command.interruptible ?? true;
@@ -64,6 +67,7 @@ async function runCommand(
     );
   };
   let result = await run();
+  for (const finding of command.findings?.(result.stderr) ?? []) onFinding(finding);
   throwIfAborted(signal);
   if (command.verify === false) return;
   const deadline = Date.now() + (command.wait?.timeoutMs ?? 0);

@@ -49,7 +49,12 @@ export async function execute(
       finished.add(step.id);
       if (step.action.kind === 'command' && step.action.undo !== undefined) undos.push(step);
       try {
-        const state = await applyStep(step, signal, (line) => reporter.step(step.id, { detail: line }));
+        const state = await applyStep(
+          step,
+          signal,
+          (line) => reporter.step(step.id, { detail: line }),
+          (finding) => reporter.finding(finding),
+        );
         result[state]++;
         reporter.step(step.id, { state });
       } catch (error) {

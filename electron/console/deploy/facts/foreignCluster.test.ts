@@ -215,7 +215,14 @@ describe('a host in another cluster', () => {
     const steps = deploymentSteps(prepared, signal);
     const write = steps.find(({ id }) => id === 'n1/files/etc/corosync/corosync.conf');
     if (write === undefined) throw new Error('a deployment writes corosync.conf');
-    await expect(applyStep(write, signal, () => undefined)).rejects.toMatchObject({ kind: 'conflict' });
+    await expect(
+      applyStep(
+        write,
+        signal,
+        () => undefined,
+        () => undefined,
+      ),
+    ).rejects.toMatchObject({ kind: 'conflict' });
     expect(remote.files.has('/etc/corosync/corosync.conf')).toBe(false);
 
     await expect(carryOut(prepared, { ...context, reporter })).rejects.toBeInstanceOf(MinimeError);

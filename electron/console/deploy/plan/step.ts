@@ -1,4 +1,5 @@
 import type { PlanStep } from '../../../../src/contract/deployment/deployment.ts';
+import { type Finding } from '../../../../src/contract/finding.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 
@@ -103,6 +104,8 @@ export interface CommandAction {
    * single line.
    */
   reason?: (output: string) => string | undefined;
+  /** What the admin must know although the command succeeded. */
+  findings?: (stderr: string) => Finding[];
   /**
    * Runs if a later step on this host fails or the operation is cancelled, so that nothing half-finished
    * remains.

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { type Finding } from '../../../../src/contract/finding.ts';
 import type { Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { debian } from '../distributions/debian.ts';
+import { execute } from '../execute/execute.ts';
 import { probeOf } from '../facts/probe.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { cleanSteps, stopSteps } from './steps.ts';
@@ -29,4 +31,14 @@ it('autostart is not given back again once the host program is gone', async () =
   const step = stopSteps(node, []).find(({ id }) => id.endsWith('/autostart'));
   if (step?.action.kind !== 'command') throw new Error('it is a command');
   expect(await step.action.done(probeOf(remote))).toBe(true);
+});
+
+it('warns of each VM whose autostart the host withholds', async () => {
+  const lines = ['web', 'db'].map((vm) => `${vm} was not given autostart on n1.`);
+  remote.answer = () => ({ stdout: 'mail\n', stderr: `{"level":30}\n${lines.join('\n')}\n` });
+  const findings: Finding[] = [];
+  const reporter = { step: () => undefined, finding: (finding: Finding) => void findings.push(finding) };
+  const steps = stopSteps(node, []).filter(({ id }) => id.endsWith('/autostart'));
+  await execute(steps, { reporter, signal: new AbortController().signal });
+  expect(findings).toMatchObject(lines.map((title) => ({ severity: 'warning', host: 'n1', title })));
 });

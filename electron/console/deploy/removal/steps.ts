@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
+import { type Finding } from '../../../../src/contract/finding.ts';
 import type { HostConfig, Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { property } from '../cib/compare.ts';
@@ -45,6 +46,13 @@ export function quiesceSteps(leader: Node): Step[] {
   return [set('maintenance-mode', 'true'), set('stonith-enabled', 'false')];
 }
 
+/** The command writes a line for each VM that gets no autostart, among the JSON lines of its log. */
+const withheldAutostart = (host: string, stderr: string): Finding[] =>
+  stderr
+    .split('\n')
+    .filter((line) => line.trim() !== '' && !line.startsWith('{'))
+    .map((title) => ({ id: 'autostart-withheld', severity: 'warning', host, title }));
+
 /**
  * Stops the services on a host. Because of the maintenance mode, its quorum disk stays mounted until the
  * unmount step.
@@ -71,6 +79,7 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
         return found.some(({ code }) => code !== 0);
       },
       verify: false,
+      findings: (stderr) => withheldAutostart(node.name, stderr),
     }),
     ...(keepsSettings
       ? [
