@@ -180,3 +180,9 @@ describe('the state of a cluster', () => {
     expect(state.hosts.map(({ member }) => member)).toEqual([null, null, null]);
   });
 });
+
+test('an outdated copy that runs does not pass for the VM in a what-if', () => {
+  const outdated = runningVm('a', 4, { copy: { id: 'kvm:', standing: 'outdated' } });
+  const state = stateOf(hostView('n1', [outdated]), hostView('n2', [runningVm('a', 4)]), hostView('n3'));
+  expect(runningOn(surveysOf(state))).toEqual({ n1: [], n2: ['a'], n3: [] });
+});

@@ -2,6 +2,7 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import type { LoadSection, StoredDefinition, Vm } from '../../../src/contract/host-api/hostState.ts';
 import { memoryNeeded } from '../../../src/contract/host-api/survey.ts';
+import { isOutdated } from '../../../src/contract/vm/copies.ts';
 import { surveyedTrials } from '../../../src/contract/vm/trial.ts';
 import { isActive } from '../../../src/contract/vm/vm.ts';
 import type { SilentHost, SurveyedHost } from '../../../src/planner/fromSurveys.ts';
@@ -58,7 +59,7 @@ export function surveysOf(state: ClusterState, failed: readonly string[] = []): 
 const uuidOf = (vm: Vm): string => vm.uuid;
 
 const runningVms = ({ sections }: HostView): Vm[] =>
-  (sections.vms?.vms ?? []).filter((vm) => isActive(vm.state));
+  (sections.vms?.vms ?? []).filter((vm) => isActive(vm.state) && !isOutdated(vm));
 
 function surveyedVm(
   vm: Vm,

@@ -104,7 +104,8 @@ async function startAgain(
   const isOf = (all: readonly { uuid: string }[] = [], uuid: string): boolean =>
     all.some((vm) => vm.uuid === uuid);
   const off = (vms?.vms ?? []).filter(
-    ({ uuid, state }) => isOff(state) && isOf(takenDown, uuid) && !isOf(failover?.movedAway, uuid),
+    ({ uuid, state, copy }) =>
+      isOff(state) && copy === undefined && isOf(takenDown, uuid) && !isOf(failover?.movedAway, uuid),
   );
   if (off.length === 0) return;
   const order = { uuids: off.map(({ uuid }) => uuid), action: 'start', by } as const;

@@ -1,5 +1,6 @@
 import { refusalText, staysDownText } from '../../../src/contract/cluster/planText.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
+import { isOutdated } from '../../../src/contract/vm/copies.ts';
 import type { StartChoice } from '../../../src/contract/vm/vmStart.ts';
 import { placedByHand, startedByHand } from '../../../src/planner/byHand.ts';
 import { fromSurveys, trialsOf } from '../../../src/planner/fromSurveys.ts';
@@ -58,7 +59,9 @@ type StoppedVm = PlanVm & Required<Pick<PlanVm, 'excludedHosts'>>;
  */
 function stoppedVm(state: ClusterState, { node, uuid, name }: NamedVm): StoppedVm {
   const reports = state.hosts.flatMap((host) =>
-    (host.view?.sections.vms?.vms ?? []).flatMap((vm) => (vm.uuid === uuid ? [{ host: host.name, vm }] : [])),
+    (host.view?.sections.vms?.vms ?? []).flatMap((vm) =>
+      vm.uuid === uuid && !isOutdated(vm) ? [{ host: host.name, vm }] : [],
+    ),
   );
   const { host, vm } = reports.find((one) => one.host === node) ?? reports[0] ?? {};
   const stored = state.hosts

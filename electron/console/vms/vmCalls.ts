@@ -18,7 +18,8 @@ export type VmCalls = Pick<
   CallHandlers,
   'vm.needs' | 'vm.power' | 'vm.targets' | 'vm.migrate' | 'vm.startTargets' | 'vm.startChoices' | 'vm.startOn'
 > &
-  SnapshotCalls;
+  SnapshotCalls &
+  CopyCalls;
 
 export interface VmCallsOptions {
   sessions: Sessions;
@@ -50,6 +51,7 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
   };
   return {
     ...createSnapshotCalls(options),
+    ...createCopyCalls(options),
     'vm.needs': ({ clusterId, node, uuid }) => askMember(sessions, clusterId, node, 'vm.needs', { uuid }),
     'vm.power'({ clusterId, action, vms: given }) {
       const vms = named(given);
@@ -127,5 +129,20 @@ function createSnapshotCalls({ sessions, operations, editor: by }: VmCallsOption
       });
       return { operationId };
     },
+  };
+}
+
+type CopyCalls = Pick<CallHandlers, 'copies.preview' | 'copies.decide' | 'copies.stop'>;
+
+function createCopyCalls({ sessions, editor: by }: VmCallsOptions): CopyCalls {
+  // The host asks all others several times, and waits for each one that is silent.
+  const patiently = { timeoutMs: 5 * 60_000 };
+  return {
+    'copies.preview': ({ clusterId, node, ...decision }) =>
+      askMember(sessions, clusterId, node, 'copies.preview', decision, patiently),
+    'copies.decide': ({ clusterId, node, ...decision }) =>
+      askMember(sessions, clusterId, node, 'copies.decide', { ...decision, by }, patiently),
+    'copies.stop': ({ clusterId, node, ...request }) =>
+      askMember(sessions, clusterId, node, 'copies.stop', { ...request, by }, patiently),
   };
 }

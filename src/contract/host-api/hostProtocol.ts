@@ -10,7 +10,7 @@ import { deliveriesSchema, notificationSettingsSchema } from '../cluster/notific
 import { policySchema } from '../cluster/policy.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
-import { copyDecisionSchema, copyPreviewSchema } from '../vm/copies.ts';
+import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../vm/copies.ts';
 import { trialObstacleSchema } from '../vm/trial.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { migrationTargetSchema } from '../vm/vmMigration.ts';
@@ -185,6 +185,8 @@ export const hostCalls = {
   /** What a decision about a copy would lose. Ask the host of the finding that names the copy. */
   'copies.preview': { params: copyDecisionSchema, result: copyPreviewSchema },
   'copies.decide': { params: copyDecisionSchema.extend({ by }), result: empty },
+  /** Stops a copy that is not the VM. Does not wait for its guest. Rejects with `conflict` if it is the VM. */
+  'copies.stop': { params: copyStopSchema.extend({ by }), result: empty },
   /** What a VM of this host needs from any host on which it starts. Rejects with `not-found`. */
   'vm.needs': {
     params: z.object({ uuid: vmUuidSchema }),

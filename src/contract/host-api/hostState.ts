@@ -7,6 +7,7 @@ import { failoverDetailsSchema, failoverSummarySchema } from '../cluster/failove
 import { notificationViewSchema } from '../cluster/notifications.ts';
 import { policySchema } from '../cluster/policy.ts';
 import { findingSchema } from '../finding.ts';
+import { copyLabelSchema } from '../vm/copies.ts';
 import { trialsSectionSchema } from '../vm/trial.ts';
 import { pauseSchema, vmStates } from '../vm/vm.ts';
 import { vmStorageSchema } from './storage.ts';
@@ -109,6 +110,8 @@ export const vmSchema = z.object({
   startedByVmcl: z.boolean().optional(),
   /** Whether a failover could restart it. */
   protection: protectionSchema,
+  /** Set if this copy is not the VM, or not the only one. Minime does not start it. */
+  copy: copyLabelSchema.optional(),
 });
 
 /** Extracts UUID and name from an entry about a VM that is otherwise invalid. */

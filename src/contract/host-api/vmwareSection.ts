@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
+import { copyLabelSchema } from '../vm/copies.ts';
 import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
 import { vmwareStateSchema, vmwareVmSchema } from '../vmware/vmwareState.ts';
 import { kvmMoveSchema } from './kvmMove.ts';
@@ -38,6 +39,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
     needs: vmwareNeedsSchema.optional(),
     /** What limits its backups or a move. With an `error`, it is not backed up whole. */
     findings: z.array(findingSchema),
+    /** Set if this copy is not the VM, or not the only one. Minime does not start it. */
+    copy: copyLabelSchema.optional(),
   });
 export type VmwareVmView = z.infer<typeof vmwareVmViewSchema>;
 

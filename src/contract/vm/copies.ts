@@ -19,6 +19,19 @@ export const namedCopySchema = copySchema.extend({
 });
 export type NamedCopy = z.infer<typeof namedCopySchema>;
 
+/** Marks a copy that is not the VM, or not the only one. */
+export const copyLabelSchema = namedCopySchema.pick({ id: true, outdatedAt: true }).extend({
+  /** `outdated`: another copy is the VM. `disputed`: several were made the VM, and an admin has to choose. */
+  standing: z.enum(['outdated', 'disputed']).catch('disputed'),
+});
+export type CopyLabel = z.infer<typeof copyLabelSchema>;
+
+export const isOutdated = ({ copy }: { copy?: CopyLabel | undefined }): boolean =>
+  copy?.standing === 'outdated';
+
+export const copyStopSchema = z.object({ copy: namedCopySchema, action: z.enum(['shut-down', 'force-off']) });
+export type CopyStop = z.infer<typeof copyStopSchema>;
+
 /** `choose`: make it the VM. `discard`: undefine or unregister it, which leaves its disks. */
 export const copyDecisionSchema = z.object({
   copy: namedCopySchema,

@@ -59,7 +59,7 @@ interface OwnRecord {
 }
 
 /** Changes with each write, so that loops which need the whole record every few seconds read only this file. */
-const revisionPath = (host: Host): string => join(host.paths.run, 'copies', 'revision');
+export const revisionPath = (host: Host): string => join(host.paths.run, 'copies', 'revision');
 const cache = new WeakMap<StatePaths, { revision: string; record: OwnRecord }>();
 
 export async function ownRecord(host: Host, { fresh = false } = {}): Promise<OwnRecord> {

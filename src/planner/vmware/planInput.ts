@@ -1,5 +1,6 @@
 import type { Policy } from '../../contract/cluster/policy.ts';
 import type { VmwareSection, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
+import { isOutdated } from '../../contract/vm/copies.ts';
 import type { ClusterInput, PlanHost, PlanVm } from '../input.ts';
 import { placesOf, type SiteHost } from './places.ts';
 
@@ -18,7 +19,8 @@ export function vmwarePlanInput(site: Site, policy: Policy): ClusterInput {
   const all = siteHosts(site);
   const vms = new Map<string, PlanVm>();
   for (const home of [...all.filter(({ silent }) => !silent), ...all.filter(({ silent }) => silent)])
-    for (const vm of runningOn(home)) if (!vms.has(vm.uuid)) vms.set(vm.uuid, planVm(vm, home, all));
+    for (const vm of runningOn(home))
+      if (!vms.has(vm.uuid) && !isOutdated(vm)) vms.set(vm.uuid, planVm(vm, home, all));
   return { hosts: all.map(planHost), vms: [...vms.values()], policy };
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../../vm/copies.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { migrationTargetSchema } from '../../vm/vmMigration.ts';
 import { vmNeedSchema } from '../../vm/vmNeeds.ts';
@@ -81,4 +82,10 @@ export const vmCalls = {
     }),
     output: nothing,
   },
+  /** What a decision about a copy would lose. `node`: the Linux host that reports the copy. */
+  'copies.preview': { input: ofNode.extend(copyDecisionSchema.shape), output: copyPreviewSchema },
+  /** Makes a copy the VM, or removes it. */
+  'copies.decide': { input: ofNode.extend(copyDecisionSchema.shape), output: nothing },
+  /** Stops a copy that is not the VM. Does not wait for its guest. */
+  'copies.stop': { input: ofNode.extend(copyStopSchema.shape), output: nothing },
 } as const;

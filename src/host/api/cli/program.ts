@@ -24,6 +24,7 @@ import { runAgent } from '../runAgent.ts';
 import { sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
 import type { Terminal } from './context.ts';
+import { addCopiesCommands } from './copies.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { addCheck, addMetrics } from './monitoring.ts';
@@ -214,6 +215,7 @@ export function vmclProgram(
     });
 
   addFencing(program, host, finish, terminal);
+  addCopiesCommands(program, { host, terminal, finish });
   addVmwareCommands(program, { host, terminal, finish });
 
   const disk = program.command('disk').description('the quorum disk of a host; used by the resource agent');

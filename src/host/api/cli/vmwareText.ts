@@ -37,7 +37,11 @@ function hostLines({ name, state, silent }: VmwareHostView): string[] {
     ...datastores.map(
       (each) => `  datastore ${each.name}: ${each.accessible ? `${size(each.free)} free` : 'not accessible'}`,
     ),
-    ...vms.map((vm) => (vm.valid ? `  ${vm.name}: ${vm.power}, ${vm.uuid}` : `  ${vm.vmx}: invalid`)),
+    ...vms.map((vm) =>
+      vm.valid
+        ? `  ${vm.name}: ${vm.power}, ${vm.uuid}${vm.copy === undefined ? '' : ` (${vm.copy.standing} copy)`}`
+        : `  ${vm.vmx}: invalid`,
+    ),
   ];
 }
 

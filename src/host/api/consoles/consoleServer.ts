@@ -42,6 +42,7 @@ import { migrateVm } from '../../vm-actions/migrate.ts';
 import { powerVms } from '../../vm-actions/power.ts';
 import { readNeeds } from '../../vm-actions/readNeeds.ts';
 import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
+import { stopCopy } from '../../vm-actions/stopCopy.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
@@ -120,6 +121,7 @@ export function consoleHandlers(
     'vm.power': async (request, { signal }) => ({ results: await powerVms(host, request, signal) }),
     'copies.preview': (decision) => previewCopyDecision(host, decision),
     'copies.decide': (decision) => done(decideCopy(host, decision)),
+    'copies.stop': (request) => done(stopCopy(host, request)),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
     'vm.snapshots': async ({ uuid }) => ({ snapshots: await host.hypervisor.snapshots.list(uuid) }),
     'vm.changeSnapshot': (request) => done(changeSnapshot(host, request)),

@@ -1,5 +1,7 @@
+import { dirname } from 'node:path';
 import type { HostStatus, SectionName, Sections } from '../../../contract/host-api/hostState.ts';
 import { pause } from '../../../util/time.ts';
+import { revisionPath } from '../../copies/store.ts';
 import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
@@ -119,6 +121,7 @@ export class HostMonitor {
     this.#watches = [
       await this.#watchFolder(run, sectionsOfRunFile),
       await this.#watchFolder(history, () => ['history', 'failover']),
+      await this.#watchFolder(dirname(revisionPath(this.#host)), () => ['vms', 'vmware']),
       this.#host.hypervisor.watch((event) => {
         if (event.kind !== 'changed') this.#lost = event.kind === 'lost';
         this.#request('vms');

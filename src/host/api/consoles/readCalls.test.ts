@@ -17,7 +17,14 @@ it('lets a read-only console look, but not change anything', async () => {
   connection.listen();
   expect(await connection.sendRequest('status', {})).toMatchObject({ sections: { vms: { vms: [] } } });
   const uuids = ['aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa'];
-  const changes = { sync: {}, 'maintenance.enter': {}, 'vm.power': { uuids, action: 'start' } };
+  const copy = { id: 'kvm:', host: 'n1', uuid: uuids[0], name: 'web' };
+  const changes = {
+    sync: {},
+    'maintenance.enter': {},
+    'vm.power': { uuids, action: 'start' },
+    'copies.decide': { copy, what: 'choose' },
+    'copies.stop': { copy, action: 'force-off' },
+  };
   for (const [name, params] of Object.entries(changes))
     await expect(connection.sendRequest(name, params)).rejects.toMatchObject({
       data: { kind: 'not-permitted', host: 'n1' },

@@ -6,6 +6,7 @@ import {
   storageWarningPercent,
   usedPercent,
 } from '../../../contract/host-api/storage.ts';
+import { isOutdated } from '../../../contract/vm/copies.ts';
 import { isActive, isStuck, pauseText } from '../../../contract/vm/vm.ts';
 import { firstOf } from '../../../util/words.ts';
 import { problemsOf } from '../status.ts';
@@ -28,6 +29,10 @@ export const monitoredSections = [
 export const hasOtherHosts = ({ sections }: HostStatus): boolean =>
   (sections.cluster?.members.length ?? 0) > 1;
 
+/** An outdated copy has a finding of its own. If it counted, it would hide that the VM is down. */
+export const countedVms = ({ sections }: HostStatus): Vm[] =>
+  (sections.vms?.vms ?? []).filter((vm) => !isOutdated(vm));
+
 export interface ObservedVm {
   uuid: string;
   name: string;
@@ -42,7 +47,7 @@ export interface ObservedVm {
  */
 export function observedVms(status: HostStatus): ObservedVm[] {
   const all = new Map<string, ObservedVm>();
-  for (const { uuid, name, state, pause } of status.sections.vms?.vms ?? []) {
+  for (const { uuid, name, state, pause } of countedVms(status)) {
     if (state === 'unknown') continue;
     const isRunning = state === 'running';
     const isWanted = isRunning || state === 'crashed' || (pause !== undefined && isStuck(pause));
@@ -62,7 +67,7 @@ const vmwareVms = ({ sections }: HostStatus): ObservedVm[] =>
     if (state === undefined || silent !== undefined) return [];
     const lost = state.datastores.filter(({ accessible }) => !accessible);
     return state.vms
-      .filter(({ valid }) => valid)
+      .filter((vm) => vm.valid && !isOutdated(vm))
       .map(({ uuid, name, power, needs, findings }) => {
         const isHalted =
           findings.some(({ id }) => id === 'vmware-vm-asks') ||
@@ -73,7 +78,7 @@ const vmwareVms = ({ sections }: HostStatus): ObservedVm[] =>
 
 /** The VMs that a failure of this host would stop. Empty on a host that is alone. */
 export const vmsToProtect = (status: HostStatus): Vm[] =>
-  hasOtherHosts(status) ? (status.sections.vms?.vms ?? []).filter(({ state }) => isActive(state)) : [];
+  hasOtherHosts(status) ? countedVms(status).filter(({ state }) => isActive(state)) : [];
 
 /** Errors and warnings that no admin has acknowledged, the worst first. Without the sections that are missing. */
 export function openProblems(status: HostStatus): Finding[] {
@@ -94,7 +99,7 @@ const mostNamed = 3;
 
 /** The section of VMs has no problems of its own: consoles derive them, too. */
 function vmProblems(status: HostStatus): Finding[] {
-  const stopped = (status.sections.vms?.vms ?? []).flatMap(({ name, state, pause }): Finding[] => {
+  const stopped = countedVms(status).flatMap(({ name, state, pause }): Finding[] => {
     const about = { severity: 'error', subject: name } as const;
     if (state === 'crashed') return [{ ...about, id: 'vm-crashed', title: `${name} has crashed.` }];
     if (pause === undefined || !isStuck(pause)) return [];

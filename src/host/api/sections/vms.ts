@@ -1,12 +1,15 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Vm, VmsSection } from '../../../contract/host-api/hostState.ts';
 import type { VmStorage } from '../../../contract/host-api/storage.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
 import type { PortabilityReader } from '../../protection/portability/reader.ts';
 import { describeSource, sharing } from '../../protection/portability/storage.ts';
 import { rememberedAutostart } from '../../sync/autostart.ts';
+import { labelledVm } from './copyLabels.ts';
 import { StorageReader } from './storage.ts';
 
 /** Remembers the last state: when each VM changed, and which VMs existed when the hypervisor went away. */
@@ -38,8 +41,9 @@ export class VmsReader {
       const records = await this.#host.hypervisor.vms();
       const view = await this.#portability.view();
       const started = await rememberedAutostart(this.#host);
+      const copies = await knownCopies(this.#host);
       const vms = records.map((record) => ({
-        ...describe(record, view),
+        ...labelledVm(copies, describe(record, view), kvmCopyId(record.spec.copyMark)),
         ...(started.has(record.uuid) ? { startedByVmcl: true } : {}),
       }));
       return { vms, storage: await this.#storageReader.read(records, view) };

@@ -2,10 +2,12 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { readStandbyProblems, readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { kvmMoves, vmwareSettings } from '../../vmware/hosts/settings.ts';
 import { moveProblems } from '../../vmware/moves/problems.ts';
+import { labelledKeeper } from './copyLabels.ts';
 
 export async function readVmwareSection(host: Host): Promise<VmwareSection> {
   const { keeper, problems } = await readVmwareStatus(host);
@@ -19,7 +21,7 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
     return {
       settings,
       moves,
-      keeper,
+      keeper: keeper && labelledKeeper(await knownCopies(host), keeper),
       problems: [
         ...problems,
         ...(await readStandbyProblems(host)),
