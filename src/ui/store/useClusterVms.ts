@@ -2,7 +2,7 @@ import { useMemo } from 'react';
 import { texts } from '../components/texts.ts';
 import { useConsole } from './ConsoleContext.tsx';
 import type { Cluster } from './selectors/clusters.ts';
-import { selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
+import { selectListedVmRows, selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
 
 /** What it takes to find a VM in a list. */
 export interface ListedVm extends Pick<VmRow, 'uuid' | 'name' | 'home'> {
@@ -18,12 +18,16 @@ export interface ClusterVms<Row extends ListedVm = VmRow> {
 
 export function useClusterVms(cluster: Pick<Cluster, 'key'>): ClusterVms {
   const all = useConsole(selectVmRows);
+  const listed = useConsole(selectListedVmRows);
   return useMemo(() => {
     const rows = vmRowsOf(all, cluster.key);
     const byUuid = new Map(rows.map((row) => [row.uuid, row]));
-    const nameOf = (uuid: string) => byUuid.get(uuid)?.name ?? texts.picker.unknownVm(uuid.slice(0, 8));
+    const nameOf = (uuid: string) =>
+      byUuid.get(uuid)?.name ??
+      listed.find((row) => row.uuid === uuid)?.name ??
+      texts.picker.unknownVm(uuid.slice(0, 8));
     return { rows, byUuid, nameOf };
-  }, [all, cluster.key]);
+  }, [all, listed, cluster.key]);
 }
 
 /** True if every word of the filter occurs in the VM's name, hosts or uuid. */

@@ -1,5 +1,6 @@
 import { backupsShots } from './backups.ts';
 import { consoleShots } from './console.ts';
+import { copiesShots } from './copies.ts';
 import { deployShots } from './deploy.ts';
 import { failoversShots } from './failovers.ts';
 import { hostsShots } from './hosts.ts';
@@ -16,6 +17,7 @@ export const shots: readonly Shot[] = [
   ...overviewShots,
   ...hostsShots,
   ...vmsShots,
+  ...copiesShots,
   ...prioritiesShots,
   ...backupsShots,
   ...vmwareShots,

@@ -1,3 +1,4 @@
+import { isOutdated } from '../../../contract/vm/copies.ts';
 import { firstOf } from '../../../util/words.ts';
 import { formatSpan } from '../../components/format.ts';
 import { useNow } from '../../components/time/clock.ts';
@@ -13,10 +14,12 @@ export function KvmLosses({ clusterId, host }: { clusterId: string; host: string
   const { vms, points, hosts } = vmware;
   const running = new Set(vms.filter(runsNow).map(({ uuid }) => uuid));
   const { state, silent } = hosts.find(({ name }) => name === host) ?? {};
-  const losses = (state?.vms ?? []).flatMap(({ uuid, name, power }) => {
-    const at = points[uuid];
-    if (at === undefined || power !== 'on' || running.has(uuid)) return [];
-    return `${name} (${formatSpan(Math.max(0, (silent?.since ?? now) - at))})`;
-  });
+  const losses = (state?.vms ?? [])
+    .filter((vm) => !isOutdated(vm))
+    .flatMap(({ uuid, name, power }) => {
+      const at = points[uuid];
+      if (at === undefined || power !== 'on' || running.has(uuid)) return [];
+      return `${name} (${formatSpan(Math.max(0, (silent?.since ?? now) - at))})`;
+    });
   return losses.length === 0 ? null : <p>{words.losses(firstOf(losses, 10))}</p>;
 }

@@ -1,9 +1,9 @@
 import { isActive } from '../../../contract/vm/vm.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
-
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import { useOutdatedCopies } from '../../store/useOtherCopies.ts';
 import { texts } from './texts/index.ts';
 
 const words = texts.maintenance;
@@ -21,7 +21,10 @@ export function EnterMaintenanceDialog({ host, clusterKey, clusterId, close }: E
   const here = vmRowsOf(useConsole(selectVmRows), clusterKey).filter(
     (row) => isActive(row.state) && row.runningOn.some(({ id }) => id === host.id),
   );
-  const stuck = here.filter((row) => !row.shown.vm.protection.protected).map((row) => row.name);
+  const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
+  const stuck = [...here.filter((row) => !row.shown.vm.protection.protected), ...outdated].map(
+    (row) => row.name,
+  );
   return (
     <ActionDialog
       title={words.enterTitle(name)}

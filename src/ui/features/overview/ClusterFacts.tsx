@@ -10,6 +10,8 @@ import { type LinkSummary, linkSummaries } from '../../store/selectors/heartbeat
 import { isMissed, isWaiting } from '../../store/selectors/leftVms.ts';
 import { quorumDiskRows } from '../../store/selectors/quorumDisks.ts';
 import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import { useBackupVms } from '../../store/useBackupVms.ts';
+import { useOutdatedCopies } from '../../store/useOtherCopies.ts';
 import { texts } from './texts.ts';
 
 const words = texts.facts;
@@ -127,14 +129,25 @@ function VmCount({ cluster }: { cluster: Cluster }) {
   const unseen = rows.filter((row) => !row.live).length;
   const down = rows.filter((row) => isMissed(row.left)).length;
   const waiting = rows.filter((row) => isWaiting(row.left)).length;
+  const { byUuid } = useBackupVms(cluster);
+  const outdated = new Set(
+    useOutdatedCopies(cluster.key).flatMap(({ uuid }) => (byUuid.has(uuid) ? [] : uuid)),
+  ).size;
   const tone: Tone =
-    stuck || down > 0 || waiting > 0 ? 'error' : unseen > 0 ? 'unknown' : unprotected > 0 ? 'warning' : 'ok';
+    stuck || down > 0 || waiting > 0
+      ? 'error'
+      : unseen > 0
+        ? 'unknown'
+        : unprotected + outdated > 0
+          ? 'warning'
+          : 'ok';
   const standing = { running: words.running(running.length), paused: words.paused(paused.length) };
   const details = [
     down === 0 ? '' : words.down(down),
     waiting === 0 ? '' : words.waiting(waiting),
     stuck ? standing.running : paused.length === 0 ? '' : standing.paused,
     unprotected === 0 ? '' : words.unprotected(unprotected),
+    outdated === 0 ? '' : words.onlyOutdated(outdated),
     untried === 0 ? '' : words.untried(untried),
     unseen === 0 ? '' : words.unknown(unseen),
   ].filter((part) => part !== '');

@@ -56,6 +56,7 @@ const facts = {
   down: (vms: number) => `${vms} down`,
   waiting: (vms: number) => `${vms} waiting to restart`,
   unprotected: (vms: number) => `${vms} unprotected`,
+  onlyOutdated: (vms: number) => `${vms} with only an outdated copy`,
   untried: (vms: number) => `${vms} not tried elsewhere yet`,
   unknown: (vms: number) => `${vms} unknown`,
   defined: (vms: number) => `${count(vms, 'VM')} defined`,

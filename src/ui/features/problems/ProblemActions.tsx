@@ -8,6 +8,7 @@ import { useCall } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
 import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
+import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
@@ -22,6 +23,7 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
   const { resume, finding, staleSince } = problem;
   if (cluster.id === null) return null;
   if (resume !== undefined) return <ResumeVms clusterId={cluster.id} paused={resume} />;
+  if (finding.copy !== undefined) return <CopyRemedy cluster={cluster} named={finding.copy} />;
   const down = finding.down ?? [];
   // A host that is out of touch reports an old state.
   const isDecidable = down.length > 0 && staleSince === null;

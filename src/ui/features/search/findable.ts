@@ -6,7 +6,7 @@ import { memoize } from '../../store/memoize.ts';
 import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
-import { selectVmRows, type VmRow } from '../../store/selectors/vms.ts';
+import { selectListedVmRows, type VmRow } from '../../store/selectors/vms.ts';
 import { type ClusterVmware, selectVmware } from '../../store/selectors/vmware.ts';
 import { texts } from './texts.ts';
 
@@ -45,7 +45,7 @@ const screens: readonly [string, Route][] = [
 
 /** Everything that can be found: VMs, hosts, screens, and actions that work from anywhere. */
 export const selectFindable = memoize(
-  [selectVmRows, selectHosts, selectClusters, selectPolicies, selectVmware] as const,
+  [selectListedVmRows, selectHosts, selectClusters, selectPolicies, selectVmware] as const,
   (rows, hosts, clusters, policies, vmware): Findable[] => [
     ...rows.flatMap(vmOf),
     ...Object.values(hosts).map((host) => hostOf(host, clusters)),
@@ -89,7 +89,7 @@ function esxiOf({ key, name: cluster }: Cluster, vmware: ClusterVmware | undefin
     ...(vmware?.hosts ?? []).map(({ name, known }) =>
       entry('hosts', name, words.esxi(cluster), choice, [known.address]),
     ),
-    ...(vmware?.vms ?? []).map(({ name, host, vmx, uuid }) =>
+    ...(vmware?.listed ?? []).map(({ name, host, vmx, uuid }) =>
       entry('vms', name, host.name, choice, [vmx, uuid]),
     ),
   ];

@@ -7,7 +7,7 @@ import { UnknownPlace } from '../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../store/selectors/vmActions.ts';
-import { selectVmRows, type VmRow } from '../../store/selectors/vms.ts';
+import { selectListedVmRows, type VmRow } from '../../store/selectors/vms.ts';
 import { SerialConsole } from '../terminal/SerialConsole.tsx';
 import { ActionButtons } from '../vms/actions/ActionButtons.tsx';
 import { Migrations } from '../vms/actions/Migrations.tsx';
@@ -31,7 +31,7 @@ interface VmViewScreenProps {
  */
 export function VmViewScreen({ clusterKey, uuid, view }: VmViewScreenProps) {
   const row = useConsole((state) =>
-    selectVmRows(state).find((one) => one.clusterKey === clusterKey && one.uuid === uuid),
+    selectListedVmRows(state).find((one) => one.clusterKey === clusterKey && one.uuid === uuid),
   );
   const action = useConsole((state) => selectVmActions(state).get(uuid));
   const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);

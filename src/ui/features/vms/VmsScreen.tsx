@@ -7,7 +7,7 @@ import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
 import { selectLastBackups } from '../../store/selectors/backups.ts';
 import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
+import { selectListedVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { ImportButton } from '../vm-import/ImportButton.tsx';
@@ -25,7 +25,7 @@ import { texts, type VmView, vmViews } from './texts/list.ts';
 
 export function VmsScreen({ cluster }: { cluster: Cluster }) {
   const { store } = useConsoleClient();
-  const all = useConsole(selectVmRows);
+  const all = useConsole(selectListedVmRows);
   const rows = useMemo(() => vmRowsOf(all, cluster.key), [all, cluster.key]);
   const [filter, setFilter] = useState('');
   const [view, setView] = useState<VmView>('all');

@@ -5,6 +5,7 @@ import type { Tone } from '../../components/status/Status.tsx';
 import type { StrandedVm } from '../../store/selectors/leftVms.ts';
 import type { SyncState } from '../../store/selectors/vmObstacles.ts';
 import type { VmRow } from '../../store/selectors/vms.ts';
+import { copyStatus } from '../copies/OtherCopies.tsx';
 import { trialStatus } from './details/trialWords.ts';
 import { texts as pageTexts } from './texts/page.ts';
 import { texts } from './texts/states.ts';
@@ -44,7 +45,8 @@ const pauseTone: Record<Pause['reason'], Tone> = {
   unknown: 'warning',
 };
 
-export function vmStatus({ state, pause }: Pick<Vm, 'state' | 'pause'>): VmStatus {
+export function vmStatus({ state, pause, copy }: Pick<Vm, 'state' | 'pause' | 'copy'>): VmStatus {
+  if (copy !== undefined) return copyStatus(copy, isActive(state));
   const word = texts.states[state];
   if (state !== 'paused' || pause === undefined) return { tone: vmStateTone[state], word };
   const tone = pauseTone[pause.reason];
@@ -53,6 +55,8 @@ export function vmStatus({ state, pause }: Pick<Vm, 'state' | 'pause'>): VmStatu
 
 /** State of a row. More than one host may report the VM. `action`: what an admin is doing to it now. */
 export function rowStatus(row: VmRow, action?: PowerAction): VmStatus {
+  const { copy } = row.shown.vm;
+  if (copy !== undefined) return copyStatus(copy, row.live && isActive(row.state));
   const doing = action === undefined ? undefined : texts.doing[action];
   // Its host reports a start before the action has ended.
   if (doing !== undefined && (action === 'start') === !isActive(row.state))
@@ -100,8 +104,12 @@ export function protectionStatus(row: VmRow): VmStatus {
 }
 
 /** Who starts a VM when its host comes up. */
-export function startsBy({ startedByVmcl, autostart }: Pick<Vm, 'startedByVmcl' | 'autostart'>): string {
+export function startsBy({
+  startedByVmcl,
+  autostart,
+  copy,
+}: Pick<Vm, 'startedByVmcl' | 'autostart' | 'copy'>): string {
   const words = pageTexts.details;
-  if (startedByVmcl === true) return words.byMinime;
+  if (startedByVmcl === true && copy === undefined) return words.byMinime;
   return autostart ? words.byHypervisor : words.notStarted;
 }

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, waitForElementToBeRemoved, within } from '@testing-library/react';
 import type { ReactNode } from 'react';
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
@@ -203,6 +203,7 @@ it('brings the VM of a silent host back, on KVM only with a folder', async () =>
   await confirm('Bring phones back on KVM');
   expect(dialog().getByText(/absolute path/)).toBeTruthy();
   await click(dialog().getByLabelText('Bring phones back on VMware'));
+  await waitForElementToBeRemoved(() => screen.queryByText(/^Checking what/), { timeout: 30_000 });
   await confirm('Bring phones back on VMware');
   expect(orders()).toMatchObject([
     { input: { request: { to: { kind: 'vmware', host: 'esxi-1', name: undefined } } } },

@@ -1,5 +1,6 @@
 import type { Finding } from '../../../contract/finding.ts';
 import type { QuorumDisksSection, StoredDefinition, Vm } from '../../../contract/host-api/hostState.ts';
+import { isOutdated } from '../../../contract/vm/copies.ts';
 import { isActive, type VmState } from '../../../contract/vm/vm.ts';
 import { keeper, memoize, memoizeEach } from '../memoize.ts';
 import type { ConsoleState } from '../state.ts';
@@ -40,6 +41,7 @@ export interface VmRow {
   runningOn: HostIdentity[];
   /** The instance whose figures are shown. */
   shown: VmInstance;
+  /** Without outdated copies, unless there is no other. */
   instances: VmInstance[];
   sync: SyncState;
   savedAt: number | null;
@@ -92,8 +94,11 @@ const selectTrials = memoize(
   },
 );
 
-/** All VMs of all hosts, merged by uuid within a cluster. Does not depend on load. */
-export const selectVmRows = memoize(
+/**
+ * All VMs of all hosts, merged by uuid within a cluster, also those of which KVM has only outdated copies. Does not depend
+ * on load.
+ */
+export const selectListedVmRows = memoize(
   [
     selectHosts,
     (state: ConsoleState) => state.sections.vms,
@@ -159,9 +164,21 @@ export const selectVmRows = memoize(
   },
 );
 
+/** The VMs that count. */
+export const selectVmRows = memoize([selectListedVmRows] as const, (rows): VmRow[] =>
+  rows.filter(({ shown }) => !isOutdated(shown.vm)),
+);
+
 /** Rows of one cluster. With null: of the hosts without a cluster. */
 export function vmRowsOf(rows: VmRow[], key: string | null): VmRow[] {
   return rows.filter((row) => row.clusterKey === key);
+}
+
+/** The one to act on. If a VM has moved away from home, an old copy of its definition may be left there. */
+export function responsibleInstance({ runningOn, instances, home, awaySince, shown }: VmRow): VmInstance {
+  if (runningOn.length > 0) return shown;
+  const live = instances.filter(({ host }) => host.freshness === 'live');
+  return live.find(({ host }) => (host.name === home) === (awaySince === null)) ?? shown;
 }
 
 /** Home hosts of the quorum disks that live hosts have mounted. */
@@ -222,23 +239,29 @@ function trustedState(state: StoredDefinition['state'], live: boolean): SyncStat
 
 function mergeVm(
   key: string | null,
-  instances: VmInstance[],
+  copies: VmInstance[],
   definitions: readonly Stored[],
   sight: Sight,
   moved: MovedVm | undefined,
   trials: readonly TriedOn[],
   members: readonly string[],
-  alone: StrandedVm | undefined,
+  stranded: StrandedVm | undefined,
 ): VmRow | null {
+  const { instances, alone } = countedCopies(copies, stranded);
   const living = instances.filter(({ host }) => host.freshness === 'live');
   const left = living.length > 0 || alone === undefined ? null : alone;
-  const live = left === null ? living : [instanceOf(left, instances[0])];
+  const live =
+    left === null
+      ? living
+      : [instanceOf(left, instances.find(({ host }) => host.name === left.home) ?? instances[0])];
   const believed = live.length > 0 ? live : instances;
   const running = withoutMigrating(believed.filter(({ vm }) => isActive(vm.state)));
   const shown = running[0] ?? believed[0];
   if (shown === undefined) return null;
   const belongs = left?.home ?? shown.host.name;
-  const definition = definitions.find((entry) => entry.home === belongs) ?? definitions[0];
+  const definition =
+    definitions.find((entry) => entry.home === belongs) ??
+    definitions.find(({ home }) => !isOutdatedOn(copies, home));
   const storedAt = definition?.home ?? shown.host.name;
   const sync = definition?.state ?? (sight.homes.includes(storedAt) ? 'never' : 'unknown');
   const { protection } = shown.vm;
@@ -248,9 +271,11 @@ function mergeVm(
   const tried = trials.filter(({ host }) => others.includes(host));
   const untried = others.filter((name) => !tried.some(({ host }) => host === name));
   const obstacle =
-    notRestarted(left) ??
-    storedObstacle(sync, storedAt, shown.vm.name) ??
-    (untried.length === 0 ? allTrialsFailed(tried) : null);
+    shown.vm.copy !== undefined
+      ? null
+      : (notRestarted(left) ??
+        storedObstacle(sync, storedAt, shown.vm.name) ??
+        (untried.length === 0 ? allTrialsFailed(tried) : null));
   // It has returned home since, but its home host has not reported that yet.
   const away = running.some(({ host }) => host.name === moved?.home) ? undefined : moved;
   return {
@@ -273,6 +298,19 @@ function mergeVm(
     untried,
     left,
   };
+}
+
+const isOutdatedOn = (copies: readonly VmInstance[], name: string | undefined): boolean =>
+  copies.some(({ host, vm }) => host.name === name && isOutdated(vm));
+
+/** What is known of the VM, however old, goes before an outdated copy on a host that answers. */
+function countedCopies(
+  copies: VmInstance[],
+  stranded: StrandedVm | undefined,
+): { instances: VmInstance[]; alone: StrandedVm | undefined } {
+  const current = copies.filter(({ vm }) => !isOutdated(vm));
+  const alone = isOutdatedOn(copies, stranded?.home) ? undefined : stranded;
+  return { instances: current.length > 0 || alone !== undefined ? current : copies, alone };
 }
 
 /**

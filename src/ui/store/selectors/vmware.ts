@@ -5,6 +5,7 @@ import type {
   VmwareSection,
   VmwareVmView,
 } from '../../../contract/host-api/vmwareSection.ts';
+import { isOutdated } from '../../../contract/vm/copies.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import type { SiteHost } from '../../../planner/vmware/places.ts';
 import { memoize } from '../memoize.ts';
@@ -36,6 +37,8 @@ export interface ClusterVmware {
   hosts: EsxiHost[];
   /** By name. A VM that has failed over is listed only where it is now. */
   vms: EsxiVm[];
+  /** The same with outdated copies, which do not count as VMs. */
+  listed: EsxiVm[];
 }
 
 /** By cluster key. Clusters whose hosts do not report the section are absent. */
@@ -87,13 +90,15 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
     const live = keeper !== null && view.state !== undefined && view.silent === undefined;
     return { ...view, known, live, staleSince: view.silent?.since ?? last?.host.staleSince ?? null };
   });
+  const listed = hosts
+    .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
+    .sort((a, b) => byName.compare(a.name, b.name));
   return {
     ...{ settings, moves, from: best.host, keeper, hosts },
     progress: (keeper === null ? undefined : last?.section.keeper?.progress) ?? {},
     points: last?.section.keeper?.points ?? {},
-    vms: hosts
-      .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
-      .sort((a, b) => byName.compare(a.name, b.name)),
+    vms: listed.filter((vm) => !isOutdated(vm)),
+    listed,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { VmNeed } from '../../../contract/vm/vmNeeds.ts';
+import { copyPreview } from '../fixtures/copies.ts';
 import { operation } from '../fixtures/deployment.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 
@@ -30,6 +31,7 @@ export const vmHandlers: Handlers = {
       { name: 'clean', description: '', at: Date.now() - 3_600_000, hasMemory: false, isCurrent: true },
     ],
   }),
+  'copies.preview': () => copyPreview,
   'vm.resume': () => ({}),
   'vm.decide': () => ({}),
   'vm.targets': ({ vms }) => ({

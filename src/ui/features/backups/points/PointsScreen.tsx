@@ -20,6 +20,7 @@ import {
   type TaskRow,
 } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { responsibleInstance } from '../../../store/selectors/vms.ts';
 import { type ClusterVmware, selectVmware } from '../../../store/selectors/vmware.ts';
 import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
@@ -47,7 +48,12 @@ interface PointsScreenProps {
 export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
   const backups = useConsole((state) => selectBackups(state)[cluster.key]);
   const { nameOf, byUuid } = useBackupVms(cluster);
-  const isOnKvm = useClusterVms(cluster).byUuid.has(uuid);
+  const onKvm = useClusterVms(cluster).byUuid.get(uuid);
+  // A host that is down cannot roll its VM back, so another one brings it back. That one checks that it runs nowhere.
+  const isHostDown = cluster.view.members.some(
+    ({ name, online }) => name === onKvm?.shown.host.name && !online,
+  );
+  const isOnKvm = onKvm !== undefined && onKvm.left === null && (onKvm.live || !isHostDown);
   const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
   // The loss of its ESXi host is the usual reason to bring a VM back. The preview warns that it may still be there.
   const isOnEsxi = !isOnKvm && vmware?.vms.some((vm) => vm.uuid === uuid && vm.host.live) === true;
@@ -98,6 +104,7 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           retention={retentionOf(backups, { uuid, repository })}
           vm={{ uuid, name }}
           isGone={!isOnKvm && !isOnEsxi}
+          holder={isOnKvm ? responsibleInstance(onKvm).host.name : undefined}
           isOnEsxi={isOnEsxi}
           vmware={vmware}
           folder={found.folder}
@@ -121,6 +128,8 @@ interface PointsProps {
   vm: { uuid: string; name: string };
   /** True if no host has the VM any more. */
   isGone: boolean;
+  /** The Linux host with the copy that is the VM. */
+  holder: string | undefined;
   isOnEsxi: boolean;
   vmware: ClusterVmware | undefined;
   folder: string;
@@ -233,6 +242,7 @@ function Points(props: PointsProps) {
           isOnEsxi={props.isOnEsxi}
           vmware={props.vmware}
           keeper={keeper ?? of.node}
+          holder={props.holder}
           hosts={hosts}
           close={() => setOpen(null)}
         />

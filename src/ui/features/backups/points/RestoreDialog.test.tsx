@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen, waitForElementToBeRemoved } from '@testing-library/react';
 import { useState } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
@@ -33,6 +33,8 @@ const open = async (isEmbedded: boolean, isGone = false, point = latest) => {
   const shown = await act(() => renderConsole(dialog, healthy(), { 'backups.ask': () => ({ id: 'task' }) }));
   return { ...shown, close };
 };
+const previewed = () =>
+  waitForElementToBeRemoved(() => screen.queryByText(/^Checking what/), { timeout: 30_000 });
 const chooseImages = () => act(async () => fireEvent.click(screen.getByLabelText('Disk images only')));
 const write = () =>
   act(async () => fireEvent.click(screen.getByRole('button', { name: 'Write disk images' })));
@@ -48,6 +50,7 @@ it('proposes a new VM that does not start, since that changes nothing', async ()
 it('rolls a VM back if the admin selected that', async () => {
   const { bridge } = await open(false);
   await act(async () => fireEvent.click(screen.getByLabelText('Roll back erp-db')));
+  await previewed();
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Roll back erp-db' })));
   expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
     request: { to: { kind: 'in-place', start: 'when-complete' } },

@@ -21,7 +21,7 @@ import { texts } from '../texts/index.ts';
 import { EsxiPlaceFields } from './EsxiPlaceFields.tsx';
 import { portGroupsOf, useEsxiPlace } from './esxiRestore.ts';
 import { PointDoubts } from './PointDoubts.tsx';
-import { RestoreNotes } from './RestoreNotes.tsx';
+import { RestoreNotes, useRestorePreview } from './RestoreNotes.tsx';
 import { restoreChoices } from './restoreChoices.ts';
 import {
   hasDiskChoice,
@@ -47,6 +47,8 @@ interface RestoreDialogProps {
   isGone: boolean;
   /** The host that is responsible for the VM now. */
   keeper: string;
+  /** The Linux host with the copy that is the VM. Only that one can roll it back. */
+  holder?: string | undefined;
   hosts: readonly string[];
   vmware?: ClusterVmware | undefined;
   /** True if an ESXi host has the VM, and no Linux host. It cannot be rolled back there. */
@@ -60,7 +62,7 @@ interface RestoreDialogProps {
  */
 export function RestoreDialog(props: RestoreDialogProps) {
   const { clusterId, vm, repository, place, isEmbedded, point, isGone, keeper, hosts, close } = props;
-  const { vmware, isOnEsxi = false } = props;
+  const { vmware, holder, isOnEsxi = false } = props;
   const id = useId();
   const call = useCall();
   const now = useNow();
@@ -109,11 +111,20 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const best = useBestHost({ clusterId, vm, isNew: !isGone || kind === 'new-vm', repository }, point.needs);
   const isBest = kind !== 'images' && best !== null && hosts.includes(best);
   const host = chosenHost ?? (isBest ? best : keeper);
-  const node = canBePlaced ? host : ((isToEsxi(kind) ? vmware?.keeper?.name : undefined) ?? keeper);
+  const node = canBePlaced ? host : ((isToEsxi(kind) ? vmware?.keeper?.name : holder) ?? keeper);
   const read = readRestore(
     { ...form, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } },
     of,
   );
+  const preview = useRestorePreview(
+    'value' in read
+      ? { clusterId, node, folder: place, vm: vm.uuid, point: point.name, to: read.value }
+      : null,
+  );
+  // These make another copy outdated, and only the preview says which. One that merely fails must not prevent a rescue.
+  const awaitsPreview =
+    (preview.isPending || preview.error?.kind === 'conflict') &&
+    (kind === 'in-place' || kind === 'esxi-in-place');
   const submit = async () => {
     if ('problems' in read) {
       setProblems(read.problems);
@@ -132,7 +143,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
       action={choice?.action ?? ''}
       size="medium"
       isDanger={isRollback}
-      isDisabled={choice?.isDisabled === true || (hasDisks && disks.length === 0)}
+      isDisabled={awaitsPreview || choice?.isDisabled === true || (hasDisks && disks.length === 0)}
       submit={submit}
       close={close}
     >
@@ -223,14 +234,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           onChange={(_event, decrypt) => change({ decrypt })}
         />
       ) : null}
-      <RestoreNotes
-        point={point}
-        restore={
-          'value' in read
-            ? { clusterId, node, folder: place, vm: vm.uuid, point: point.name, to: read.value }
-            : null
-        }
-      />
+      <RestoreNotes point={point} preview={preview} />
     </FormDialog>
   );
 }

@@ -4,17 +4,17 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { backedUp, restorePoints } from '../../../testing/fixtures/backups.ts';
+import { outdatedCopies } from '../../../testing/fixtures/copies.ts';
+import { failedOver } from '../../../testing/fixtures/failovers.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { PointsScreen } from './PointsScreen.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
+function Shown({ uuid = 'uuid-erp-db' }: { uuid?: string }) {
   const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : (
-    <PointsScreen cluster={cluster} uuid="uuid-erp-db" repository="Backups" />
-  );
+  return cluster === undefined ? null : <PointsScreen cluster={cluster} uuid={uuid} repository="Backups" />;
 }
 
 it('keeps what was entered for a restore while the link to the hosts drops', async () => {
@@ -60,4 +60,40 @@ it('does not open the files of a restore point again if another host can be aske
   );
   const opened = bridge.calls.filter(({ name }) => name === 'files.open');
   expect(opened.map(({ input }) => input)).toMatchObject([{ node: 'kvm2' }]);
+});
+
+function withDeadHost() {
+  const snapshot = failedOver();
+  const backups = backedUp().hosts[0]?.sections.backups;
+  for (const { sections } of snapshot.hosts) Object.assign(sections, { backups });
+  return snapshot;
+}
+
+function withoutJobs() {
+  const snapshot = outdatedCopies();
+  for (const { sections } of snapshot.hosts) sections.backups?.vms.splice(0);
+  return snapshot;
+}
+
+it.each([
+  ['the VM of a dead host', withDeadHost, 'old-wiki', 'Bring old-wiki back', 'kvm1'],
+  ['the VM, not its outdated copy', withoutJobs, 'web-1', 'Roll back web-1', 'kvm2'],
+])('restores %s, and only after the preview', async (_, snapshot, vm, label, node) => {
+  const { bridge } = await act(() =>
+    renderConsole(<Shown uuid={`uuid-${vm}`} />, snapshot(), {
+      'backups.points': () => restorePoints(),
+      'backups.previewRestore': () => ({ notes: ['That copy becomes outdated.'] }),
+      'backups.ask': () => ({ id: 'task' }),
+    }),
+  );
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: /^Restore / })));
+  fireEvent.click(screen.getByLabelText(label));
+  const button = screen.getByRole<HTMLButtonElement>('button', { name: label });
+  expect(button.disabled).toBe(true);
+  await screen.findByText('That copy becomes outdated.', {}, { timeout: 30_000 });
+  await act(async () => fireEvent.click(button));
+  expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
+    node,
+    request: { to: { kind: 'in-place' } },
+  });
 });

@@ -48,6 +48,8 @@ export const vms = {
 /** VMs that exist only in the repositories. */
 export const lostVms = {
   title: 'Only in backups',
+  strandedTitle: 'On hosts that are down',
+  stranded: (vms: number, cluster: string) => `${count(vms, 'VM')} on no running host of ${cluster}`,
   table: 'VMs that are only in backups',
   summary: (vms: number, cluster: string) => `${count(vms, 'VM')} no longer on any host of ${cluster}`,
   columns: {

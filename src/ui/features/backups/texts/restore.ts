@@ -18,6 +18,8 @@ export const restore = {
   imagesAction: 'Write disk images',
   imagesMeaning:
     'The disks are written to files in a folder, e.g. for another hypervisor. Every block is compared with what was backed up.',
+  checking: 'Checking what this restore would change',
+  checkAgain: 'Check again',
   notes: 'Before you restore',
   decrypt: 'Restore encrypted disks without encryption',
   decryptMeaning: 'For a host that lacks their secret. Anyone who can read the storage can then read them.',

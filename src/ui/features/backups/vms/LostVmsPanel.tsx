@@ -11,6 +11,8 @@ import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmware } from '../../../store/selectors/vmware.ts';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
+import { useClusterVms } from '../../../store/useClusterVms.ts';
+import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
 import { texts } from '../texts/index.ts';
 import { RestoreAllDialog } from './RestoreAllDialog.tsx';
 import type { StoredVm } from './useStored.ts';
@@ -35,23 +37,39 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
     (state) => selectVmware(state)[cluster.key]?.hosts.every(({ live }) => live) ?? true,
   );
   const isKnown = hasEsxiTold && cluster.hosts.every(({ host }) => host?.freshness === 'live');
-  const lost = stored.filter(({ uuid, last }) => last !== undefined && !vms.byUuid.has(uuid));
-  if (!isKnown || lost.length === 0) return null;
+  const kvm = useClusterVms(cluster).byUuid;
+  const outdated = useOutdatedCopies(cluster.key);
+  // Only its host reports the backups of a VM, and this console may never have seen that host.
+  const isStranded = (uuid: string): boolean =>
+    (kvm.get(uuid)?.left ?? null) !== null && !backups.rows.some((row) => row.uuid === uuid);
+  const lost = stored.filter(
+    ({ uuid, last }) => last !== undefined && (isStranded(uuid) || (isKnown && !vms.byUuid.has(uuid))),
+  );
+  // A VM that still has a copy is restored by itself, with a preview.
+  const withoutCopy = lost.filter(
+    ({ uuid }) => !kvm.has(uuid) && !outdated.some((copy) => copy.uuid === uuid),
+  );
+  if (lost.length === 0) return null;
   return (
     <Panel
-      title={words.title}
+      title={isKnown ? words.title : words.strandedTitle}
       actions={
-        <Button
-          variant={vms.rows.length === 0 ? 'primary' : 'secondary'}
-          size="sm"
-          onClick={() => setRestoring(true)}
-        >
-          {texts.recovery.all}
-        </Button>
+        withoutCopy.length === 0 ? null : (
+          <Button
+            variant={vms.rows.length === 0 ? 'primary' : 'secondary'}
+            size="sm"
+            onClick={() => setRestoring(true)}
+          >
+            {texts.recovery.all}
+          </Button>
+        )
       }
       summary={
         <span className="mm-dim">
-          {words.summary(new Set(lost.map(({ uuid }) => uuid)).size, cluster.name)}
+          {(isKnown ? words.summary : words.stranded)(
+            new Set(lost.map(({ uuid }) => uuid)).size,
+            cluster.name,
+          )}
         </span>
       }
     >
@@ -92,7 +110,7 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
         <RestoreAllDialog
           clusterId={clusterId}
           backups={backups}
-          lost={lost}
+          lost={withoutCopy}
           close={() => setRestoring(false)}
         />
       ) : null}

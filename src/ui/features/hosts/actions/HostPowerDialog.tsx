@@ -3,12 +3,12 @@ import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
-
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
 import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../store/selectors/vms.ts';
+import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.power;
@@ -30,7 +30,10 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
   const here = vmRowsOf(useConsole(selectVmRows), clusterKey).filter(
     (row) => isActive(row.state) && row.runningOn.some((one) => one.id === host.id),
   );
-  const stuck = here.filter((row) => !row.shown.vm.protection.protected).map((row) => row.name);
+  const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
+  const stuck = [...here.filter((row) => !row.shown.vm.protection.protected), ...outdated].map(
+    (row) => row.name,
+  );
   const members = useConsole(selectClusters).find(({ key }) => key === clusterKey)?.hosts ?? [];
   const absent = members.filter(({ member }) => member?.online === false).map((member) => member.name);
   const own = words[action];

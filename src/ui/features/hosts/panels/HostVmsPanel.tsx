@@ -1,5 +1,6 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
+import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -7,6 +8,7 @@ import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from '../../../store/selectors/vms.ts';
+import { CopyAge, copyStatus } from '../../copies/OtherCopies.tsx';
 import { texts as states } from '../../vms/texts/states.ts';
 import { VmCpu } from '../../vms/VmCpu.tsx';
 import { VmName } from '../../vms/VmName.tsx';
@@ -56,6 +58,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
                 </Td>
                 <Td dataLabel={columns.state}>
                   <State vm={vm} isLive={live} row={rows.get(vm.uuid)} />
+                  <CopyAge copy={vm.copy} />
                 </Td>
                 <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
                 <Td dataLabel={columns.vcpus}>{vm.vcpus}</Td>
@@ -63,7 +66,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
                   <VmCpu hostId={host.id} uuid={vm.uuid} />
                 </Td>
                 <Td dataLabel={columns.protection}>
-                  <Protection row={rows.get(vm.uuid)} />
+                  <Protection row={isOutdated(vm) ? undefined : rows.get(vm.uuid)} />
                 </Td>
               </Tr>
             ))}
@@ -81,6 +84,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
 function State({ vm, isLive, row }: { vm: Vm; isLive: boolean; row: VmRow | undefined }) {
   const { tone, word } = vmStatus(vm);
   if (isLive) return <Status tone={tone}>{word}</Status>;
+  if (vm.copy !== undefined) return <Status tone="unknown">{copyStatus(vm.copy, false).word}</Status>;
   const [there] = row?.live === true ? row.runningOn : [];
   return there === undefined ? (
     <Status tone="unknown">{texts.was(word)}</Status>

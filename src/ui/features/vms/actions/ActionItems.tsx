@@ -23,7 +23,7 @@ export function ActionItems({ rows: now }: { rows: readonly VmRow[] }) {
   return (
     <DropdownList>
       {only === undefined ? null : <ViewItems row={only} />}
-      {offered.length === 0 ? (
+      {offered.length === 0 && only?.shown.vm.copy === undefined ? (
         <DropdownItem isDisabled description={words.noneBecause}>
           {words.none}
         </DropdownItem>

@@ -5,6 +5,7 @@ import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { CopyActions } from '../../copies/CopyActions.tsx';
 import { texts } from '../texts/actions.ts';
 import { MigrateDialog } from './MigrateDialog.tsx';
 import { StartOnDialog } from './StartOnDialog.tsx';
@@ -57,7 +58,7 @@ export function VmActions({ clusterId, children }: VmActionsProps) {
   return (
     <ActContext value={act}>
       {error === null ? null : <ErrorNotice error={error} />}
-      {children}
+      <CopyActions clusterId={clusterId}>{children}</CopyActions>
       {asking === null || clusterId === null ? null : (
         <Dialog clusterId={clusterId} asking={asking} order={order} close={close} />
       )}

@@ -1,6 +1,8 @@
 import { Dropdown, DropdownGroup } from '@patternfly/react-core';
 import { useEffect, useRef, useState } from 'react';
 import type { VmRow } from '../../../store/selectors/vms.ts';
+import { useOtherCopies } from '../../../store/useOtherCopies.ts';
+import { CopyMenuGroups } from '../../copies/OtherCopies.tsx';
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
 
@@ -13,6 +15,8 @@ interface VmMenuProps {
 
 /** The menu of one VM. There is one for the whole list: a menu in each row would slow down scrolling. */
 export function VmMenu({ row, button, close }: VmMenuProps) {
+  // As they were when the menu was opened, like its other entries.
+  const [copies] = useState(useOtherCopies(row.clusterKey, row.uuid));
   const toggle = useRef(button);
   // PatternFly positions a menu, and focuses its first entry, only if the menu opens after it was rendered.
   const [isOpen, setIsOpen] = useState(false);
@@ -35,6 +39,7 @@ export function VmMenu({ row, button, close }: VmMenuProps) {
       <DropdownGroup label={row.name} labelHeadingLevel="h2" className="mm-vm-menu">
         <ActionItems rows={[row]} />
       </DropdownGroup>
+      <CopyMenuGroups copies={copies} />
     </Dropdown>
   );
 }

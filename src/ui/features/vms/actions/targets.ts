@@ -1,6 +1,6 @@
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { actionsFor, type PowerAction } from '../../../../contract/vm/vmPower.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import { responsibleInstance, type VmRow } from '../../../store/selectors/vms.ts';
 import type { VmAction } from '../texts/actions.ts';
 
 /** In the order of a menu: the most destructive action comes last. */
@@ -57,10 +57,12 @@ const isRepeated = (doing: PowerAction | undefined, action: VmAction): boolean =
  */
 function targetOf(row: VmRow, action: VmAction): Target | null {
   if (!row.live || row.runningOn.length > 1) return null;
+  // A copy that is not the VM has actions of its own.
+  if (row.shown.vm.copy !== undefined) return null;
   // If a VM is down together with its host, only the quorum disk of that host is left.
   if (row.left !== null)
     return action === 'start-on' ? { node: row.left.holder.name, uuid: row.uuid, name: row.name } : null;
-  const { host, vm } = row.runningOn.length === 1 ? row.shown : instanceToStart(row);
+  const { host, vm } = responsibleInstance(row);
   return isApplicable(action, vm) ? { node: host.name, uuid: row.uuid, name: row.name } : null;
 }
 
@@ -70,10 +72,4 @@ function isApplicable(action: VmAction, vm: Vm): boolean {
   if (action === 'migrate')
     return vm.state === 'running' || (vm.state === 'paused' && vm.pause?.reason !== 'busy');
   return actionsFor(vm).includes(action === 'start-on' ? 'start' : action);
-}
-
-/** If a VM has moved away from home, an old copy of its definition may be left there. */
-function instanceToStart({ instances, home, awaySince, shown }: VmRow): VmRow['shown'] {
-  const live = instances.filter(({ host }) => host.freshness === 'live');
-  return live.find(({ host }) => (host.name === home) === (awaySince === null)) ?? shown;
 }

@@ -5,6 +5,8 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Age, Since } from '../../../components/time/Age.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { VmRow } from '../../../store/selectors/vms.ts';
+import { useOtherCopies } from '../../../store/useOtherCopies.ts';
+import { CopyLines } from '../../copies/OtherCopies.tsx';
 import { ActionButtons } from '../actions/ActionButtons.tsx';
 import { VmHardware } from '../hardware/VmHardware.tsx';
 import { texts } from '../texts/page.ts';
@@ -24,6 +26,7 @@ interface VmDetailsProps {
 export function VmDetails({ row, withoutTrials = false }: VmDetailsProps) {
   const { host, vm } = row.shown;
   const storage = useConsole((state) => state.sections.vms[host.id]?.storage);
+  const copies = useOtherCopies(row.clusterKey, row.uuid);
   const freeAt = (source: string | undefined): string => {
     if (source === undefined || host.freshness !== 'live') return '';
     const space = storageAt(source, storage ?? [])?.space;
@@ -39,8 +42,9 @@ export function VmDetails({ row, withoutTrials = false }: VmDetailsProps) {
       ) : (
         <FindingList findings={row.findings} />
       )}
+      <CopyLines copies={copies} hasButtons />
       <dl className="mm-pairs">
-        {withoutTrials || row.tried.length + row.untried.length === 0 ? null : (
+        {withoutTrials || vm.copy !== undefined || row.tried.length + row.untried.length === 0 ? null : (
           <>
             <dt>{words.trials}</dt>
             <dd>

@@ -14,7 +14,9 @@ import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import { isMissed } from '../../../store/selectors/leftVms.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import type { VmRow } from '../../../store/selectors/vms.ts';
+import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { backupWord } from '../../backups/backupWords.ts';
+import { CopyLines } from '../../copies/OtherCopies.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
 import { texts as actions } from '../texts/actions.ts';
 import { texts } from '../texts/list.ts';
@@ -68,6 +70,7 @@ export const VmTableRow = memo(function VmTableRow({
     }
   }, [key]);
   const action = useConsole((state) => selectVmActions(state).get(row.uuid));
+  const copies = useOtherCopies(row.clusterKey, row.uuid);
   const status = rowStatus(row, action);
   return (
     <tbody ref={body} data-index={index}>
@@ -89,9 +92,10 @@ export const VmTableRow = memo(function VmTableRow({
           )}
         </Cell>
         <Cell label={columns.state}>
-          <Status tone={status.tone}>{status.word}</Status>
+          {row.shown.vm.copy === undefined ? <Status tone={status.tone}>{status.word}</Status> : null}
           {status.because === undefined ? null : <div className="mm-because">{status.because}</div>}
           {row.live ? null : <StaleBadge since={row.staleSince} />}
+          <CopyLines copies={copies} />
         </Cell>
         <Cell label={columns.protection}>
           {isMissed(row.left) ? <span className="mm-dim">–</span> : <Protection row={row} />}

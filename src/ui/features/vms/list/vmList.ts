@@ -1,5 +1,6 @@
 import type { VmBackup } from '../../../../contract/backups/backup.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
+import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isRunning } from '../../../../contract/vm/vm.ts';
 import { isMissed, isWaiting } from '../../../store/selectors/leftVms.ts';
 import type { SyncState } from '../../../store/selectors/vmObstacles.ts';
@@ -24,7 +25,7 @@ export function inView(row: VmRow, view: VmView): boolean {
     case 'all':
       return true;
     case 'running':
-      return row.live && isRunning(row.state);
+      return row.live && isRunning(row.state) && !isOutdated(row.shown.vm);
     case 'down':
       return isMissed(row.left) || isWaiting(row.left);
     case 'paused':

@@ -6,9 +6,8 @@ import { UnknownPlace } from '../../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import { selectListedVmRows, type VmRow, vmRowsOf } from '../../../store/selectors/vms.ts';
 import { useBackupVms } from '../../../store/useBackupVms.ts';
-import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';
 import { Migrations } from '../actions/Migrations.tsx';
@@ -28,10 +27,9 @@ import { VmPriority } from './VmPriority.tsx';
 
 /** Everything known about one VM, and all actions on it. */
 export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
-  const { byUuid } = useClusterVms(cluster);
   // Its rules may name VMs of ESXi hosts.
   const { nameOf } = useBackupVms(cluster);
-  const row = byUuid.get(uuid);
+  const row = vmRowsOf(useConsole(selectListedVmRows), cluster.key).find((each) => each.uuid === uuid);
   const action = useConsole((state) => selectVmActions(state).get(uuid));
   if (row === undefined) return <UnknownPlace what="VM" />;
   const status = rowStatus(row, action);
@@ -68,7 +66,7 @@ export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
         <VmPriority cluster={cluster} uuid={uuid} nameOf={nameOf} />
       </div>
       <VmNeeds key={uuid} clusterId={cluster.id} row={row} />
-      <SnapshotsPanel clusterId={cluster.id} row={row} />
+      {row.shown.vm.copy === undefined ? <SnapshotsPanel clusterId={cluster.id} row={row} /> : null}
       <VmCharts cluster={cluster} row={row} />
       <VmHistory cluster={cluster} row={row} />
     </Screen>

@@ -10,8 +10,12 @@ import { Status, StatusIcon, type Tone } from '../../../components/status/Status
 import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import type { BackupRow } from '../../../store/selectors/backups.ts';
+import { type OtherCopy } from '../../../store/selectors/copies.ts';
 import type { EsxiVm } from '../../../store/selectors/vmware.ts';
 import { backupWord } from '../../backups/backupWords.ts';
+import { useCopyItems } from '../../copies/CopyActions.tsx';
+import { CopyAge, copyStatus } from '../../copies/OtherCopies.tsx';
+import { texts as copyWords } from '../../copies/texts.ts';
 import { toKvm as kvmWords } from '../texts/failover.ts';
 import { screen } from '../texts/hosts.ts';
 import { vms as words } from '../texts/vms.ts';
@@ -22,6 +26,8 @@ const { columns } = words;
 interface EsxiVmRowProps {
   clusterKey: string;
   vm: EsxiVm;
+  /** Set if it is not the VM, or not the only one. */
+  copy: OtherCopy | undefined;
   backup: BackupRow | undefined;
   working: VmwareAction | undefined;
   whyNotMovable: string | undefined;
@@ -33,9 +39,10 @@ interface EsxiVmRowProps {
 }
 
 export function EsxiVmRow(props: EsxiVmRowProps) {
-  const { clusterKey, vm, backup, working, whyNotMovable, act, move, failover, toKvm } = props;
+  const { clusterKey, vm, copy, backup, working, whyNotMovable, act, move, failover, toKvm } = props;
   const { name, host, valid, vcpus, memory, size, findings } = vm;
-  const { tone, word } = powerOf(vm, working);
+  const { tone, word } = copy === undefined ? powerOf(vm, working) : copyStatus(copy, copy.isOn && host.live);
+  const ofCopy = useCopyItems(copy);
   const item = (label: string, onClick: () => void, whyNot?: string): ActionMenuItem => ({
     ...{ label, onClick },
     ...(whyNot === undefined ? {} : { isDisabled: true, description: whyNot }),
@@ -47,6 +54,7 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
   });
   // Also while its host is down, when it is needed most.
   const ofFailover = host.known.protected ? [item(kvmWords.open, toKvm)] : [];
+  const ofVm = host.live ? [...items, item(screen.move, move, whyNotMovable), ...ofFailover] : ofFailover;
   return (
     <Tr className={host.live ? '' : 'mm-stale'}>
       <Td dataLabel={columns.name} modifier="breakWord">
@@ -60,6 +68,7 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
       </Td>
       <Td dataLabel={columns.power}>
         <Status tone={tone}>{word}</Status>
+        <CopyAge copy={copy} />
       </Td>
       <Td dataLabel={columns.host}>
         <HostName name={host.name} />
@@ -68,23 +77,23 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
         {valid ? words.size(vcpus, formatBytes(memory), formatBytes(size)) : ''}
       </Td>
       <Td dataLabel={columns.backup}>
-        {backup === undefined ? (
-          <Status tone="off">{words.noJob}</Status>
+        {backup === undefined || copy !== undefined ? (
+          <Status tone="off">{copy === undefined ? words.noJob : copyWords.notBackedUp}</Status>
         ) : (
           <LastBackup clusterKey={clusterKey} row={backup} />
         )}
       </Td>
       {failover === null ? null : (
         <Td dataLabel={columns.failover} modifier="breakWord">
-          {failover}
+          {copy === undefined ? failover : null}
         </Td>
       )}
       <Td dataLabel={columns.actions} modifier="fitContent">
         <ActionMenu
           label={words.actionsOf(name)}
           size="sm"
-          isDisabled={!valid || (!host.live && ofFailover.length === 0)}
-          items={host.live ? [...items, item(screen.move, move, whyNotMovable), ...ofFailover] : ofFailover}
+          isDisabled={copy === undefined ? !valid || ofVm.length === 0 : ofCopy.length === 0}
+          items={copy === undefined ? ofVm : ofCopy}
         />
       </Td>
     </Tr>

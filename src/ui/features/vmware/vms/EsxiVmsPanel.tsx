@@ -6,8 +6,10 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectLastBackups } from '../../../store/selectors/backups.ts';
 import type { Cluster } from '../../../store/selectors/clusters.ts';
+import { otherCopyOf } from '../../../store/selectors/copies.ts';
 import { type ClusterVmware, type EsxiVm, runsNow } from '../../../store/selectors/vmware.ts';
 import { matches } from '../../../store/useClusterVms.ts';
+import { CopyActions } from '../../copies/CopyActions.tsx';
 import { FailoverCell } from '../failover/FailoverCell.tsx';
 import { ToKvmDialog } from '../failover/ToKvmDialog.tsx';
 import { listed, whyNotMovable } from '../moves/movable.ts';
@@ -36,7 +38,7 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
   const [filter, setFilter] = useState('');
   const [wantedPage, setPage] = useState(1);
   const [asked, setAsked] = useState<Confirmed | null>(null);
-  const found = vms.filter((vm) => matches(listed(vm), filter));
+  const found = vmware.listed.filter((vm) => matches(listed(vm), filter));
   const pages = Math.max(1, Math.ceil(found.length / perPage));
   const page = Math.min(wantedPage, pages);
   const running = vms.filter(runsNow).length;
@@ -49,7 +51,7 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
       title={words.title}
       summary={<span className="mm-dim">{words.summary(running, vms.length)}</span>}
       actions={
-        vms.length <= 12 && filter === '' ? null : (
+        vmware.listed.length <= 12 && filter === '' ? null : (
           <div className="mm-bar">
             <SearchInput
               aria-label={words.filter}
@@ -80,37 +82,40 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
         />
       ))}
       {found.length === 0 ? (
-        <p className="mm-dim">{vms.length === 0 ? words.none : words.noMatch}</p>
+        <p className="mm-dim">{vmware.listed.length === 0 ? words.none : words.noMatch}</p>
       ) : (
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th width={hasFailover ? 25 : 35}>{columns.name}</Th>
-              <Th>{columns.power}</Th>
-              <Th>{columns.host}</Th>
-              <Th>{columns.size}</Th>
-              <Th>{columns.backup}</Th>
-              {hasFailover ? <Th width={20}>{columns.failover}</Th> : null}
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {found.slice((page - 1) * perPage, page * perPage).map((vm) => (
-              <EsxiVmRow
-                key={keyOf(vm)}
-                clusterKey={cluster.key}
-                vm={vm}
-                backup={backups.get(vm.uuid)}
-                working={actions.working.get(keyOf(vm))}
-                whyNotMovable={whyNotMovable(vm, moves)}
-                act={(action) => (action === 'start' ? actions.run(vm, action) : setAsked({ vm, action }))}
-                move={() => move(vm.uuid)}
-                failover={hasFailover ? <FailoverCell vm={vm} vmware={vmware} /> : null}
-                toKvm={() => setToKvm(vm)}
-              />
-            ))}
-          </Tbody>
-        </Table>
+        <CopyActions clusterId={clusterId}>
+          <Table aria-label={words.title} variant="compact">
+            <Thead>
+              <Tr>
+                <Th width={hasFailover ? 25 : 35}>{columns.name}</Th>
+                <Th>{columns.power}</Th>
+                <Th>{columns.host}</Th>
+                <Th>{columns.size}</Th>
+                <Th>{columns.backup}</Th>
+                {hasFailover ? <Th width={20}>{columns.failover}</Th> : null}
+                <Th screenReaderText={columns.actions} />
+              </Tr>
+            </Thead>
+            <Tbody>
+              {found.slice((page - 1) * perPage, page * perPage).map((vm) => (
+                <EsxiVmRow
+                  key={keyOf(vm)}
+                  clusterKey={cluster.key}
+                  vm={vm}
+                  copy={otherCopyOf(vm, vmware)}
+                  backup={backups.get(vm.uuid)}
+                  working={actions.working.get(keyOf(vm))}
+                  whyNotMovable={whyNotMovable(vm, moves)}
+                  act={(action) => (action === 'start' ? actions.run(vm, action) : setAsked({ vm, action }))}
+                  move={() => move(vm.uuid)}
+                  failover={hasFailover ? <FailoverCell vm={vm} vmware={vmware} /> : null}
+                  toKvm={() => setToKvm(vm)}
+                />
+              ))}
+            </Tbody>
+          </Table>
+        </CopyActions>
       )}
       {toKvm === null ? null : (
         <ToKvmDialog {...{ cluster, clusterId, vmware }} vm={toKvm} close={() => setToKvm(null)} />

@@ -134,7 +134,8 @@ const isLeftToHosts = ({ subject }: Finding, sections: readonly FailoverSection[
 
 /** As the hosts report it. */
 const RUNS_TWICE = 'vm-runs-twice';
-const isTwice = ({ id }: Finding): number => Number(id === RUNNING_TWICE || id === RUNS_TWICE);
+const isTwice = ({ id }: Finding): number =>
+  Number(id === RUNNING_TWICE || id === RUNS_TWICE || id === 'copy-outdated-runs');
 
 /** The worst comes first: a VM that runs twice, since it is destroying its disks at this moment. */
 export const byUrgency = ({ finding: a }: Problem, { finding: b }: Problem): number =>

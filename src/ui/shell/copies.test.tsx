@@ -1,0 +1,113 @@
+// @vitest-environment happy-dom
+import { act, cleanup, fireEvent, render, screen, within } from '@testing-library/react';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
+import { MinimeError } from '../../contract/errors.ts';
+import { offeredActions } from '../features/vms/actions/targets.ts';
+import { rowStatus } from '../features/vms/vmWords.ts';
+import { createConsoleClient } from '../store/consoleClient.ts';
+import { applySnapshot } from '../store/reduce.ts';
+import { selectListedVmRows, selectVmRows } from '../store/selectors/vms.ts';
+import { selectVmware } from '../store/selectors/vmware.ts';
+import { initialState } from '../store/state.ts';
+import { CLUSTER_ID } from '../testing/fixtures/cluster.ts';
+import { copyPreview, outdatedCopies } from '../testing/fixtures/copies.ts';
+import { failedOver } from '../testing/fixtures/failovers.ts';
+import { connection, vm } from '../testing/fixtures/hosts.ts';
+import { type Handlers, ScriptedBridge } from '../testing/scriptedBridge.ts';
+import { App } from './App.tsx';
+
+vi.setConfig({ testTimeout: 60_000 });
+afterEach(cleanup);
+
+async function open(place: string, handlers: Handlers = {}) {
+  window.location.hash = `#/clusters/${CLUSTER_ID}/${place}`;
+  const bridge = new ScriptedBridge(outdatedCopies(), {
+    'copies.preview': () => copyPreview,
+    'copies.decide': () => ({}),
+    'copies.stop': () => ({}),
+    ...handlers,
+  });
+  await act(async () => render(<App client={createConsoleClient(bridge)} />));
+  return (name: string) => bridge.calls.filter((call) => call.name === name).map(({ input }) => input);
+}
+const press = (text: string, inside: HTMLElement | null = document.body) =>
+  act(async () => fireEvent.click(within(inside as HTMLElement).getByText(text)));
+
+function shown(snapshot: Snapshot, name: string) {
+  const rows = selectListedVmRows(applySnapshot(initialState(), snapshot)).filter((row) => row.name === name);
+  const nodes = offeredActions(rows, new Map()).flatMap(({ targets }) => targets.map(({ node }) => node));
+  return { words: rows.map((row) => rowStatus(row).word), actsOn: [...new Set(nodes)] };
+}
+
+it('counts and acts on the copy that is the VM, never on an outdated one', () => {
+  const snapshot = outdatedCopies();
+  expect(shown(snapshot, 'web-2')).toEqual({ words: ['running'], actsOn: ['kvm2'] });
+  expect(shown(snapshot, 'wiki')).toEqual({ words: ['outdated copy'], actsOn: [] });
+  const state = applySnapshot(initialState(), snapshot);
+  expect(selectVmRows(state).map(({ name }) => name)).not.toContain('wiki');
+  expect(selectVmware(state)[CLUSTER_ID]?.vms.map(({ name }) => name)).not.toContain('mail');
+});
+
+it('does not let an outdated copy stand in for a VM that is off, out of reach or down with its host', () => {
+  const off = outdatedCopies();
+  for (const each of off.hosts[1]?.sections.vms?.vms ?? []) each.state = 'shut-off';
+  expect(shown(off, 'web-2')).toEqual({ words: ['shut off'], actsOn: ['kvm2'] });
+  const silent = outdatedCopies();
+  Object.assign(silent.hosts[1] ?? {}, { connection: connection({ state: 'reconnecting' }) });
+  expect(shown(silent, 'web-2')).toEqual({ words: ['was running'], actsOn: [] });
+  const dead = failedOver();
+  dead.hosts[1]?.sections.vms?.vms.push(vm('old-wiki', { copy: { id: 'kvm:', standing: 'outdated' } }));
+  expect(shown(dead, 'old-wiki')).toEqual({ words: ['shut off'], actsOn: ['kvm1'] });
+});
+
+it('starts neither of two disputed copies', () => {
+  const snapshot = outdatedCopies();
+  for (const { sections, entry } of snapshot.hosts.slice(1))
+    sections.vms?.vms.push(
+      vm('shop', { state: 'shut-off', copy: { id: `kvm:${entry.id}`, standing: 'disputed' } }),
+    );
+  expect(shown(snapshot, 'shop')).toEqual({ words: ['disputed copy'], actsOn: [] });
+});
+
+it('makes a copy the VM only after a preview, with its generation', async () => {
+  const preview = vi
+    .fn<() => typeof copyPreview>(() => copyPreview)
+    .mockImplementationOnce(() => {
+      throw new MinimeError({ kind: 'conflict', message: 'The VM web-1 runs on kvm2.' });
+    });
+  const asked = await open('overview', { 'copies.preview': preview });
+  expect(document.body.textContent).toContain('1 with only an outdated copy');
+  await press('Make it the VM…', screen.getByText('kvm1 has an outdated copy of web-1').closest('li'));
+  expect(screen.getByRole('dialog').textContent).toContain('runs on kvm2');
+  await press('Make it the VM');
+  expect(asked('copies.decide')).toEqual([]);
+  await press('Check again');
+  expect(screen.getByRole('dialog').textContent).toContain('web-1 loses all');
+  await press('Make it the VM');
+  expect(asked('copies.decide')).toMatchObject([
+    { node: 'kvm1', what: 'choose', generation: 'g1', copy: { id: 'kvm:', uuid: 'uuid-web-1' } },
+  ]);
+});
+
+it('shuts an outdated copy down while the VM runs', async () => {
+  const asked = await open('vms/uuid-web-2');
+  await press('Shut down this copy…');
+  await press('Shut down this copy');
+  expect(asked('copies.stop')).toMatchObject([{ node: 'kvm1', action: 'shut-down', copy: { host: 'kvm1' } }]);
+  expect(asked('vm.power')).toEqual([]);
+});
+
+it('offers no start for an outdated copy on VMware, and removes it through the keeper', async () => {
+  const asked = await open('vmware');
+  const menu = screen.getByLabelText('Actions for mail');
+  expect(menu.closest('tr')?.textContent).toMatch(/outdated copy.*replaced/);
+  await act(async () => fireEvent.click(menu));
+  expect(screen.getAllByRole('menuitem').map((item) => item.textContent)).toEqual([
+    'Make it the VM…',
+    'Remove this copy…',
+  ]);
+  await press('Remove this copy…');
+  await press('Remove this copy');
+  expect(asked('copies.decide')).toMatchObject([{ node: 'kvm1', what: 'discard', copy: { host: 'esxi-2' } }]);
+});
