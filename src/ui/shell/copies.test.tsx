@@ -10,8 +10,9 @@ import { applySnapshot } from '../store/reduce.ts';
 import { selectListedVmRows, selectVmRows } from '../store/selectors/vms.ts';
 import { selectVmware } from '../store/selectors/vmware.ts';
 import { initialState } from '../store/state.ts';
+import { storedIn } from '../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../testing/fixtures/cluster.ts';
-import { copyPreview, outdatedCopies } from '../testing/fixtures/copies.ts';
+import { backedUpHostDown, copyPreview, outdatedCopies } from '../testing/fixtures/copies.ts';
 import { failedOver } from '../testing/fixtures/failovers.ts';
 import { connection, vm } from '../testing/fixtures/hosts.ts';
 import { type Handlers, ScriptedBridge } from '../testing/scriptedBridge.ts';
@@ -20,9 +21,9 @@ import { App } from './App.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-async function open(place: string, handlers: Handlers = {}) {
+async function open(place: string, handlers: Handlers = {}, snapshot = outdatedCopies()) {
   window.location.hash = `#/clusters/${CLUSTER_ID}/${place}`;
-  const bridge = new ScriptedBridge(outdatedCopies(), {
+  const bridge = new ScriptedBridge(snapshot, {
     'copies.preview': () => copyPreview,
     'copies.decide': () => ({}),
     'copies.stop': () => ({}),
@@ -110,4 +111,38 @@ it('offers no start for an outdated copy on VMware, and removes it through the k
   await press('Remove this copy…');
   await press('Remove this copy');
   expect(asked('copies.decide')).toMatchObject([{ node: 'kvm1', what: 'discard', copy: { host: 'esxi-2' } }]);
+});
+
+it('leads to the restore points of a dead host whose backups this console has never seen', async () => {
+  await open(
+    'backups',
+    {
+      'backups.stored': ({ folder }) => {
+        const stored = storedIn(folder);
+        return {
+          ...stored,
+          vms: stored.vms.slice(0, 1).map((each) => ({ ...each, uuid: 'uuid-old-wiki', name: 'old-wiki' })),
+        };
+      },
+    },
+    backedUpHostDown(),
+  );
+  expect(screen.getByText('On hosts that are down').closest('section')?.querySelector('a')?.href).toContain(
+    'uuid-old-wiki',
+  );
+});
+
+it.each([
+  [false, true],
+  [true, false],
+])('the VMs of a dead host have shared disks: %s, so a restore is offered: %s', async (shared, isOffered) => {
+  const snapshot = backedUpHostDown();
+  const rows = snapshot.hosts[0]?.sections.backups?.vms ?? [];
+  for (const each of snapshot.hosts[2]?.sections.vms?.vms ?? []) {
+    each.disks = [{ target: 'vda', source: '/vms/disk.qcow2', shared }];
+    each.protection = { protected: shared, findings: [] };
+    rows.push(...rows.slice(0, 1).map((row) => ({ ...row, uuid: each.uuid, name: each.name })));
+  }
+  await open('overview', {}, snapshot);
+  expect(screen.queryAllByText('Restore data-warehouse from its backup').length > 0).toBe(isOffered);
 });

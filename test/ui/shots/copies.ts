@@ -12,7 +12,16 @@ export const copiesShots: readonly Shot[] = [
     ...shot('list', 'vms'),
     act: async (page) => {
       await page.getByRole('main').getByRole('textbox').fill('w');
+      await page.getByText('3 of 12 shown').waitFor();
       await press(page, 'Actions for web-2');
+    },
+  },
+  {
+    ...shot('bring-back', 'backups/Backups/uuid-old-wiki'),
+    scenario: 'backedUpHostDown',
+    act: async (page) => {
+      await page.getByRole('button', { name: /^Restore / }).click();
+      await page.getByText(/^kvm3 is off/).waitFor();
     },
   },
   shot('only-outdated', 'vms/uuid-wiki'),

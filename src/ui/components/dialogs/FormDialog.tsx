@@ -13,6 +13,8 @@ interface FormDialogProps {
   isDisabled?: boolean;
   /** Resolves with false if a field is invalid. The field then shows its own error. */
   submit: () => Promise<boolean>;
+  /** Must be read before submitting, so it stays above the buttons while a long form scrolls. */
+  notice?: { label: string; content: ReactNode };
   close: () => void;
   children: ReactNode;
 }
@@ -48,6 +50,11 @@ export function FormDialog(props: FormDialogProps) {
           {error === null ? null : <ErrorNotice error={error} />}
         </Form>
       </ModalBody>
+      {props.notice === undefined ? null : (
+        <section className="mm-stack mm-dialog-notice" tabIndex={0} aria-label={props.notice.label}>
+          {props.notice.content}
+        </section>
+      )}
       <ModalFooter>
         <Button
           variant={isDanger === true ? 'danger' : 'primary'}

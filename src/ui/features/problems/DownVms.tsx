@@ -7,6 +7,8 @@ import { useAction } from '../../components/useAction.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { selectBackups } from '../../store/selectors/backups.ts';
+import { type VmRow } from '../../store/selectors/vms.ts';
+import { useClusterVms } from '../../store/useClusterVms.ts';
 import { texts } from './texts.ts';
 
 const words = texts.down;
@@ -77,13 +79,21 @@ function Decisions({ clusterId, clusterKey, vms, leaveOff }: DecisionsProps) {
 const mostLinks = 3;
 
 /**
- * Only for VMs whose disk or definition is gone. Any other VM that is down would lose what it wrote since its
- * last backup, although it only waits for room, for example.
+ * Only for VMs whose disk or definition is gone, or is in a host that is down. Any other VM would lose what it wrote
+ * since its last backup, although it only waits for room, for example.
  */
 function RestoreLinks({ clusterKey, vms }: Pick<DownVmsProps, 'clusterKey' | 'vms'>) {
   const backups = useConsole((state) => selectBackups(state)[clusterKey]);
+  const { byUuid } = useClusterVms({ key: clusterKey });
+  const isOnDeadHost = (row: VmRow | undefined): boolean =>
+    row !== undefined &&
+    row.left !== null &&
+    !row.shown.vm.protection.protected &&
+    row.shown.vm.disks.some(({ source, shared }) => source !== undefined && !shared);
   const rows = (backups?.rows ?? []).filter(
-    ({ uuid, last }) => last !== undefined && vms.some((vm) => vm.uuid === uuid && vm.isLost === true),
+    ({ uuid, last }) =>
+      last !== undefined &&
+      vms.some((vm) => vm.uuid === uuid && (vm.isLost === true || isOnDeadHost(byUuid.get(uuid)))),
   );
   return rows.slice(0, mostLinks).map(({ uuid, name, repository, job }) => (
     <a

@@ -56,7 +56,12 @@ export const backupHandlers: Handlers = {
   }),
   'backups.restoreHost': () => ({ host: 'kvm2', others: [] }),
   'backups.screen': () => ({ png: guestScreen() }),
-  'backups.previewRestore': () => ({ notes: [] }),
+  'backups.previewRestore': ({ vm }) => ({
+    notes:
+      vm === 'uuid-old-wiki'
+        ? ['kvm3 is off. If it has old-wiki, that copy becomes outdated, even if its data is newer.']
+        : [],
+  }),
   'vmware.previewImport': () => importPreview,
   'backups.installFileTools': () => ({}),
   'backups.keep': () => ({}),

@@ -6,7 +6,7 @@ import { App } from '../../shell/App.tsx';
 import { createConsoleClient } from '../../store/consoleClient.ts';
 import { atWork, restarted } from '../fixtures/atWork.ts';
 import * as backups from '../fixtures/backups.ts';
-import { outdatedCopies } from '../fixtures/copies.ts';
+import { backedUpHostDown, outdatedCopies } from '../fixtures/copies.ts';
 import * as embedded from '../fixtures/embedded.ts';
 import * as failovers from '../fixtures/failovers.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
@@ -26,6 +26,7 @@ const known: Record<string, () => Snapshot> = {
   atWork,
   restarted,
   outdatedCopies,
+  backedUpHostDown,
   hostDown: scenarios.hostDown,
   softdog: scenarios.softdog,
   unconfirmed: scenarios.unconfirmed,

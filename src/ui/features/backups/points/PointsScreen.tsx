@@ -105,6 +105,9 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           vm={{ uuid, name }}
           isGone={!isOnKvm && !isOnEsxi}
           holder={isOnKvm ? responsibleInstance(onKvm).host.name : undefined}
+          mayStartElsewhere={
+            onKvm !== undefined && onKvm.left !== null && onKvm.shown.vm.protection.protected
+          }
           isOnEsxi={isOnEsxi}
           vmware={vmware}
           folder={found.folder}
@@ -130,6 +133,7 @@ interface PointsProps {
   isGone: boolean;
   /** The Linux host with the copy that is the VM. */
   holder: string | undefined;
+  mayStartElsewhere: boolean;
   isOnEsxi: boolean;
   vmware: ClusterVmware | undefined;
   folder: string;
@@ -243,6 +247,7 @@ function Points(props: PointsProps) {
           vmware={props.vmware}
           keeper={keeper ?? of.node}
           holder={props.holder}
+          mayStartElsewhere={props.mayStartElsewhere}
           hosts={hosts}
           close={() => setOpen(null)}
         />

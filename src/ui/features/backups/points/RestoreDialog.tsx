@@ -11,6 +11,7 @@ import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { formatSpan } from '../../../components/format.ts';
+import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -53,6 +54,8 @@ interface RestoreDialogProps {
   vmware?: ClusterVmware | undefined;
   /** True if an ESXi host has the VM, and no Linux host. It cannot be rolled back there. */
   isOnEsxi?: boolean;
+  /** True if it is down with its host, and nothing is known to tie it to that host. */
+  mayStartElsewhere?: boolean;
   close: () => void;
 }
 
@@ -144,10 +147,14 @@ export function RestoreDialog(props: RestoreDialogProps) {
       size="medium"
       isDanger={isRollback}
       isDisabled={awaitsPreview || choice?.isDisabled === true || (hasDisks && disks.length === 0)}
+      notice={{ label: words.notes, content: <RestoreNotes point={point} preview={preview} /> }}
       submit={submit}
       close={close}
     >
       <PointDoubts point={point} />
+      {props.mayStartElsewhere === true ? (
+        <Status tone="warning">{words.mayStartElsewhere(vm.name)}</Status>
+      ) : null}
       <FormGroup role="radiogroup" className="mm-kinds" label={words.what} fieldId={id}>
         {kinds.map((each) => (
           <Radio
@@ -234,7 +241,6 @@ export function RestoreDialog(props: RestoreDialogProps) {
           onChange={(_event, decrypt) => change({ decrypt })}
         />
       ) : null}
-      <RestoreNotes point={point} preview={preview} />
     </FormDialog>
   );
 }

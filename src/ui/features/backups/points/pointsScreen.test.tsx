@@ -4,8 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { backedUp, restorePoints } from '../../../testing/fixtures/backups.ts';
-import { outdatedCopies } from '../../../testing/fixtures/copies.ts';
-import { failedOver } from '../../../testing/fixtures/failovers.ts';
+import { backedUpHostDown, outdatedCopies } from '../../../testing/fixtures/copies.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { PointsScreen } from './PointsScreen.tsx';
 
@@ -62,13 +61,6 @@ it('does not open the files of a restore point again if another host can be aske
   expect(opened.map(({ input }) => input)).toMatchObject([{ node: 'kvm2' }]);
 });
 
-function withDeadHost() {
-  const snapshot = failedOver();
-  const backups = backedUp().hosts[0]?.sections.backups;
-  for (const { sections } of snapshot.hosts) Object.assign(sections, { backups });
-  return snapshot;
-}
-
 function withoutJobs() {
   const snapshot = outdatedCopies();
   for (const { sections } of snapshot.hosts) sections.backups?.vms.splice(0);
@@ -76,7 +68,7 @@ function withoutJobs() {
 }
 
 it.each([
-  ['the VM of a dead host', withDeadHost, 'old-wiki', 'Bring old-wiki back', 'kvm1'],
+  ['the VM of a dead host', backedUpHostDown, 'old-wiki', 'Bring old-wiki back', 'kvm1'],
   ['the VM, not its outdated copy', withoutJobs, 'web-1', 'Roll back web-1', 'kvm2'],
 ])('restores %s, and only after the preview', async (_, snapshot, vm, label, node) => {
   const { bridge } = await act(() =>

@@ -18,6 +18,8 @@ export const restore = {
   imagesAction: 'Write disk images',
   imagesMeaning:
     'The disks are written to files in a folder, e.g. for another hypervisor. Every block is compared with what was backed up.',
+  mayStartElsewhere: (vm: string) =>
+    `If the disks of ${vm} are intact on shared storage, it needs no restore. "Start on…" under Virtual machines keeps its latest data.`,
   checking: 'Checking what this restore would change',
   checkAgain: 'Check again',
   notes: 'Before you restore',

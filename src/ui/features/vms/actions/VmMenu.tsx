@@ -27,6 +27,8 @@ export function VmMenu({ row, button, close }: VmMenuProps) {
   return (
     <Dropdown
       isOpen={isOpen}
+      // With the entries of copies it might fit neither above nor below its row.
+      {...(copies.length === 0 ? {} : { maxMenuHeight: '44vh' })}
       shouldFocusFirstItemOnOpen
       aria-label={texts.menu.of(row.name)}
       onOpenChange={close}
@@ -35,11 +37,11 @@ export function VmMenu({ row, button, close }: VmMenuProps) {
       toggle={{ toggleNode: null, toggleRef: toggle }}
       popperProps={{ position: 'right', appendTo: 'inline' }}
     >
+      <CopyMenuGroups copies={copies} />
       {/* The menu may cover its row, and lie beside another one. */}
       <DropdownGroup label={row.name} labelHeadingLevel="h2" className="mm-vm-menu">
         <ActionItems rows={[row]} />
       </DropdownGroup>
-      <CopyMenuGroups copies={copies} />
     </Dropdown>
   );
 }
