@@ -70,6 +70,7 @@ describe('a VM that is restored after its host has died', () => {
     );
     await site.wait(10);
     expect(await problems(site)).not.toContain('vmware-vms-down');
+    expect(site.mails.join()).toContain('It has not restarted web');
   }
 
   it('does not start from its old disks while the copy on KVM is still off', () =>
@@ -154,7 +155,7 @@ describe('a failover to KVM', () => {
         await allowKvm(site);
         for (const name of names) site.esxi.set(name, { connected: false });
         await site.wait(240);
-        expect(site.letters.map(({ text }) => text).join()).toContain('cuts the power of e1 after 5 minutes');
+        expect(site.mails.filter((mail) => mail.includes('will cut the power of e1'))).toHaveLength(1);
         for (const name of names) site.esxi.set(name, { connected: true });
         await site.wait(90);
         expect([site.runsOn('web'), site.runsOn('db'), await problems(site)]).toEqual([['e1'], ['e1'], []]);

@@ -24,7 +24,7 @@ export type Verdict =
 const kvmPatienceMs = 3 * minuteMs;
 
 /** A host whose locks nobody could try may only have lost its management network. A switch has rebooted by then. */
-const unprovenLossMs = 5 * minuteMs;
+export const unprovenLossMs = 5 * minuteMs;
 
 const replacedOnKvm: Why = {
   cause: 'Its failover has made a copy on KVM the VM, which does not run.',
@@ -229,7 +229,7 @@ export function waitsForTier(
  */
 export function isToBeFenced(
   failover: FailoverState,
-  { statuses, now }: Observation,
+  { statuses, now }: Pick<Observation, 'statuses' | 'now'>,
   verdicts: ReadonlyMap<PendingVm, Verdict>,
   { name, lostAt = now }: HostEntry,
 ): boolean {

@@ -1,10 +1,12 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { utcTime } from '../../copies/words.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
-import { fencingFailedMessage } from '../../notify/message.ts';
+import { fencingFailedMessage, waitsMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
 import { boardOf } from './bmc.ts';
-import { isToBeFenced, type Verdict } from './decide.ts';
+import { isToBeFenced, unprovenLossMs, type Verdict } from './decide.ts';
 import type { Observation } from './observation.ts';
 import type { FailoverState, HostEntry, PendingVm } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -15,6 +17,8 @@ export class Fencer {
   readonly #failover: FailoverState;
   readonly #steps: Steps;
   readonly #reportedFailures = new Set<string>();
+  /** By host: the time of the fencing of which the admins were warned. */
+  readonly #announced = new Map<string, number>();
   #statuses: Observation['statuses'] = new Map();
 
   constructor(host: Host, failover: FailoverState, steps: Steps) {
@@ -40,7 +44,11 @@ export class Fencer {
         status.known.board === undefined
       )
         continue;
-      const cut = name !== ownHost && isToBeFenced(this.#failover, observation, verdicts, entry);
+      const isDueAt = (now: number): boolean =>
+        name !== ownHost && isToBeFenced(this.#failover, { statuses: this.#statuses, now }, verdicts, entry);
+      const cut = isDueAt(observation.now);
+      const deadline = lostAt + unprovenLossMs;
+      if (!cut && observation.now - lostAt > minuteMs && isDueAt(deadline)) this.#announce(name, deadline);
       const what = cut ? `fence ${name}` : `ask the management board of ${name}`;
       this.#steps.run({ key: what, what, pauseMs: 30_000 }, () =>
         this.#proveOff(entry, cut).catch((error: unknown) => {
@@ -66,6 +74,17 @@ export class Fencer {
     this.#reportedFailures.delete(name);
     host.log.info({ host: name }, `${name} is fenced: ${how}`);
     await noteEvent(host, { kind: 'fenced', severity: 'warning', host: name, text: `${name}: ${how}.` });
+  }
+
+  #announce(name: string, at: number): void {
+    if (this.#announced.get(name) === at) return;
+    this.#announced.set(name, at);
+    const message = waitsMessage(
+      `Minime will cut the power of ${name} at ${utcTime(at)}, with all VMs on it.`,
+      'It does not answer, no lock can show whether it lives, and a VM can start elsewhere only once it is off.',
+      `If only its management network has failed, prevent that: vmcl vmware plan-stop ${name}`,
+    );
+    notifyInBackground(this.#host, message);
   }
 
   #reportFailure(name: string): void {

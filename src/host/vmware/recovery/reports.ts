@@ -1,5 +1,6 @@
 import { type FailoverRecord, nextStamp, summaryOf } from '../../../contract/cluster/failover.ts';
 import type { Plan } from '../../../contract/cluster/plan.ts';
+import { firstOf } from '../../../util/words.ts';
 import { getRecord, storeRecord } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
 import { begunMessage, type Message, runAgainMessage } from '../../notify/message.ts';
@@ -129,6 +130,19 @@ function messageOf(
   if (!isFailover && told === 'begun' && !hasDown && left.length === 0) return undefined;
   const message =
     outcomeMessage(record, { isFirstEnd: told === 'begun', hasNewlyDown: hasDown }) ??
-    runAgainMessage(record);
+    recoveredMessage(record);
   return { ...message, lines: [...message.lines, ...left.slice(0, 30)] };
+}
+
+/** A VM that was restored, or shut down, leaves the failover without running. */
+function recoveredMessage(record: FailoverRecord): Message {
+  const message = runAgainMessage(record);
+  const left = record.vms.flatMap(({ name, outcome, reasons }) =>
+    outcome === 'not-wanted' && reasons.length > 0 ? name : [],
+  );
+  if (left.length === 0) return message;
+  return {
+    ...message,
+    title: `Minime has no more VMs of ${record.failed.join(', ')} to restart. It has not restarted ${firstOf(left, 3)}.`,
+  };
 }
