@@ -85,6 +85,20 @@ test('a migration ends a backup', () =>
     expect(site.points('web')).toEqual([]);
   }));
 
+test('a backup that is cancelled leaves the changes since the last restore point known', () =>
+  withWeb({}, async (site) => {
+    await site.backUp('web');
+    site.write('web');
+    const id = await site.ask('n1', { kind: 'back-up', ...ofWeb });
+    await site.wait(5);
+    await site.order('n1', 'backup.cancel', { id });
+    expect(await site.task('n1', id)).toMatchObject({ state: 'cancelled' });
+    await site.backUp('web');
+    const { points } = await site.order('n1', 'backup.points', { folder: repository, vm: uuid });
+    expect(points.map(({ disks }) => disks[0]?.readAll === undefined)).toEqual([false, true]);
+    expect(site.points('web')).toMatchObject([{ data: [] }, { data: [1] }]);
+  }));
+
 test.each([
   ['host', [expect.stringMatching(/\.partial$/), 'web.qcow2']],
   ['agent', ['web.qcow2']],

@@ -57,6 +57,11 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
       explain: (error) => Promise.reject(error as Error),
       confirm: async () => mustContinue(),
       end: async () => undefined,
+      release: async (hasPoint) => {
+        // Without a new point, libvirt keeps the last checkpoint.
+        if (hasPoint || last === null || changed === undefined || guest.changes?.since !== checkpoint) return;
+        guest.changes = { since: last, blocks: new Set([...changed, ...guest.changes.blocks]) };
+      },
     };
   },
 });

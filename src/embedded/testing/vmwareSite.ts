@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { BackupTask } from '../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../contract/backups/backupRequest.ts';
@@ -42,8 +43,9 @@ export const vmFolder = '/shared/vms';
 const usesDisk = (): boolean =>
   process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq|FileHandle)/.test(kind));
 
+/** Spins only at first: a flush takes milliseconds, and other tests need the processor. */
 async function diskAtRest(): Promise<void> {
-  while (usesDisk()) await new Promise(setImmediate);
+  for (let looks = 0; usesDisk(); looks++) await (looks < 20 ? setImmediate() : setTimeout(1));
 }
 
 /** The ESXi hosts are e1 and e2 by default; with `hosts: []` there are none. */
