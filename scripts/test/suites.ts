@@ -122,8 +122,9 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],
-    minutes: 5,
+    minutes: 7,
     guards: [
+      'src/host/vmware',
       'src/embedded',
       'src/host/failover',
       'electron/console/embedded',
@@ -329,6 +330,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     runs: [lab('backup')],
     minutes: 6,
     guards: [...backingUp, 'test/lab/backup'],
+  },
+  {
+    name: 'copies',
+    needs: ['lab'],
+    runs: [lab('copies')],
+    minutes: 4,
+    guards: ['src/host/copies', 'src/host/backup/restore/kvm', 'src/host/sync', 'src/host/vm-start'],
   },
   {
     name: 'backup-disks',
