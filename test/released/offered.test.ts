@@ -6,10 +6,11 @@ import type { ZodType } from 'zod';
 import { backupTaskSchema } from '../../src/contract/backups/backup.ts';
 import { sharedDiskSchema } from '../../src/contract/backups/backupDisk.ts';
 import { failoverRecordSchema } from '../../src/contract/cluster/failover.ts';
-import { notificationKinds } from '../../src/contract/cluster/notifications.ts';
+import { notificationKinds, type WebhookForm } from '../../src/contract/cluster/notifications.ts';
 import { hostStatusSchema, syncReportSchema } from '../../src/contract/host-api/hostState.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { begunMessage, endedMessage, testMessage, webhookOf } from '../../src/host/notify/message.ts';
+import { postOf } from '../../src/host/notify/webhookForms.ts';
 import { csvExports } from './csvExports.ts';
 import { helpOf, offeredBy } from './help.ts';
 import { lost, lostFields } from './lost.ts';
@@ -114,6 +115,12 @@ describe.each(Release.all())('what $version offered', (release) => {
     const now = webhookOf(message(), then);
     expect(lostFields(now, then)).toEqual([]);
     expect([now.format, now.kind, now.failover?.kind]).toEqual([then.format, kind, then.failover?.kind]);
+  });
+
+  test.each(release.names('webhook/forms'))('the form of webhooks in %s', (name) => {
+    const sender = release.json<ReturnType<typeof webhookOf>>('webhook/test.json');
+    const now = postOf(name.replace('.json', '') as WebhookForm, facts.webhookUrl, testMessage('n1'), sender);
+    expect(lostFields(now, release.json(`webhook/forms/${name}`))).toEqual([]);
   });
 
   test('the columns of CSV exports', async () => {

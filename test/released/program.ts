@@ -20,6 +20,9 @@ export const runNode = (argv: readonly string[]): Promise<Ended> =>
 const toolPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const hostFolders = ['/etc/minime', '/var/lib/minime', '/run/minime', '/etc/corosync'];
 
+const which = (tool: string): string =>
+  execFileSync('sh', ['-c', 'command -v "$0"', tool], { encoding: 'utf8' }).trim();
+
 /** The host program of this checkout, kept away from this machine: its folders and tools are below `folder`. */
 export class Program {
   /** The bundle as it was built. */
@@ -51,12 +54,29 @@ export class Program {
   /** Gives it QEMU's tools, and a `cibadmin` that prints `cib/cib.xml`. */
   addTools(): void {
     const bin = join(this.#folder, 'bin');
-    for (const tool of ['qemu-img', 'qemu-nbd', 'flock', 'cat']) {
-      const path = execFileSync('sh', ['-c', 'command -v "$0"', tool], { encoding: 'utf8' });
-      symlinkSync(path.trim(), join(bin, tool));
-    }
+    for (const tool of ['qemu-img', 'qemu-nbd', 'flock', 'cat']) symlinkSync(which(tool), join(bin, tool));
     const script = `#!/bin/sh\n[ "$1" = --query ] && exec cat '${join(this.#folder, 'cib/cib.xml')}'\nexit 1\n`;
     writeFileSync(join(bin, 'cibadmin'), script, { mode: 0o755 });
+  }
+
+  /** Gives it a `virsh` with libvirt's test driver, which needs no daemon, and a fence agent that saves its input as `board.txt`. */
+  addLibvirtAndBoard(): void {
+    const path = join(this.#folder, 'vmcl.cjs');
+    const moved = (from: string): string => join(this.#folder, 'host', from);
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/\/(etc|run|var\/lib|var\/log)\/libvirt/g, moved));
+    const node = join(this.#folder, 'node.xml');
+    writeFileSync(node, '<node/>');
+    const scripts = {
+      virsh: `for word; do
+  shift
+  [ "$word" = qemu:///system ] && word='test://${node}' && swapped=1
+  set -- "$@" "$word"
+done
+[ -n "$swapped" ] && exec '${which('virsh')}' "$@"`,
+      fence_ipmilan: `cat >'${join(this.#folder, 'board.txt')}'; echo 'Status: ON'`,
+    };
+    for (const [name, script] of Object.entries(scripts))
+      writeFileSync(join(this.#folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
   run(...args: string[]): Promise<Ended> {

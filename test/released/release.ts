@@ -1,7 +1,7 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { FixtureFolder } from './fixtureFolder.ts';
 
 /** What the tests must know about a folder, and cannot read from its files. */
 const factsSchema = z.object({
@@ -22,14 +22,13 @@ const factsSchema = z.object({
 export type Facts = z.infer<typeof factsSchema>;
 
 /** What one release stored and offered. */
-export class Release {
+export class Release extends FixtureFolder {
   readonly version: string;
-  readonly folder: string;
   readonly facts: Facts;
 
   constructor(version: string, folder: string) {
+    super(folder);
     this.version = version;
-    this.folder = folder;
     this.facts = factsSchema.parse(this.json('facts.json'));
   }
 
@@ -41,40 +40,7 @@ export class Release {
 
   /** A copy that may be changed. The caller removes it with `discard`. */
   copy(): Release {
-    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'minime-released-')));
-    cpSync(this.folder, folder, { recursive: true });
-    return new Release(this.version, folder);
-  }
-
-  discard(): void {
-    if (this.folder.startsWith(import.meta.dirname)) throw new Error(`${this.folder} is no copy`);
-    rmSync(this.folder, { recursive: true, force: true });
-  }
-
-  path(...parts: string[]): string {
-    return join(this.folder, ...parts);
-  }
-
-  has(path: string): boolean {
-    return existsSync(this.path(path));
-  }
-
-  /** Empty if there is no such folder: Git keeps no empty ones. */
-  names(folder: string): string[] {
-    return this.has(folder) ? readdirSync(this.path(folder)).sort() : [];
-  }
-
-  text(path: string): string {
-    return readFileSync(this.path(path), 'utf8');
-  }
-
-  lines(path: string): string[] {
-    return this.text(path).trim().split('\n');
-  }
-
-  /** As it is stored. No schema may come between, since it would drop what the tests must miss. */
-  json<T = Record<string, unknown>>(path: string): T {
-    return JSON.parse(this.text(path)) as T;
+    return new Release(this.version, this.copyFiles());
   }
 
   get key(): Buffer {

@@ -1,7 +1,4 @@
-import { join } from 'node:path';
-import { TestCore } from '../../../electron/console/testing/testCore.ts';
-import { version } from '../../../package.json' with { type: 'json' };
-import { root } from '../../../scripts/build/targets.ts';
+import type { TestCore } from '../../../electron/console/testing/testCore.ts';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import type {
@@ -12,12 +9,11 @@ import type {
 } from '../../../src/contract/console-api/consoleApi.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { launchInProcess } from '../../embedded/inProcess.ts';
 import { isHealthy } from '../../support/goodOrder.ts';
+import { seen, startConsole, succeeded } from '../embeddedConsole.ts';
 
 /** Embedded hosts send nothing. */
 export const webhookUrl = 'https://chat.invalid/throw-away';
-const patienceMs = 600_000;
 
 export interface EmbeddedRun {
   cluster: { id: string; name: string };
@@ -33,10 +29,7 @@ export interface EmbeddedRun {
  * console then, and leaves all files in `dataFolder`.
  */
 export async function runEmbedded(dataFolder: string, hostProgram: string): Promise<EmbeddedRun> {
-  const core = await TestCore.start({
-    ...{ dataFolder, version, launchEmbedded: launchInProcess },
-    resources: { hostProgram, hostFiles: join(root, 'resources/host'), embeddedProgram: '/nonexistent' },
-  });
+  const core = await startConsole(dataFolder, hostProgram);
   try {
     await core.call('settings.set', { theme: 'dark', tourSeen: true });
     const clusterId = await deploy(core);
@@ -58,16 +51,6 @@ export async function runEmbedded(dataFolder: string, hostProgram: string): Prom
   } finally {
     await core.stop();
   }
-}
-
-async function seen<T>(core: TestCore, what: string, find: (now: Snapshot) => T | undefined): Promise<T> {
-  let found: T | undefined;
-  const isThere = async (): Promise<boolean> => {
-    found = find(await core.call('snapshot', {}));
-    return found !== undefined;
-  };
-  await core.until(isThere, () => what, patienceMs);
-  return found as T;
 }
 
 const areSaved = ({ hosts }: Snapshot): boolean =>
@@ -99,11 +82,7 @@ async function deploy(core: TestCore): Promise<string> {
     sharedFolders: sharedFolders.map(({ path }) => path),
   };
   const { id: planId } = await core.call('deploy.plan', spec);
-  const { operationId } = await core.call('deploy.run', { spec, planId });
-  const { error } = await seen(core, 'the end of the deployment', ({ operations }) =>
-    operations.find(({ id, endedAt }) => id === operationId && endedAt !== undefined),
-  );
-  if (error !== undefined) throw new Error(`${error.message} ${error.cause ?? ''}`);
+  await succeeded(core, await core.call('deploy.run', { spec, planId }));
   return await seen(core, 'a healthy cluster', (now) =>
     isHealthy(now, 3) ? now.hosts[0]?.sections.cluster?.id : undefined,
   );

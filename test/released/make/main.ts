@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { openPassphraseSecrets } from '../../../electron/console/secrets/passphraseSecrets.ts';
 import { version } from '../../../package.json' with { type: 'json' };
 import { buildHostProgram } from '../../../scripts/build/hostProgram.ts';
-import { notificationKinds } from '../../../src/contract/cluster/notifications.ts';
+import { notificationKinds, webhookForms } from '../../../src/contract/cluster/notifications.ts';
 import { compareVersions } from '../../../src/contract/version.ts';
 import { exitCodes } from '../../../src/host/api/cli/exitCodes.ts';
 import { begunMessage, endedMessage, testMessage, webhookOf } from '../../../src/host/notify/message.ts';
+import { postOf } from '../../../src/host/notify/webhookForms.ts';
 import { csvExports } from '../csvExports.ts';
 import { Program } from '../program.ts';
 import { type Facts, Release } from '../release.ts';
@@ -16,6 +17,8 @@ import { copyClusterFiles } from './clusterFiles.ts';
 import { saveHelp, saveReplays, saveRepository } from './commands.ts';
 import { runEmbedded, webhookUrl } from './embeddedRun.ts';
 import { put } from './output.ts';
+import { saveVmware } from './vmwareFiles.ts';
+import { saveWorkstation } from './workstationFiles.ts';
 
 const passphrase = 'throw-away';
 const secrets = { 'password:root@n1.invalid:22': 'throw-away too' };
@@ -36,6 +39,12 @@ async function make(before: Release, work: string, to: string): Promise<void> {
   for (const [name, secret] of Object.entries(secrets)) await storage.set(name, secret);
   for (const message of [testMessage(owner), begunMessage(failover), endedMessage(failover)])
     put(to, `webhook/${message.kind}.json`, webhookOf(message, { host: owner, cluster, at }));
+  for (const form of webhookForms)
+    put(
+      to,
+      `webhook/forms/${form}.json`,
+      postOf(form, webhookUrl, testMessage(owner), { host: owner, cluster, at }),
+    );
   for (const [name, text] of Object.entries(await csvExports(failover))) put(to, `csv/${name}.csv`, text);
 
   console.log('Running vmcl on these files.');
@@ -67,6 +76,9 @@ async function make(before: Release, work: string, to: string): Promise<void> {
     namedInSources: before.facts.namedInSources,
   };
   put(to, 'facts.json', facts);
+
+  await saveVmware(join(work, 'vmware'), join(work, 'deployed.cjs'), join(to, 'vmware'));
+  await saveWorkstation(join(work, 'workstation'), join(to, 'workstation'));
 }
 
 const folder = join(import.meta.dirname, '..', version);
