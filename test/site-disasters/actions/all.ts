@@ -26,12 +26,12 @@ export function drawScript(dice: Dice): Script {
   const liked = Object.entries(actions).map(([name, action]) => ({
     ...action,
     name,
-    liking: dice.pick([0.1, 1, 1, 4]),
+    liking: dice.pick([0.2, 1, 1, 3]),
   }));
   const wait = ({ orders }: Judge): string => {
     if (orders.size > 0 && dice.chance(0.45)) return 'done';
     if (dice.chance(0.25)) return `${dice.pick([1, 1, 2, 3, 4, 6, 9])}e`;
-    return `${dice.pick([0, 1, 3, 7, 12, 20, 30, 30, 45, 100, 100, 100])}s`;
+    return `${dice.pick([0, 1, 3, 7, 12, 20, 30, 30, 45, 45, 70, 70])}s`;
   };
   const choose = (judge: Judge): Omit<Step, 'wait'> => {
     const web = judge.vm('web');

@@ -110,7 +110,7 @@ export const backupOrders: Actions = {
       task(judge, isEsxi(host) ? judge.admin.keeper : host, { ...about(judge.vm(name)), kind: 'back-up' }),
   },
   'roll-back': {
-    weight: 8,
+    weight: 12,
     calls: ['backup.ask'],
     choices: perVm((vm, judge) => [
       inSight(judge, vm.definedOn).filter((host) => !isEsxi(host)),
@@ -124,7 +124,7 @@ export const backupOrders: Actions = {
     },
   },
   restore: {
-    weight: 30,
+    weight: ({ orders }) => (orders.size === 0 ? 45 : 6),
     calls: ['backup.ask'],
     choices: perVm(
       (vm, judge) =>
@@ -142,7 +142,7 @@ export const backupOrders: Actions = {
     },
   },
   'restore-to-esxi': {
-    weight: 15,
+    weight: ({ orders }) => (orders.size === 0 ? 25 : 4),
     calls: ['backup.ask'],
     choices: perVm(
       (vm, judge) =>

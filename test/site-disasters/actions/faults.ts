@@ -23,6 +23,12 @@ const running: Action['choices'] = ({ scene }) => cross(scene.machines.filter((h
 const inCluster = ({ members, online }: Scene): string[] => (members.length > 1 ? online : []);
 const esxiHosts = (scene: Scene): string[] => scene.esxiHosts.filter((host) => scene.isUp(host));
 
+/** A site in ruins refuses every order, and so tests little. */
+const rarerInRuins =
+  (weight: number): Action['weight'] =>
+  ({ scene }) =>
+    weight / 3 ** scene.damage;
+
 /** A fault of one host that lasts until it is mended. */
 const lasting = (
   name: string,
@@ -31,7 +37,7 @@ const lasting = (
   set: (site: VmwareSite, host: string, isBroken: boolean) => void,
 ): Actions => ({
   [name]: {
-    weight,
+    weight: rarerInRuins(weight),
     choices: ({ scene }) => cross(hosts(scene).filter((host) => !scene.troubles.has(`${name} ${host}`))),
     run: ({ scene }, [host = '']) => {
       scene.troubles.set(`${name} ${host}`, { since: scene.now, end: () => set(scene.site, host, false) });
@@ -42,17 +48,17 @@ const lasting = (
 
 export const faults: Actions = {
   kill: {
-    weight: ({ scene }) => (scene.machines.some((host) => scene.isOff(host)) ? 4 : 16),
+    weight: rarerInRuins(24),
     choices: running,
     run: (judge, [host = '']) => cutPower(judge, host),
   },
   boot: {
-    weight: 10,
+    weight: ({ scene }) => 10 * scene.damage ** 2,
     choices: ({ scene }) => cross(scene.machines.filter((host) => scene.isOff(host))),
     run: ({ scene }, [host = '']) => scene.powerOn(host),
   },
   reset: {
-    weight: 3,
+    weight: 5,
     choices: running,
     run: (judge, [host = '']) => {
       cutPower(judge, host);
@@ -88,7 +94,7 @@ export const faults: Actions = {
     },
   },
   mend: {
-    weight: 5,
+    weight: ({ scene }) => 3 * scene.damage ** 2,
     choices: ({ scene }) => [...scene.troubles.keys()].map((trouble) => trouble.split(' ')),
     run: ({ scene }, trouble) => scene.mend(trouble.join(' ')),
   },

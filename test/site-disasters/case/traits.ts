@@ -15,7 +15,7 @@ const ofAnySite: Record<string, number> = {
   /** A job backs up every three minutes, and keeps only the last restore point. */
   job: 0.25,
   /** The judge goes on watching a site that looks well. */
-  watched: 0.1,
+  watched: 0.05,
 };
 
 /** With `esxi`, there are e1 and e2 too, and web runs on e1. */
@@ -31,13 +31,13 @@ const ofEsxi: Record<string, number> = {
   free: 0.2,
   untracked: 0.15,
   'no-tools': 0.1,
-  'slow-guest': 0.1,
+  'slow-guest': 0.05,
   /** Each turns one assumption about ESXi round. */
   ...Object.fromEntries(Object.keys(defaultSwitches).map((name) => [`flip-${name}`, 0.15])),
 };
 
 export function drawTraits(dice: Dice): string[] {
-  const chances = dice.chance(0.5) ? { esxi: 1, ...ofAnySite, ...ofEsxi } : ofAnySite;
+  const chances = dice.chance(0.4) ? { esxi: 1, ...ofAnySite, ...ofEsxi } : ofAnySite;
   return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
 }
 

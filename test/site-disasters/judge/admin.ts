@@ -13,11 +13,11 @@ import { type SectionReaders, sectionReaders } from '../../../src/host/api/secti
 import type { Scene } from './scene.ts';
 
 /** Mails that leave the admin believing that nothing is down, or that are about something else. */
-const noAlarm = /takes over|continues the failover|(are|is) running( again)?\.$|backed up|backups? of/i;
+const noAlarm = /takes over|continues the failover|(are|is) running( again)?\.$|backed up|backups? of|has an outdated copy/i;
 
 /** These name a VM that runs just as well. */
 const isAboutSomethingElse = ({ id }: Finding): boolean =>
-  isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
+  id === 'copy-outdated' || isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
 
 export const refusal = (message: string): MinimeError => new MinimeError({ kind: 'conflict', message });
 
@@ -26,7 +26,7 @@ export class Admin {
   moves: readonly KvmMove[] = [];
   /** As of the last `readProblems`. */
   problems: readonly Finding[] = [];
-  /** Errors that orders have ended with. */
+  /** Errors of orders which say that a VM is not running. */
   readonly errors: { at: number; text: string }[] = [];
   readonly #scene: Scene;
   readonly #readers = new WeakMap<Boot, SectionReaders>();

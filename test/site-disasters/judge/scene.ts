@@ -1,7 +1,7 @@
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 
 /** Fencing, a failover and a rejoin are over by then. */
-const calmAfterMs = 90_000;
+const calmAfterMs = 65_000;
 
 export const isEsxi = (host: string): boolean => host.startsWith('e');
 
@@ -76,7 +76,7 @@ export class Scene {
     this.#disturbedAt.set(host, this.now);
   }
 
-  wasDisturbed(host: string, withinMs = calmAfterMs): boolean {
+  wasDisturbed(host: string, withinMs = 2 * calmAfterMs): boolean {
     return this.now - (this.#disturbedAt.get(host) ?? -withinMs) < withinMs;
   }
 
@@ -86,11 +86,16 @@ export class Scene {
     this.disturb(trouble.split(' ')[1] ?? '');
   }
 
+  /** How many things are broken. */
+  get damage(): number {
+    return this.troubles.size + this.machines.filter((host) => this.isOff(host)).length;
+  }
+
   /** Nothing is broken, except that hosts may have been off for a while, and are known to be. */
   get isCalm(): boolean {
     return (
       this.troubles.size === 0 &&
-      ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host)) &&
+      ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length > this.members.length / 2 &&
       this.esxiHosts.every((host) => this.isUp(host) || this.declaredOff.has(host))
     );

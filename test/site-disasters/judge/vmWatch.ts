@@ -80,11 +80,12 @@ export class VmWatch {
   write(): void {
     const [host] = this.runsOn;
     if (host === undefined) return;
-    this.last = { host, at: this.#scene.now };
     const written = this.#scene.site.write(this.name);
     if (written.length > 1 && this.forkedAt === undefined)
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
-    if (written[0] !== undefined) this.#become(written[0]);
+    if (written[0] === undefined) return;
+ this.last = { host, at: this.#scene.now };
+ this.#become(written[0]);
   }
 
   started(start: Start): void {

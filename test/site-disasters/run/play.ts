@@ -19,8 +19,8 @@ export interface Outcome {
   log: string[];
 }
 
-/** The guide promises a notification after 15 minutes at the latest. */
-const patienceS = 20 * 60;
+/** How long an objection may last. For ESXi, the guide promises a notification only after 15 minutes. */
+const patienceOf = ({ traits }: Scene): number => (traits.has('esxi') ? 17 : 7) * 60;
 
 /** `isVerbose`: the log also has what the host programs log. */
 export async function play(traits: readonly string[], script: Script, isVerbose = false): Promise<Outcome> {
@@ -164,7 +164,8 @@ class Game {
   async #settle(isRepaired: boolean): Promise<void> {
     const { judge } = this;
     const { scene, admin, verdict } = judge;
-    const leastS = scene.traits.has('watched') ? 420 : isRepaired ? 90 : 45;
+    const patienceS = patienceOf(scene);
+    const leastS = scene.traits.has('watched') ? 420 : isRepaired && scene.traits.has('esxi') ? 90 : 45;
     for (let waitedS = 0; !this.#isOver; ) {
       if (isRepaired) this.#lookAfterSite();
       const seconds = waitedS < 180 ? 45 : 120;
@@ -190,7 +191,7 @@ class Game {
   #isShuttingDown(): boolean {
     const { scene } = this.judge;
     const wasAsked = this.steps.some(({ action }) => action === 'switch' || action === 'track-changes');
-    return wasAsked && scene.traits.has('slow-guest') && scene.now < patienceS * 1000;
+    return wasAsked && scene.traits.has('slow-guest') && scene.now < 20 * 60_000;
   }
 
   /** What only a person can do: mend, switch hosts on, and shut down a guest without Tools whose move waits for that. */

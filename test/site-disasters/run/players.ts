@@ -63,7 +63,7 @@ export class Players {
 
   #fork(): ChildProcess {
     const child = fork(join(this.#folder, 'worker.cjs'), {
-      execArgv: ['--max-semi-space-size=64'],
+      execArgv: ['--max-semi-space-size=32'],
       env: { ...process.env, TZ: 'UTC', TMPDIR: this.#folder },
       stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
     });

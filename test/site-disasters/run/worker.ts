@@ -8,6 +8,8 @@ import { type Outcome, play } from './play.ts';
 export type Request = ({ seed: number; number: number } | Sequence) & { isVerbose?: boolean | undefined };
 
 function answer(request: Request): Promise<Outcome> {
+  // Each aborted signal makes an error, and its stack takes longer than most steps.
+  Error.stackTraceLimit = request.isVerbose === true ? 10 : 0;
   if ('steps' in request) {
     const script = request.steps.map((step) => ({ wait: () => step.wait, choose: () => step }));
     return play(request.traits, script, request.isVerbose);
