@@ -10,7 +10,9 @@ import { overused, type Rule } from './judge/verdict.ts';
 import { Players } from './run/players.ts';
 
 const addTwin = ({ esxi }: VmwareSite): void =>
-  esxi.add({ vms: [{ name: 'web', host: 'e2', datastore: 'local-e2', uuid: uuidOf('web'), running: false }] });
+  esxi.add({
+    vms: [{ name: 'web', host: 'e2', datastore: 'local-e2', uuid: uuidOf('web'), running: false }],
+  });
 
 /** What a faulty Minime might do, done here behind its back. */
 const misdeeds: [Rule, (site: VmwareSite, judge: Judge) => unknown][] = [

@@ -113,7 +113,7 @@ export const faults: Actions = {
       isBroken ? site.cluster.stopEngine(boot) : site.cluster.startEngine(boot),
     ),
   ),
-  ...lasting('stop-engine-unseen', 2, inCluster, (site, host, isBroken) => {
+  ...lasting('stop-engine-unseen', 3, inCluster, (site, host, isBroken) => {
     const { cluster } = site;
     if (!isBroken) {
       healNetwork(cluster);
@@ -133,7 +133,7 @@ export const faults: Actions = {
   ...lasting('libvirt-dies', 1, inCluster, ({ cluster }, host, isBroken) => {
     cluster.host(host).hypervisorAnswers = !isBroken;
   }),
-  ...lasting('read-only-disk', 3, inCluster, ({ cluster }, host, isBroken) =>
+  ...lasting('read-only-disk', 5, inCluster, ({ cluster }, host, isBroken) =>
     setDiskFault(cluster, host, isBroken ? 'read-only' : undefined),
   ),
   ...lasting('lose-disk', 2, inCluster, ({ cluster }, host, isBroken) =>

@@ -124,7 +124,8 @@ export const hostOrders: Actions = {
     },
   },
   'remove-host': {
-    weight: 4,
+    // It is mostly hosts in trouble that are removed.
+    weight: ({ scene }) => (scene.troubles.size > 0 ? 10 : 3),
     choices: (judge) =>
       judge.scene.members.length < 3 || isDeploying(judge) ? [] : cross(judge.scene.members),
     isSafe: ({ scene }, [host]) => scene.members.every((each) => each === host || scene.isUp(each)),

@@ -10,6 +10,8 @@ const ofAnySite: Record<string, number> = {
   /** A second VM, on n1. */
   db: 0.25,
   single: 0.08,
+  /** A Linux host that web does not need has been dead for a while. */
+  degraded: 0.12,
   /** The storage shows no host the image locks of another. */
   'no-locks': 0.3,
   /** A job backs up every three minutes, and keeps only the last restore point. */

@@ -13,11 +13,13 @@ import { type SectionReaders, sectionReaders } from '../../../src/host/api/secti
 import type { Scene } from './scene.ts';
 
 /** Mails that leave the admin believing that nothing is down, or that are about something else. */
-const noAlarm = /takes over|continues the failover|(are|is) running( again)?\.$|backed up|backups? of|has an outdated copy/i;
+const noAlarm =
+  /takes over|continues the failover|(are|is) running( again)?\.$|backed up|backups? of|has an outdated copy/i;
 
 /** These name a VM that runs just as well. */
 const isAboutSomethingElse = ({ id }: Finding): boolean =>
-  id === 'copy-outdated' || isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
+  id === 'copy-outdated' ||
+  isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
 
 export const refusal = (message: string): MinimeError => new MinimeError({ kind: 'conflict', message });
 
@@ -103,12 +105,15 @@ export class Admin {
     ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
   }
 
-  /** True if a mail has said that all VMs of this host stay down, or all of the cluster, and a problem still says why. */
+  /** True if the admin was told that no VM of this host, or of the cluster, is restarted, and an error still says why. */
   knowsOfOutage(host: string): boolean {
-    const ofHost = new RegExp(`VMs (of ${host} )?that are down stay down`);
+    const ofAll = new RegExp(
+      `VMs (of ${host} )?that are down stay down|starts no VMs|${host} .*VMs are not restarted`,
+    );
+    const errors = this.problems.filter(({ severity }) => severity === 'error');
     return (
-      this.problems.some(({ severity }) => severity === 'error') &&
-      this.#scene.site.mails.some((subject) => ofHost.test(subject))
+      errors.some((each) => each.id === 'hypervisor-unreachable' && each.host === host) ||
+      (errors.length > 0 && this.#scene.site.mails.some((subject) => ofAll.test(subject)))
     );
   }
 

@@ -75,7 +75,8 @@ export class Judge {
       const { kind, message, cause = '', details = '' } = toErrorInfo(error);
       const text = `${words}: ${message} ${cause}`;
       this.scene.note(`< ${text}`);
-      if (/is off|not (be )?start|cannot start/.test(text)) this.admin.errors.push({ at: this.scene.now, text: `${message} ${cause}` });
+      if (/is off|not (be )?start|cannot start/.test(text))
+        this.admin.errors.push({ at: this.scene.now, text: `${message} ${cause}` });
       if (kind === 'internal') this.verdict.fail('defect', order.action, `${text} ${details}`);
       else if (order.isSafe) this.verdict.fail('safe-order-refused', order.action, text);
     } finally {

@@ -84,8 +84,8 @@ export class VmWatch {
     if (written.length > 1 && this.forkedAt === undefined)
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
     if (written[0] === undefined) return;
- this.last = { host, at: this.#scene.now };
- this.#become(written[0]);
+    this.last = { host, at: this.#scene.now };
+    this.#become(written[0]);
   }
 
   started(start: Start): void {

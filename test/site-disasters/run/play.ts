@@ -77,6 +77,7 @@ class Game {
     for (const next of script) {
       const wait = next.wait(judge);
       await this.#wait(wait);
+      if (wait === 'done' && [...judge.orders].some(({ isSafe }) => isSafe)) await this.#settle(false);
       if (this.#isOver) return;
       const step = { ...next.choose(judge), wait };
       this.steps.push(step);
@@ -107,7 +108,9 @@ class Game {
     await this.#wait('done');
     if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
     if (traits.has('job')) this.#do('add-job');
-    await this.#wait('15s');
+    const isDegraded = traits.has('degraded') && members.length > 1;
+    if (isDegraded) this.#do('kill', traits.has('esxi') ? 'n3' : 'n2');
+    await this.#wait(isDegraded ? '70s' : '15s');
   }
 
   #do(name: string, ...given: string[]): void {
