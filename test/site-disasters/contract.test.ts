@@ -17,7 +17,6 @@ const exemptOnHosts = {
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
   'it continues a process that has kept its disks and locks': 'vm.resume',
-  'it only stops a copy that is not the VM, and changes no wish': 'copies.stop',
   'embedded snapshots hold no data': 'vm.changeSnapshot',
   'embedded hosts have no disks for backups': 'backupDisk.add backupDisk.make backupDisk.remove',
   'sites begin with their ESXi hosts added, and one that is removed stays off': 'vmware.add',

@@ -12,14 +12,19 @@ const withOldCopy = (vm: VmWatch, judge: Judge): string[] =>
     vm.copies.flatMap((copy) => (vm.isCurrent(copy) ? [] : copy.definedOn)),
   );
 
-/** Presses the button of the problem that names the copy on this host. */
-async function decide(judge: Judge, vm: VmWatch, host: string, what: 'choose' | 'discard'): Promise<void> {
-  const { admin } = judge;
+/** The copy on this host as a problem names it, and the host that takes the orders of that problem's buttons. */
+async function offered({ admin }: Judge, vm: VmWatch, host: string) {
   const at = isEsxi(host) ? admin.keeper : host;
   const copy = problemsOf(await admin.call(at, 'status', {}))
     .map((problem) => problem.copy)
     .find((each) => each?.uuid === vm.uuid && each.host === host);
   if (copy === undefined) throw refusal('No problem offers that.');
+  return { at, copy };
+}
+
+async function decide(judge: Judge, vm: VmWatch, host: string, what: 'choose' | 'discard'): Promise<void> {
+  const { admin } = judge;
+  const { at, copy } = await offered(judge, vm, host);
   const { generation, notes } = await admin.call(at, 'copies.preview', { copy, what });
   readWarnings(judge, vm, notes);
   const confirm = () => admin.call(at, 'copies.decide', { copy, what, generation });
@@ -50,6 +55,15 @@ export const copyOrders: Actions = {
       for (const other of when === 'at-once' ? [] : inSight(judge, vm.runsOn))
         if (other !== host) await turnOff(judge, vm, other, 'force-off');
       await decide(judge, vm, host, 'choose');
+    },
+  },
+  'stop-copy': {
+    weight: 25,
+    calls: ['copies.stop'],
+    choices: perVm((vm, judge) => vm.forkedAt !== undefined && [inSight(judge, vm.runsOn)]),
+    run: async (judge, [name, host = '']) => {
+      const { at, copy } = await offered(judge, judge.vm(name), host);
+      await judge.admin.call(at, 'copies.stop', { copy, action: 'force-off' });
     },
   },
   'discard-copy': {

@@ -197,13 +197,15 @@ class Game {
     return wasAsked && scene.traits.has('slow-guest') && scene.now < 20 * 60_000;
   }
 
-  /** What only a person can do: mend, switch hosts on, and shut down a guest without Tools whose move waits for that. */
+  /** What only a person can do: mend, switch hosts on, and shut down a guest whose move waits for that. */
   #lookAfterSite(): void {
     const { scene, admin } = this.judge;
     for (const trouble of scene.troubles.keys()) scene.mend(trouble);
     for (const host of scene.machines) if (scene.isOff(host)) scene.powerOn(host);
+    const move = admin.moveOf('web');
+    const waitsForGuest = scene.traits.has('no-tools') || move?.stuck?.message.includes('has not shut down');
     const [host] = scene.site.esxi.runsOn('web');
-    if (scene.traits.has('no-tools') && admin.moveOf('web')?.phase === 'switching' && host !== undefined)
+    if (move?.phase === 'switching' && waitsForGuest && host !== undefined)
       scene.site.esxi.shutDownVm('web', host);
   }
 }
