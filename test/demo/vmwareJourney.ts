@@ -1,5 +1,6 @@
 import { size } from '../../src/util/words.ts';
 import type { EsxiHost } from '../lab/esxi/host.ts';
+import { sharedMountPoint } from '../lab/names.ts';
 import type { Committed, GuestDatabase } from '../lab/real-guest/database.ts';
 import { linux, repository, VmwareLab } from '../lab/vmware/vmwareLab.ts';
 import { LabConsole } from '../support/labConsole.ts';
@@ -49,6 +50,27 @@ async function moveToKvm(site: VmwareLab, host: EsxiHost): Promise<void> {
   await step('Check the database on KVM', () => check(site.lab.guests.database(linux, guest), committed));
 }
 
+/** No lock guards the old files now, so nothing but Minime keeps this host from starting them. */
+async function bootOldHost(site: VmwareLab, host: EsxiHost): Promise<void> {
+  const database = site.lab.guests.database(linux, guest);
+  const committed = await database.untilWriting();
+  const lastWrites = (): Promise<string> =>
+    site.site
+      .host('e2')
+      .exec(['sh', '-c', `stat -c '%n %y' ${host.datastorePath('shared')}/${guest}/*.vmdk`]);
+  const before = await lastWrites();
+  await host.boot();
+  const hasForgotten = async (): Promise<boolean> => {
+    const vms = await host.vms();
+    if (vms.some(({ on }) => on)) throw new Error(`${guest} runs on ${host.name} and on KVM.`);
+    return vms.length === 0;
+  };
+  await waitUntil(`${host.name} has no VM`, hasForgotten, { timerS: 60 });
+  if ((await lastWrites()) !== before) throw new Error(`The old disk of ${guest} was written to.`);
+  detail(`${host.name} has unregistered it, and its old disk is untouched. The only writer is on KVM.`);
+  await check(database, committed);
+}
+
 await travel(async (app) => {
   const site = await step('Start one Linux host and two simulated ESXi hosts with the free licence', () =>
     VmwareLab.start(labName, { hosts: 2, switches: { freeLicence: true } }, (lab) =>
@@ -64,7 +86,8 @@ await travel(async (app) => {
     if (failed !== undefined) throw new Error(`A probe has failed: ${JSON.stringify(failed)}`);
   });
   await step(`Start the guest ${guest} on e1`, async () => {
-    await e1.addVm({ name: guest, guest: 'real' }, detail);
+    // With these settings, a host that boots starts it without a question.
+    await e1.addVm({ name: guest, guest: 'real', autostart: true, vmx: { 'uuid.action': 'keep' } }, detail);
     await site.sees(guest);
     await e1.database(guest).untilWriting();
     detail('It has booted, and commits a row to its database every second.');
@@ -89,7 +112,12 @@ await travel(async (app) => {
     await site.vmcl('vmware', 'force-off', copy);
   });
   await step('Protect both hosts, and cut the power of e1', async () => {
+    await site.vmcl('vmware', 'to-kvm', guest, '--from=Backups', `--into=${sharedMountPoint}`);
     await site.protect(guest);
+    await waitUntil('Minime has taken over its autostart', () =>
+      e1.settings().autostart.entries.every(({ startAction }) => startAction !== 'powerOn'),
+    );
+    detail('It may go to KVM, so Minime has taken over its autostart.');
     const before = await e1.database(guest).untilWriting();
     const cutAt = Date.now();
     await e1.powerCut();
@@ -97,12 +125,8 @@ await travel(async (app) => {
     detail(`e2 has restarted it after ${duration(cutAt)}.`);
     await check(e2.database(guest), before);
   });
-  await step('Boot e1, which forgets the guest', async () => {
-    await e1.boot();
-    await waitUntil('e1 has no VM', async () => (await e1.vms()).length === 0, { timerS: 60 });
-    await site.sees(guest, 'e2');
-  });
   await moveToKvm(site, e2);
+  await step('Boot e1, which still has the guest registered', () => bootOldHost(site, e1));
   await step('Look at what the ESXi hosts were asked', async () => {
     await site.tidy();
     const refused = [e1, e2].flatMap((host) => [...host.refused(), ...host.destroyed()]);
