@@ -11,7 +11,8 @@ test.each(Release.all().filter((release) => release.has('workstation')))(
     const { machine, ...shown } = release.json('workstation/shown.json');
     for (const [name, inventory] of Object.entries(shown)) {
       const host = openWorkstation(copy.path('workstation'), name);
-      expect(await inventoryOf(host).finally(() => host.close())).toEqual(inventory);
+      onTestFinished(() => host.close());
+      expect(await inventoryOf(host)).toEqual(inventory);
     }
     const marks = release.names('workstation/vms').find((name) => name.startsWith('.'));
     expect(copy.names(`workstation/vms/${marks}`)).toEqual(release.names(`workstation/vms/${marks}`));
