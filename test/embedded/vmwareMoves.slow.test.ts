@@ -76,8 +76,8 @@ describe('a move to KVM', () => {
 
   it('goes back by itself if the VM cannot come to KVM, and holds back the next one', () =>
     VmwareSite.run({ vms: [web, { name: 'db', host: 'e2' }] }, async (site) => {
-      await order(site, { ...prepare, folder: '/shared/missing' }, ['web', 'db']);
-      await site.phase('db', 'ready');
+      await ready(site, ['web', 'db']);
+      site.cluster.host('n2').startFaults.set('web', { kind: 'fails' });
       await order(site, { kind: 'switch' }, ['web', 'db']);
       await watched(site, 120);
       expect((await site.section()).moves).toMatchObject([
@@ -86,6 +86,19 @@ describe('a move to KVM', () => {
       ]);
       expect([runsOn(site), runsOn(site, 'db')]).toEqual([['e1'], ['e2']]);
       expect(site.mails.join()).toContain('It goes back to e1');
+    }));
+
+  it('shuts nothing down if its target lacks the folder', () =>
+    VmwareSite.run({ vms: [web] }, async (site) => {
+      await order(site, { ...prepare, folder: '/shared/missing' });
+      await site.phase('web', 'ready');
+      await order(site, { kind: 'switch' });
+      await site.wait(90, () => runsOn(site).length === 0);
+      expect([runsOn(site), (await site.section()).moves]).toMatchObject([
+        ['e1'],
+        [{ phase: 'ready', error: { message: 'There is no folder /shared/missing.' } }],
+      ]);
+      expect(site.mails.join()).toContain('n2 cannot take it');
     }));
 
   it('goes back by itself if its new host has died', () =>

@@ -77,6 +77,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   forecastS: z.number().optional(),
   /** The admin allows its power to be cut if the guest does not shut down. */
   force: z.boolean().optional(),
+  /** Before the shutdown: the restore point with which `to` is asked to preview its restore. */
+  rehearse: z.string().optional(),
   /** How it was on VMware when the switch began. */
   was: z.object({ running: z.boolean(), autostart: z.boolean() }).optional(),
   /** When it was found off, in Unix milliseconds. */

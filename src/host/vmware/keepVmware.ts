@@ -35,7 +35,7 @@ export async function keepVmware(
       await keeper?.forgetAllBut(settings.hosts);
       await keeper?.stop();
       keeper = undefined;
-      return moves.every(({ phase }) => !['starting', 'stopping', 'returning'].includes(phase));
+      return moves.every(({ phase }) => !['switching', 'starting', 'stopping', 'returning'].includes(phase));
     }
     if (keeper === undefined) {
       const disk = await keeperDisk(host, home);

@@ -5,7 +5,7 @@ import { registerOnVmware, startOnVmware } from '../copies/gate.ts';
 import type { ExclusiveWork } from '../host.ts';
 import { lockOf } from './hosts/ownThings.ts';
 import { type Reached, stateOnce } from './hosts/reach.ts';
-import { dropRestarts, updateRestart } from './hosts/restarts.ts';
+import { updateRestart } from './hosts/restarts.ts';
 
 export const shutdownMs = 5 * minuteMs;
 
@@ -47,10 +47,12 @@ export async function registered(
   });
 }
 
-/** Carries out the pending restart of a VM that is off, unless an admin has withdrawn it: then false. */
+/**
+ * Carries out the pending restart of a VM that is off. False if an admin has withdrawn it. It stays listed until the keeper
+ * sees the VM run, since only then does the failover know that the VM is wanted.
+ */
 export async function restart(reached: Reached, vm: VmwareVm): Promise<boolean> {
   if (!(await updateRestart(reached.host, vm.uuid, { wasOff: true }))) return false;
   await startOnVmware(reached, vm, { thorough: true });
-  await dropRestarts(reached.host, [vm.uuid]);
   return true;
 }

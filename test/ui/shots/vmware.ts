@@ -62,6 +62,13 @@ export const vmwareShots: readonly Shot[] = [
   },
   { name: 'vmware-move', scenario: 'vmware', hash, act: (page) => choose(page, 'phones', 'Move to KVM') },
   { name: 'vmware-switch', scenario: 'vmwareTroubled', hash, act: (page) => pressFor(page, 'Switch: crm') },
+  { name: 'vmware-go-back', scenario: 'vmware', hash, act: (page) => pressFor(page, 'Go back: mail') },
+  {
+    name: 'vmware-forget',
+    scenario: 'vmware',
+    hash,
+    act: (page) => pressFor(page, 'Remove from the list: mail'),
+  },
   { name: 'vmware-restore-esxi', scenario: 'vmwareTroubled', hash: points, act: restore },
   {
     name: 'vmware-restore-kvm',

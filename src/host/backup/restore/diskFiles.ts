@@ -143,7 +143,7 @@ export const restoreConflict = (message: string): MinimeError =>
 export const fileExists = (path: string): MinimeError => restoreConflict(`There is a file ${path} already.`);
 
 /** Rejects with `storage` if the disks will not fit. Zeros take no space. */
-async function mustHaveRoom({ points, point }: Source, files: readonly DiskFile[]): Promise<void> {
+export async function mustHaveRoom({ points, point }: Source, files: readonly DiskFile[]): Promise<void> {
   const needed = new Map<string, number>();
   for (const { disk, path } of files) {
     const folder = dirname(path);
@@ -153,7 +153,7 @@ async function mustHaveRoom({ points, point }: Source, files: readonly DiskFile[
     );
   }
   for (const [folder, bytes] of needed) {
-    const { bavail, bsize } = await statfs(folder);
+    const { bavail, bsize } = await statfs(folder).catch(noFolder(folder));
     if (bavail * bsize >= bytes) continue;
     const mib = (value: number): number => Math.ceil(value / 2 ** 20);
     throw new MinimeError({

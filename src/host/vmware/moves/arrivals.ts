@@ -12,6 +12,7 @@ import { advance, Lane, Lanes, tell } from './advance.ts';
 import { currentCopyHere, leaveHere, power } from './kvmCopy.ts';
 import { repositoryOf } from './preconditions.ts';
 import { isKvmCopy, successorOf } from './record.ts';
+import { rehearseArrival } from './rehearsal.ts';
 import { afterFailedArrival } from './returning.ts';
 
 /** A Linux host's part of the moves to KVM: it starts the VMs that come to it, and gives up those that go back. */
@@ -19,16 +20,22 @@ export class Arrivals {
   readonly #host: Host;
   readonly #self: string;
   readonly #starting: Lane;
+  readonly #rehearsing: Lane;
   readonly #leaving: Lanes;
 
   constructor(host: Host, self: string, wake: () => void) {
     this.#host = host;
     this.#self = self;
     this.#starting = new Lane(host, wake);
+    this.#rehearsing = new Lane(host, wake);
     this.#leaving = new Lanes(host, wake);
   }
 
   reconcile(moves: readonly KvmMove[]): void {
+    const asked = moves.filter(
+      ({ phase, to, rehearse }) => phase === 'switching' && to === this.#self && rehearse !== undefined,
+    );
+    this.#rehearsing.reconcile(asked, (move, signal) => rehearseArrival(this.#host, move, signal));
     const coming = moves.filter(({ phase, to }) => phase === 'starting' && to === this.#self);
     coming.sort((one, other) => Number(one.stuck !== undefined) - Number(other.stuck !== undefined));
     this.#starting.reconcile(coming, (move, signal) => this.#start(move, signal));
@@ -43,7 +50,7 @@ export class Arrivals {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#starting.stop(), this.#leaving.stop()]);
+    await Promise.all([this.#rehearsing.stop(), this.#starting.stop(), this.#leaving.stop()]);
   }
 
   async #start(move: KvmMove, signal: AbortSignal): Promise<void> {

@@ -120,10 +120,10 @@ export async function startOldVm({ host, move, signal }: Step): Promise<void> {
   await withHost(host, move.from, async (reached) => {
     const vm = await registered(reached, move);
     signal.throwIfAborted();
-    if (!isToRun(move) || (vm.power === 'on' && move.offAt !== undefined))
-      return await dropRestarts(host, [move.uuid]);
+    if (!isToRun(move)) return await dropRestarts(host, [move.uuid]);
     await recordRestart(reached, vm);
     if (vm.power !== 'on') await restart(reached, vm);
+    else if (move.offAt !== undefined) await updateRestart(host, move.uuid, { wasOff: true });
   });
   await noteEvent(host, { kind: 'vmware', severity: 'info', text: `${move.name} is on ${move.from} again.` });
 }

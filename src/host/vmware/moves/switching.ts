@@ -11,6 +11,7 @@ import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
 import { mustBeSwitchable, refuse } from './preconditions.ts';
+import { awaitRehearsal } from './rehearsal.ts';
 
 /**
  * Shuts the VM down, copies its last changes, and unregisters it. `was` is recorded before anything is changed, and `point`
@@ -30,15 +31,18 @@ export async function switchOver(step: Step): Promise<void> {
       if (was === undefined) {
         const readAll = move.trackingChecked !== true;
         fallback = 'failed';
-        if (readAll || (await vmNow()).power === 'on')
-          await pass(step, 'Copying what has changed', { freeze: false, readAll });
+        const isDue = readAll || (await vmNow()).power === 'on';
+        const copied = isDue
+          ? await pass(step, 'Copying what has changed', { freeze: false, readAll })
+          : undefined;
+        if (copied !== undefined) await awaitRehearsal(step, copied.point.name);
         await settled(reached, step);
         fallback = 'ready';
         await mustBeSwitchable(host, move);
         const vm = await vmNow();
         if (vm.power === 'suspended') throw refuse(`${vm.name} is suspended.`, 'Resume it.');
         was = { running: vm.power === 'on', autostart: await hasAutostart(host, vm) };
-        await advance(host, move, { was, vmx: vm.vmx });
+        await advance(host, move, { was, vmx: vm.vmx, rehearse: undefined });
         fallback = 'returning';
       }
       const before = await vmNow();
@@ -62,7 +66,7 @@ export async function switchOver(step: Step): Promise<void> {
     signal.throwIfAborted();
     const error = toErrorInfo(failure);
     if (error.kind === 'cancelled') throw failure;
-    await advance(host, move, { phase: fallback, error, stuck: undefined });
+    await advance(host, move, { phase: fallback, error, rehearse: undefined, stuck: undefined });
     return tell(host, `${move.name} was not switched to KVM.`, error);
   }
   // The last poll may still list it, which would read as a second copy.

@@ -136,6 +136,12 @@ it('switches without force unless the admin allows it, and says what going back 
   ]);
 });
 
+it('warns against deleting old files that are not compared yet', async () => {
+  await show(fixtures.vmware());
+  await click(screen.getByLabelText('Remove from the list: mail'));
+  expect(dialog().getByText(/Keep its old files/)).toBeTruthy();
+});
+
 it('shows a page of 2,000 VMs, and finds any of them', async () => {
   await show(fixtures.vmwareThousands());
   expect(

@@ -12,7 +12,7 @@ import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
 import { heldAutostartOf } from '../../../vmware/hosts/autostart.ts';
 import { kvmMoves, readVmwareSettings } from '../../../vmware/hosts/settings.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
-import type { DiskFile } from '../diskFiles.ts';
+import { type DiskFile, mustHaveRoom } from '../diskFiles.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition } from './planVm.ts';
 import {
@@ -83,6 +83,11 @@ export async function planReplacement(
     const { format } = options;
     wanted.push({ disk, format, path: await freePath(source, folder, `${vm.name}-${disk.target}`, format) });
   }
+  if (replacing.isMove && options.preview === true)
+    await mustHaveRoom(
+      source,
+      wanted.map((file) => ({ ...file, path: source.images.at(file.path) })),
+    );
   const presentContent = async (): Promise<VmContent | undefined> =>
     present && (await host.hypervisor.content(vm.uuid));
   const here = await contentHere(host, source);
@@ -193,7 +198,7 @@ async function causeOf(
   if (!isOfVmware(point) || (await readVmwareSettings(host)).hosts.length === 0) return 'restore';
   const { vm, name } = point.manifest;
   const move = (await kvmMoves.read(host.engine)).moves.find(({ uuid }) => uuid === vm.uuid);
-  if (preview && move?.phase === 'copying') return 'move';
+  if (preview && (move?.phase === 'copying' || move?.rehearse === name)) return 'move';
   if (move?.phase !== 'starting' || move.point !== name || move.to !== (await nodeNameOf(host)))
     return 'restore';
   return move.failover === true ? 'failover' : 'move';
