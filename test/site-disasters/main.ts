@@ -37,9 +37,11 @@ async function draw(players: Players): Promise<void> {
   const { seed, cases, jobs } = options;
   const tally = new Tally(players, seed);
   console.log(`${cases} cases of seed ${seed}`);
-  for (let from = 0; from < cases; from += 20)
+  for (let from = 0; from < cases; from += 20) {
+    if (from > 0 && from % 100 === 0) console.log(`… ${from}`);
     for (const { number, failure, sequence } of await tally.play(from, Math.min(from + 20, cases), jobs || 1))
       console.log(`${number} ${failure && kindOf(failure)}: ${textOf(sequence)}\n    ${failure?.text}`);
+  }
   console.log(`\nCarried out: ${JSON.stringify(tally.succeeded)}\nExcused: ${JSON.stringify(tally.excused)}`);
   const tooOften = overused(tally.excused, cases);
   if (tooOften.length > 0) console.log(`Excused too often: ${tooOften.join(', ')}`);

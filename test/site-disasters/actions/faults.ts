@@ -34,14 +34,17 @@ const lasting = (
   name: string,
   weight: number,
   hosts: (scene: Scene) => string[],
-  set: (site: VmwareSite, host: string, isBroken: boolean) => void,
+  set: (site: VmwareSite, host: string, isBroken: boolean, scene: Scene) => void,
 ): Actions => ({
   [name]: {
     weight: rarerInRuins(weight),
     choices: ({ scene }) => cross(hosts(scene).filter((host) => !scene.troubles.has(`${name} ${host}`))),
     run: ({ scene }, [host = '']) => {
-      scene.troubles.set(`${name} ${host}`, { since: scene.now, end: () => set(scene.site, host, false) });
-      set(scene.site, host, true);
+      scene.troubles.set(`${name} ${host}`, {
+        since: scene.now,
+        end: () => set(scene.site, host, false, scene),
+      });
+      set(scene.site, host, true, scene);
     },
   },
 });
@@ -113,7 +116,7 @@ export const faults: Actions = {
       isBroken ? site.cluster.stopEngine(boot) : site.cluster.startEngine(boot),
     ),
   ),
-  ...lasting('stop-engine-unseen', 3, inCluster, (site, host, isBroken) => {
+  ...lasting('stop-engine-unseen', 3, inCluster, (site, host, isBroken, { troubles }) => {
     const { cluster } = site;
     if (!isBroken) {
       healNetwork(cluster);
@@ -122,7 +125,7 @@ export const faults: Actions = {
     }
     // A switch fails, the engine is stopped meanwhile, and then only the others find each other again.
     const others = site.members.filter((each) => each !== host);
-    const isSplit = (): boolean => !cluster.network.connected(host, others[0] ?? '');
+    const isSplit = (): boolean => troubles.has(`stop-engine-unseen ${host}`);
     for (const each of site.members) partition(cluster, [each]);
     site.clock.after(5000, () => isSplit() && withBoot(site, host, (boot) => cluster.stopEngine(boot)));
     site.clock.after(8000, () => isSplit() && partition(cluster, [...others, 'the gateway']));

@@ -35,6 +35,18 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
   }
 }
 
+const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<void> =>
+  changeMembers(judge, async () => {
+    const { scene } = judge;
+    const { now, isHalfDeployed } = scene;
+    scene.isHalfDeployed = true;
+    await change().catch((error: unknown) => {
+      if (scene.now === now) scene.isHalfDeployed = isHalfDeployed;
+      throw error;
+    });
+    scene.isHalfDeployed = false;
+  });
+
 export const hostOrders: Actions = {
   // This admin never says so of a host that runs.
   'confirm-off': {
@@ -144,11 +156,11 @@ export const hostOrders: Actions = {
       return judge.scene.members.length > 1 || hosts.length === 0 || isDeploying(judge) ? [] : [hosts];
     },
     isSafe: () => true,
-    run: (judge, hosts) => changeMembers(judge, () => judge.scene.site.membership.grow([...hosts])),
+    run: (judge, hosts) => growOrShrink(judge, () => judge.scene.site.membership.grow([...hosts])),
   },
   shrink: {
     weight: 1,
     choices: (judge) => (isDeploying(judge) ? [] : cross(inCluster(judge.scene))),
-    run: (judge, [keep = '']) => changeMembers(judge, () => judge.scene.site.membership.shrink(keep)),
+    run: (judge, [keep = '']) => growOrShrink(judge, () => judge.scene.site.membership.shrink(keep)),
   },
 };

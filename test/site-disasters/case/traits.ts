@@ -10,7 +10,7 @@ const ofAnySite: Record<string, number> = {
   /** A second VM, on n1. */
   db: 0.25,
   single: 0.08,
-  /** A Linux host that web does not need has been dead for a while. */
+  /** A Linux host that web does not need was shut down a while ago. */
   degraded: 0.12,
   /** The storage shows no host the image locks of another. */
   'no-locks': 0.3,

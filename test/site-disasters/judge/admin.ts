@@ -8,7 +8,6 @@ import type {
   HostCallResult,
 } from '../../../src/contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
-import type { Boot } from '../../../src/embedded/world/boot.ts';
 import { type SectionReaders, sectionReaders } from '../../../src/host/api/sectionReaders.ts';
 import type { Scene } from './scene.ts';
 
@@ -31,7 +30,7 @@ export class Admin {
   /** Errors of orders which say that a VM is not running. */
   readonly errors: { at: number; text: string }[] = [];
   readonly #scene: Scene;
-  readonly #readers = new WeakMap<Boot, SectionReaders>();
+  readonly #readers = new Map<string, SectionReaders>();
   #keepers: string[] = [];
   #waiting: (() => void)[] = [];
 
@@ -108,7 +107,7 @@ export class Admin {
   /** True if the admin was told that no VM of this host, or of the cluster, is restarted, and an error still says why. */
   knowsOfOutage(host: string): boolean {
     const ofAll = new RegExp(
-      `VMs (of ${host} )?that are down stay down|starts no VMs|${host} .*VMs are not restarted`,
+      `VMs (of ${host} )?that are down stay down|starts no VMs|${host} .*VMs (are not restarted|stay down)`,
     );
     const errors = this.problems.filter(({ severity }) => severity === 'error');
     return (
@@ -121,8 +120,10 @@ export class Admin {
     const { site } = this.#scene;
     const { boot } = site.cluster.host(host);
     if (boot?.booted !== true) return undefined;
-    const readers = this.#readers.get(boot) ?? sectionReaders(site.host(host));
-    this.#readers.set(boot, readers);
+    // A program reads its configuration once.
+    const key = [boot.id, ...site.members].join();
+    const readers = this.#readers.get(key) ?? sectionReaders(site.host(host));
+    this.#readers.set(key, readers);
     return await Promise.race([read(readers).catch(() => undefined), boot.ended.then(() => undefined)]);
   }
 }

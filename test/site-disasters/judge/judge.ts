@@ -128,7 +128,8 @@ export class Judge {
   /** A fault is about to end the guests on this host. */
   guestsEnd(host: string, vms = this.vms): void {
     const { members, protectedHosts } = this.scene;
-    if (protectedHosts.has(host) || (members.length > 1 && members.includes(host))) return;
+    const isCluster = members.length > 1 && !this.scene.isHalfDeployed;
+    if (protectedHosts.has(host) || (isCluster && members.includes(host))) return;
     for (const vm of vms.filter(({ last, isWanted }) => isWanted && last.host === host)) {
       this.verdict.excused.add('unprotected');
       vm.isWanted = false;

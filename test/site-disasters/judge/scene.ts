@@ -17,6 +17,8 @@ export class Scene {
   readonly scrapped = new Set<string>();
   /** Hosts that the admin has declared off since they went off. */
   readonly declaredOff = new Set<string>();
+  /** A cluster is being made or removed, and protects nothing meanwhile. */
+  isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
 
   constructor(site: VmwareSite, traits: readonly string[]) {

@@ -109,7 +109,7 @@ class Game {
     if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
     if (traits.has('job')) this.#do('add-job');
     const isDegraded = traits.has('degraded') && members.length > 1;
-    if (isDegraded) this.#do('kill', traits.has('esxi') ? 'n3' : 'n2');
+    if (isDegraded) this.#do('shut-down-host', traits.has('esxi') ? 'n3' : 'n2');
     await this.#wait(isDegraded ? '70s' : '15s');
   }
 
