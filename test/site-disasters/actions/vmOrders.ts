@@ -28,13 +28,17 @@ export async function turnOff(
   if (vm.runsOn.length === 0) vm.isWanted = false;
 }
 
+/** On ESXi that needs Tools, which take a while to start. */
+const obeysSoon = ({ scene }: Judge, name = ''): boolean =>
+  !scene.traits.has('slow-guest') &&
+  scene.site.esxi.registrations(name).every(({ run }) => run?.toolsRun !== false);
+
 const stop = (action: 'shut-down' | 'force-off', weight: number): Action => ({
   weight,
   calls: ['vm.power', 'vmware.act'],
   choices: perVm((vm, judge) => [inSight(judge, vm.runsOn)]),
   isSafe: (judge, [name]) =>
-    isAtRest(judge, judge.vm(name)) &&
-    (action === 'force-off' || !['no-tools', 'slow-guest'].some((trait) => judge.scene.traits.has(trait))),
+    isAtRest(judge, judge.vm(name)) && (action === 'force-off' || obeysSoon(judge, name)),
   run: (judge, [name, host = '']) => turnOff(judge, judge.vm(name), host, action),
 });
 
