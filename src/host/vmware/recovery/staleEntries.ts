@@ -38,13 +38,12 @@ export class StaleEntries {
     if (live === undefined || busy.has(vm.vmx)) return;
     const running = hostsRunning(observation, vm.vmx);
     if (isAbsent) {
-      if (now - absentSince >= lateMs) this.#forget(stale);
+      if (now - absentSince >= lateMs) this.#forgetOnceSaved(stale, watch);
     } else if (!running.includes(host)) {
       this.#steps.run(
         { key: vm.vmx, what: `unregister ${vm.name} on ${host}`, pauseMs: 10_000 },
         async () => {
-          await unregister(watch, stale, () => this.#steps.check(() => this.#failover.stale.includes(stale)));
-          this.#absentSince.set(stale, Number.NEGATIVE_INFINITY);
+          if (await unregister(watch, stale, () => this.#steps.check(() => this.#failover.stale.includes(stale)))) this.#forget(stale);
         },
       );
     } else if (running.length === 1) {
@@ -55,7 +54,16 @@ export class StaleEntries {
     }
   }
 
-  #forget(stale: Stale): void {
+  /** After an unregistration that was cut off, a power cut would bring the entry back. */
+#forgetOnceSaved(stale: Stale, watch: HostWatch): void {
+  const what = `save that ${stale.vm.vmx} is gone from ${stale.host}`;
+  this.#steps.run({ key: what, what, pauseMs: 30_000 }, async () => {
+    await watch.reached.vmware.saveSettings();
+    if (entryIn(await watch.refresh(), stale.vm.vmx) === undefined) this.#forget(stale);
+  });
+}
+
+#forget(stale: Stale): void {
     this.#failover.stale = this.#failover.stale.filter((each) => each !== stale);
   }
 }
@@ -68,21 +76,20 @@ function isBackFromKvm({ moves, copies }: Observation, { vm, isOnKvm }: Stale): 
   return copies.get(vm.uuid)?.current?.copy.id === vmwareCopyId(vm.vmx);
 }
 
-/** A copy that has its locks, or needs none, is never powered off: its data may be the good ones. */
+/** True if it has removed the entry. A copy that has its locks, or needs none, is never powered off: its data may be the good ones. */
 async function unregister(
   watch: HostWatch,
   { vm, isOnKvm }: Stale,
-  check: () => Promise<void>,
-): Promise<void> {
+  check: () => Promise<void>): Promise<boolean> {
   const { vmware } = watch.reached;
   const state = await watch.refresh();
   const entry = entryIn(state, vm.vmx);
-  if (entry === undefined || runsWell(state, entry)) return;
+  if (entry === undefined || runsWell(state, entry)) return false;
   const mayRun = !entry.valid || entry.power === 'on' || entry.question !== undefined;
   const isGuarded = isOnKvm !== true && vm.needs?.unlocked !== true;
   await check();
   if (mayRun && (isGuarded || entry.power !== 'on')) await vmware.powerOff(entry.id);
   await check();
   await vmware.unregister(entry.id);
-  await watch.refresh();
+return entryIn(await watch.refresh(), vm.vmx) === undefined;
 }
