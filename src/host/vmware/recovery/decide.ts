@@ -231,7 +231,7 @@ export function isToBeFenced(
   failover: FailoverState,
   { statuses, now }: Pick<Observation, 'statuses' | 'now'>,
   verdicts: ReadonlyMap<PendingVm, Verdict>,
-  { name, lostAt = now }: HostEntry,
+  { name, lostAt = now, restarting = [] }: HostEntry,
 ): boolean {
   if (statuses.get(name)?.known.stopped !== undefined) return false;
   // A VM that waits for an admin's answer has taken over its locks. "Moved or copied?" may come before that.
@@ -241,9 +241,12 @@ export function isToBeFenced(
   };
   const own = [...verdicts].filter(([vm]) => vm.from === name && !asks(vm) && vm.obstacle !== 'damage');
   if (own.some(([vm, { kind }]) => kind === 'start' || vm.obstacle === 'lock')) return false;
+  // A VM that Minime had shut down held no lock.
   const hasLostLocks = failover.incidents.some(
     ({ record: { failed, times, vms } }) =>
-      failed.includes(name) && times.detected === lostAt && vms.some(({ outcome }) => outcome === 'running'),
+      failed.includes(name) &&
+      times.detected === lostAt &&
+      vms.some(({ uuid, outcome }) => outcome === 'running' && !restarting.includes(uuid)),
   );
   const isAwaited = [...verdicts.values()].some(
     (verdict) => verdict.kind === 'fence' && verdict.hosts.includes(name),

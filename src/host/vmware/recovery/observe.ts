@@ -89,12 +89,12 @@ function takeRestarts(failover: FailoverState, observation: Observation, entry: 
   const taken = observation.restarts.filter(
     (vm) =>
       vm.host === name &&
-      !restarting.includes(vm.vmx) &&
+      !restarting.includes(vm.uuid) &&
       isFree(failover, observation, vm) &&
       !isStale(failover, name, vm.vmx) &&
       !isWanted({ hosts: failover.hosts.filter((other) => other !== entry) }, vm.vmx),
   );
-  if (taken.length > 0) entry.restarting = [...restarting, ...taken.map(({ vmx }) => vmx)];
+  if (taken.length > 0) entry.restarting = [...restarting, ...taken.map(({ uuid }) => uuid)];
   return taken.map((vm) => ({ ...(wanted.find(({ vmx }) => vmx === vm.vmx) ?? vm), ignoresMark: true }));
 }
 

@@ -43,7 +43,12 @@ export class StaleEntries {
       this.#steps.run(
         { key: vm.vmx, what: `unregister ${vm.name} on ${host}`, pauseMs: 10_000 },
         async () => {
-          if (await unregister(watch, stale, () => this.#steps.check(() => this.#failover.stale.includes(stale)))) this.#forget(stale);
+          if (
+            await unregister(watch, stale, () =>
+              this.#steps.check(() => this.#failover.stale.includes(stale)),
+            )
+          )
+            this.#forget(stale);
         },
       );
     } else if (running.length === 1) {
@@ -55,15 +60,15 @@ export class StaleEntries {
   }
 
   /** After an unregistration that was cut off, a power cut would bring the entry back. */
-#forgetOnceSaved(stale: Stale, watch: HostWatch): void {
-  const what = `save that ${stale.vm.vmx} is gone from ${stale.host}`;
-  this.#steps.run({ key: what, what, pauseMs: 30_000 }, async () => {
-    await watch.reached.vmware.saveSettings();
-    if (entryIn(await watch.refresh(), stale.vm.vmx) === undefined) this.#forget(stale);
-  });
-}
+  #forgetOnceSaved(stale: Stale, watch: HostWatch): void {
+    const what = `save that ${stale.vm.vmx} is gone from ${stale.host}`;
+    this.#steps.run({ key: what, what, pauseMs: 30_000 }, async () => {
+      await watch.reached.vmware.saveSettings();
+      if (entryIn(await watch.refresh(), stale.vm.vmx) === undefined) this.#forget(stale);
+    });
+  }
 
-#forget(stale: Stale): void {
+  #forget(stale: Stale): void {
     this.#failover.stale = this.#failover.stale.filter((each) => each !== stale);
   }
 }
@@ -80,7 +85,8 @@ function isBackFromKvm({ moves, copies }: Observation, { vm, isOnKvm }: Stale): 
 async function unregister(
   watch: HostWatch,
   { vm, isOnKvm }: Stale,
-  check: () => Promise<void>): Promise<boolean> {
+  check: () => Promise<void>,
+): Promise<boolean> {
   const { vmware } = watch.reached;
   const state = await watch.refresh();
   const entry = entryIn(state, vm.vmx);
@@ -91,5 +97,5 @@ async function unregister(
   if (mayRun && (isGuarded || entry.power !== 'on')) await vmware.powerOff(entry.id);
   await check();
   await vmware.unregister(entry.id);
-return entryIn(await watch.refresh(), vm.vmx) === undefined;
+  return entryIn(await watch.refresh(), vm.vmx) === undefined;
 }

@@ -30,7 +30,7 @@ const hostSchema = z.object({
   startsAtBoot: z.array(z.string()).optional(),
   /** The `at` of the planned stop during which it was silent, or has booted. */
   awayInStop: z.number().optional(),
-  /** The `.vmx` of the pending restarts that the failover has taken over since `lostAt`. */
+  /** The UUIDs of the pending restarts that the failover has taken over since `lostAt`. */
   restarting: z.array(z.string()).optional(),
 });
 export type HostEntry = z.infer<typeof hostSchema>;
