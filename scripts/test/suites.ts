@@ -104,8 +104,7 @@ export const longSuites = (seed: number): LongSuite[] => [
       {
         project: 'unit',
         files: ['test/scenarios/vmwareRandom'],
-        // A fixed set, because new seeds still find faults: see docs/testing.md.
-        env: { MINIME_DISASTERS: '1500', MINIME_SEED: '106' },
+        env: { MINIME_DISASTERS: '1500', MINIME_SEED: String(seed) },
       },
     ],
     minutes: 3,
@@ -356,7 +355,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'vmware-hosts',
     needs: ['system', 'lab'],
     runs: [lab('vmwareBackups', 'vmwareConsole', 'vmwareFailover')],
-    minutes: 12,
+    minutes: 17,
     guards: [
       'src/host/vmware',
       'src/host/vmware/hosts',
@@ -371,7 +370,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'workstation',
     needs: ['system', 'lab'],
     runs: [lab('workstation')],
-    minutes: 7,
+    minutes: 12,
     guards: ['src/host/adapters/vmware/workstation', 'test/lab/workstation'],
   },
   {
@@ -392,7 +391,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     name: 'update',
     needs: ['system', 'lab', 'sshd'],
     runs: [lab('update', 'updateAlone')],
-    minutes: 17,
+    minutes: 19,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
