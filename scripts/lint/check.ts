@@ -1,19 +1,22 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { refusedPatterns } from './patterns.ts';
 import { againstTables, cycles, importsOf, layersIn } from './structure.ts';
 
-/** Refuses import cycles in the product, and imports against the tables of docs/architecture.md. */
+/** Refuses import cycles in the product, imports against the tables of docs/architecture.md, and the code in patterns.ts. */
 
-const imports = ['src', 'electron']
+const sources = ['src', 'electron']
   .flatMap((top) =>
     readdirSync(top, { recursive: true, encoding: 'utf8' }).map(
       (path) => `${top}/${path.replaceAll('\\', '/')}`,
     ),
   )
   .filter((path) => /\.tsx?$/.test(path) && !/\.test\.|\/testing\//.test(path))
-  .flatMap((path) => importsOf(path, readFileSync(path, 'utf8')));
+  .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+const imports = sources.flatMap(({ path, text }) => importsOf(path, text));
 const page = readFileSync('docs/architecture.md', 'utf8');
 const problems = [
   ...imports.filter(([, to]) => to.includes('/testing/')).map(([from]) => `${from} imports test code.`),
+  ...sources.flatMap(({ path, text }) => refusedPatterns(path, text)),
   ...cycles(imports, layersIn(page).flat()),
   ...againstTables(imports, page),
 ];

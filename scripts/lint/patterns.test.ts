@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { refusedPatterns } from './patterns.ts';
+
+test.each([
+  ['backup/a.ts', 'await host.hypervisor\n  .start(uuid);', 1],
+  ['vmware/a.ts', 'await other.register(vmx);', 1],
+  ['sync/a.ts', 'await vmware.setAutostart(id, !held);', 1],
+  ['sync/a.ts', 'await vmware.setAutostart(id, false); loop.start();', 0],
+  ['copies/gate.ts', 'await vmware.start(id);', 0],
+  ['vmware/a.ts', 'const c = { ...{ a, b } };', 1],
+  ['vmware/a.ts', 'const [a, b] = [x, y];\n[vm.a, vm.b] = [\n x, y];', 2],
+  ['vmware/a.ts', 'const [first, second] = [...all].sort();', 0],
+])('%s with %j has %i problems', (path, source, problems) => {
+  expect(refusedPatterns(`src/host/${path}`, source)).toHaveLength(problems);
+});
