@@ -1,18 +1,13 @@
 import { DropdownGroup, DropdownItem, DropdownList } from '@patternfly/react-core';
 import type { CopyLabel, NamedCopy } from '../../../contract/vm/copies.ts';
-import { Status, type Tone } from '../../components/status/Status.tsx';
+import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { OtherCopy } from '../../store/selectors/copies.ts';
 import { useOtherCopies } from '../../store/useOtherCopies.ts';
 import { CopyActions, CopyButtons, useCopyItems } from './CopyActions.tsx';
+import { copyStatus } from './copyStatus.ts';
 import { texts } from './texts.ts';
-
-/** Takes the place of the state: such a copy must never look like a healthy VM. */
-export const copyStatus = (copy: CopyLabel, isOn: boolean): { tone: Tone; word: string } => ({
-  tone: isOn || copy.standing === 'disputed' ? 'error' : 'warning',
-  word: isOn ? `${texts.label(copy)}, ${texts.running}` : texts.label(copy),
-});
 
 export const CopyAge = ({ copy }: { copy: CopyLabel | undefined }) =>
   copy?.outdatedAt === undefined ? null : (

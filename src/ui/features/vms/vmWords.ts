@@ -5,7 +5,7 @@ import type { Tone } from '../../components/status/Status.tsx';
 import type { StrandedVm } from '../../store/selectors/leftVms.ts';
 import type { SyncState } from '../../store/selectors/vmObstacles.ts';
 import type { VmRow } from '../../store/selectors/vms.ts';
-import { copyStatus } from '../copies/OtherCopies.tsx';
+import { copyStatus } from '../copies/copyStatus.ts';
 import { trialStatus } from './details/trialWords.ts';
 import { texts as pageTexts } from './texts/page.ts';
 import { texts } from './texts/states.ts';
