@@ -23,7 +23,7 @@ const rules: readonly Rule[] = [
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,
-    refused: /^\s*(const |let )?\[[^=;]*,[^=;]*\] = \[(?!\.\.\.)/gm,
+    refused: /^\s*(const |let )?\[[^=;]*,[^=;]*\] = \[[^;]*\];/gm,
     why: 'write one assignment for each value in place of [a, b] = [x, y]',
   },
 ];

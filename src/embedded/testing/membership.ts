@@ -110,6 +110,8 @@ export class Membership {
     const hosts = engine.hosts
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
+    if (this.#quorate([keep]).length === 0 && this.#quorate(hosts).length > 0)
+      throw refusal(`${keep} has no quorum, and other hosts have.`);
     engine.isQuiesced = true;
     const stops = await Promise.allSettled(hosts.map((name) => this.#stopUnits(name, name === keep)));
     for (const stop of stops) if (stop.status === 'rejected') throw stop.reason;

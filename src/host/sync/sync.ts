@@ -33,6 +33,7 @@ import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
+import { noteUnsavedRunning } from './run-record/unsaved.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
 /**
@@ -78,6 +79,8 @@ class SyncRun {
   #unchanged = 0;
   /** Stamp of the run record. */
   #stamp = 0;
+  /** Undefined if the hypervisor did not say what runs. */
+  #isRunningRecorded: boolean | undefined = false;
   missingSince: Record<string, number>;
 
   constructor(host: Host, config: HostConfig, missingSince: Record<string, number>) {
@@ -100,6 +103,7 @@ class SyncRun {
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
     }
+    if (this.#isRunningRecorded !== undefined) await noteUnsavedRunning(this.#host, this.#isRunningRecorded);
     return {
       at: this.#host.clock.now(),
       written: this.#written,
@@ -123,11 +127,12 @@ class SyncRun {
     // Must be read before the VMs are listed: a VM that leaves in between would look as if it had come home.
     await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, signed));
     const listedAsMoved = await movedOrNone(signed);
+    this.#isRunningRecorded = undefined;
     const all = await this.#host.hypervisor.vms();
     const back = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
     await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, back));
     const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
-    await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
+    this.#isRunningRecorded = await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
     const record = await trustedRunRecord(signed);
     this.#stamp = record?.stamp ?? 0;
     const { vms, home, stale } = splitMoved(all, moved);

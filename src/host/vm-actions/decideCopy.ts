@@ -58,7 +58,7 @@ export async function decideCopy(
     return situation;
   };
   await check();
-  await withOrder(host, { uuid, name }, 'decision about the copies', async (order) => {
+  await withOrder(host, { uuid, name }, 'choice', async (order) => {
     if (what === 'choose') {
       const make = async (): Promise<void> => void (await mustBeAlone(host, copy, (await check()).found));
       return await order.switchTo({ to: { id: copy.id, host: copy.host }, make });

@@ -1,5 +1,7 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { type ClusterRef, type DeployContext, nodesOf } from '../context.ts';
+import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
+import { probeOf } from '../facts/probe.ts';
+import { allAre } from '../plan/step.ts';
 import { removeCluster } from '../removal/removeCluster.ts';
 import { setUpAlone } from './setUpAlone.ts';
 
@@ -9,9 +11,36 @@ import { setUpAlone } from './setUpAlone.ts';
  */
 export async function shrink(cluster: ClusterRef, keep: string, context: DeployContext): Promise<void> {
   // Needs all hosts: one that is away would come back as a cluster with the same ID.
-  const node = nodesOf(cluster.members, context).find(({ name }) => name === keep);
+  const nodes = nodesOf(cluster.members, context);
+  const node = nodes.find(({ name }) => name === keep);
   if (node === undefined)
     throw new MinimeError({ kind: 'not-found', message: `${keep} is not a host of this cluster.` });
+  await mustNotBeBehind(node, nodes, context.signal);
   await removeCluster(cluster, context, { continuesAlone: keep });
   await setUpAlone(node, context, { wasMember: true });
+}
+
+/**
+ * A host outside the partition with quorum may have missed restores and settings, and alone it would go by what it has. An
+ * earlier attempt has stopped Minime's units on all hosts before the first engine, so it may go on.
+ */
+async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: AbortSignal): Promise<void> {
+  const hasQuorum = async ({ remote }: Node): Promise<boolean> =>
+    /^Quorate:\s+Yes/m.test((await probeOf(remote, signal).exec('corosync-quorumtool', '-s')).stdout);
+  if (await hasQuorum(keep)) return;
+  for (const other of nodes) {
+    const hasAgent = await allAre(
+      probeOf(other.remote, signal),
+      'is-active',
+      ['minime-agent.service'],
+      'active',
+    );
+    if (!hasAgent || !(await hasQuorum(other))) continue;
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${keep.name} cannot continue alone: it has no quorum, and ${other.name} has.`,
+      cause: 'It may have missed restores and changes of settings.',
+      remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep ${other.name}.`,
+    });
+  }
 }

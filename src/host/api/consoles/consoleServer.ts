@@ -16,7 +16,7 @@ import {
   makeBackupDisk,
   removeBackupDisk,
 } from '../../backup/schedule/clusterDisks.ts';
-import { askForBackup } from '../../backup/schedule/requests.ts';
+import { askForBackup, mustBeTaken } from '../../backup/schedule/requests.ts';
 import { setBackupSettings } from '../../backup/schedule/settings.ts';
 import { beginDrill } from '../../drill/begin.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
@@ -149,7 +149,8 @@ export function consoleHandlers(
     'backup.sshKey': (params, { signal }) => host.backupWork.do('ssh-key', params, { signal }),
     'backup.ask': async ({ request, by = '' }) => {
       const id = await askForBackup(host, request, by);
-      await host.agent.lookAtBackups();
+      const mayWait = request.kind !== 'restore' && request.kind !== 'import';
+      await (mayWait ? host.agent.lookAtBackups() : mustBeTaken(host, id, request.vm.name));
       return { id };
     },
     'backup.cancel': ({ id }) => done(host.agent.cancelBackupTask(id)),

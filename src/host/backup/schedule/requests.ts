@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { type BackupRequest, backupRequestSchema } from '../../../contract/backups/backupRequest.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
+import { nodeNameOf } from '../../host.ts';
 import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, rm } from '../../util/files.ts';
 import { namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
@@ -37,3 +39,27 @@ export async function readRequests(host: Host): Promise<AskedFor[]> {
 
 export const dropRequest = (host: Host, id: string): Promise<void> =>
   rm(join(folderOf(host), id), { force: true });
+
+/** An agent that is just starting takes requests by then. */
+const takenMs = 15_000;
+
+/**
+ * Has the agent make a task of a restore, or withdraws it and rejects. A request that waits is shown nowhere: it would be lost at
+ * a reboot, or replace the VM at a time that nobody expects.
+ */
+export async function mustBeTaken(host: Host, id: string, name: string): Promise<void> {
+  const end = host.clock.elapsed() + takenMs;
+  let cause = 'This host is shutting down, or its agent or its cluster engine does not run.';
+  do {
+    await host.agent.lookAtBackups().catch((error: unknown) => (cause = toErrorInfo(error).message));
+    if (!(await namesIn(folderOf(host))).includes(id)) return;
+    await host.clock.sleep(500);
+  } while (host.clock.elapsed() < end);
+  await dropRequest(host, id);
+  throw new MinimeError({
+    kind: 'busy',
+    message: `${await nodeNameOf(host)} cannot restore or import ${name} now.`,
+    cause,
+    remedy: 'Try again when it is in service, or choose another host.',
+  });
+}

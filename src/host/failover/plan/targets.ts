@@ -21,7 +21,8 @@ export function startTargets(vm: BoardVm, hosts: readonly string[], view: PlaceV
     const obstacle = obstacleOn(vm, host, [], view);
     const concern = obstacle === undefined ? concernAbout(host, planned) : undefined;
     return {
-      ...{ host, proved: provedHosts.includes(host) },
+      host,
+      proved: provedHosts.includes(host),
       ...(obstacle === undefined ? {} : { obstacle }),
       ...(concern === undefined ? {} : { concern }),
     };
