@@ -62,7 +62,7 @@ export const labImage: Run = npx('tsx', 'test/lab/cli.ts', 'image');
 
 const deploying = ['electron/console/deploy', 'src/provision', 'resources/host'];
 const failingOver = [
-  'src/host/failover',
+  'src/host/kvm/recovery',
   'src/host/recovery',
   'src/host/vm-start',
   'src/host/agent',
@@ -125,7 +125,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [
       'src/host/vmware',
       'src/embedded',
-      'src/host/failover',
+      'src/host/kvm/recovery',
       'electron/console/embedded',
       'test/embedded',
       'electron/console/backups',
@@ -321,7 +321,7 @@ export const longSuites = (seed: number): LongSuite[] => [
     needs: ['lab'],
     runs: [lab('fiveHosts')],
     minutes: 18,
-    guards: ['src/host/failover'],
+    guards: ['src/host/kvm/recovery'],
   },
   {
     name: 'backup',

@@ -1,7 +1,7 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
 import type { Finding } from '../../contract/finding.ts';
-import { WaitNotifier } from '../failover/read/waits.ts';
 import type { Host } from '../host.ts';
+import { WaitNotifier } from '../kvm/recovery/read/waits.ts';
 import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { copyChannels } from '../notify/settings.ts';

@@ -1,10 +1,10 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
-import type { Phase } from '../failover/model/board.ts';
-import { readHome } from '../failover/read/readHome.ts';
-import { readHomes } from '../failover/read/wanted.ts';
-import { worldOf } from '../failover/world.ts';
 import type { Host } from '../host.ts';
+import type { Phase } from '../kvm/recovery/model/board.ts';
+import { readHome } from '../kvm/recovery/read/readHome.ts';
+import { readHomes } from '../kvm/recovery/read/wanted.ts';
+import { worldOf } from '../kvm/recovery/world.ts';
 
 /** What a failover of this host would find on its quorum disk now, read in the same way. Changes nothing. */
 export async function drillContents(host: Host): Promise<DispatchCallResult<'drill.contents'>> {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
-import { worldOf } from '../failover/world.ts';
+import { worldOf } from '../kvm/recovery/world.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { setFlag } from '../run-files/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';

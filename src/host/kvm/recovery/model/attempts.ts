@@ -1,0 +1,25 @@
+import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
+
+/**
+ * Merges the starts of one VM from two journals, oldest first. Both may have the same start, and an owner may
+ * have died before it wrote the outcome to both.
+ */
+export function mergeAttempts(one: readonly StartAttempt[], other: readonly StartAttempt[]): StartAttempt[] {
+  const merged = [...one];
+  for (const attempt of other) {
+    const index = merged.findIndex((known) => one.includes(known) && isSame(known, attempt));
+    const known = merged[index];
+    if (known === undefined) merged.push(attempt);
+    else {
+      const startedAt = Math.min(known.startedAt, attempt.startedAt);
+      merged[index] = { ...(known.outcome === undefined ? attempt : known), startedAt };
+    }
+  }
+  return merged.sort((a, b) => a.startedAt - b.startedAt);
+}
+
+/** A VM is started once at a time, so two starts that overlap on one host are the same start. */
+const isSame = (one: StartAttempt, other: StartAttempt): boolean =>
+  one.host === other.host &&
+  one.startedAt <= (other.endedAt ?? Infinity) &&
+  other.startedAt <= (one.endedAt ?? Infinity);

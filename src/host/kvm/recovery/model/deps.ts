@@ -1,0 +1,81 @@
+import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { HostSurvey } from '../../../../contract/host-api/survey.ts';
+import type { Log } from '../../../host.ts';
+import type { Message } from '../../../notify/message.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
+import type { Heartbeats } from '../../../ports/heartbeats.ts';
+import type { Peers } from '../../../ports/peers.ts';
+import type { HomeDisk } from '../../../quorum-disk/homeDisk.ts';
+import type { Announcement } from '../../../run-files/announced.ts';
+import type { Fate, FateQuestion } from '../../../survey/fates.ts';
+
+/** Everything a failover or a rejoin needs from the outside. */
+export interface FailoverWorld {
+  self: string;
+  clusterId: string;
+  clock: Clock;
+  engine: Pick<ClusterEngine, 'state' | 'lossOf' | 'documents' | 'createDocument' | 'removeDocument'>;
+  peers: Peers;
+  heartbeats: Heartbeats;
+  fates: { of(host: string, question?: FateQuestion): Promise<Fate> };
+  /**
+   * Quorum disks of other hosts that are mounted here. Returns the same object for as long as a disk stays
+   * mounted.
+   */
+  awayDisks(): Promise<HomeDisk[]>;
+  /** True if this disk is still mounted here. */
+  isMounted(disk: HomeDisk): Promise<boolean>;
+  /**
+   * Has the cluster note what is on this disk now, so that its home host can detect if an older state is
+   * restored. Never rejects.
+   */
+  noteDisk(disk: HomeDisk): Promise<void>;
+  /** The policy as far as it is known, and its problems. Never rejects. */
+  policy(): Promise<{ policy: Policy; problems: Finding[] }>;
+  /**
+   * Writes to this host. Never rejects, not even if the disk is full: a failover must not wait for its log.
+   */
+  saveRecord(record: FailoverRecord): Promise<void>;
+  /** A record that this host has, by id. */
+  storedRecord(id: string): Promise<FailoverRecord | undefined>;
+  /** All records that this host has, newest first. Never rejects. */
+  records(): Promise<FailoverRecord[]>;
+  /**
+   * Returns those of these VMs that an admin wants to try again now, each with the host that the admin chose,
+   * or an empty string. Returns each request once. Never rejects.
+   */
+  takeRetries(uuids: readonly string[]): Promise<ReadonlyMap<string, string>>;
+  /** Uuids of all VMs that an admin wants to try again, and that no failover has taken yet. Never rejects. */
+  pendingRetries(): Promise<readonly string[]>;
+  /**
+   * Resolves once no other failover or rejoin of this host is planning, with a function that lets the next one
+   * plan. Rejects with `busy` if that takes longer than a few seconds.
+   */
+  takeTurn(): Promise<() => void>;
+  /**
+   * What members that do not answer calls report about these VMs through the cluster engine, without those that do not
+   * answer that way either. Never rejects.
+   */
+  surveyThroughEngine(
+    hosts: readonly string[],
+    question: { vms: readonly string[]; timeoutMs: number },
+  ): Promise<HostSurvey[]>;
+  /**
+   * Replaces what the rejoin or failover with this id has announced. Every survey of this host shows the change once
+   * this has resolved. If it rejects, none of the VMs may be started.
+   */
+  announce(id: string, announced: Announcement): Promise<void>;
+  /** Reports progress. Never rejects. */
+  show(running: readonly string[], problems: readonly Finding[]): Promise<void>;
+  /**
+   * Notifies the admins in the background. Never throws. Only a process that is about to end waits for it.
+   */
+  notify(message: Message): void;
+  /** Resolves when all notifications are sent or given up. */
+  notified(): Promise<void>;
+  newId(): string;
+  log: Log;
+}

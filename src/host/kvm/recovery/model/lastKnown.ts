@@ -1,0 +1,20 @@
+import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+
+/**
+ * Hosts on which VMs were running that could not be handed over to them, by uuid, from the newest record that
+ * has the VM. Such a host still has the VM, but its quorum disk could not be written, so possibly no journal
+ * shows it. `records`: newest first.
+ */
+export function lastKnownHosts(records: readonly FailoverRecord[]): Map<string, string> {
+  const known = new Set<string>();
+  const hosts = new Map<string, string>();
+  for (const { vms } of records) {
+    for (const { uuid, outcome, host, handedOver } of vms) {
+      if (known.has(uuid) || outcome === 'not-wanted' || outcome === 'pending') continue;
+      known.add(uuid);
+      const runs = outcome === 'running' || outcome === 'running-elsewhere';
+      if (runs && host !== undefined && !handedOver) hosts.set(uuid, host);
+    }
+  }
+  return hosts;
+}

@@ -1,0 +1,28 @@
+import type { Log } from '../../../host.ts';
+import { changePhase, type Transitions } from '../../../recovery/phase.ts';
+import type { BoardVm, Phase } from './board.ts';
+
+/** What a survey can show of a VM that this failover has not started yet. */
+const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
+/** A VM that runs nowhere gets a host, unless it has no definition that can be trusted. */
+const freed = ['to-plan', 'refused'] as const;
+/** The host that a VM ran on has failed too, and its quorum disk says anew where the VM stands. */
+const readAgain = ['to-check', 'to-plan', 'refused', 'not-wanted', 'handed'] as const;
+
+/** The only way to `starting` leads through `planned`, so no VM starts without a survey and a plan. */
+const next: Transitions<Phase> = {
+  'to-check': [...found, ...freed, 'down'],
+  'to-plan': [...found, 'to-check', 'down'],
+  planned: ['starting', ...found, ...freed, 'to-check', 'down'],
+  starting: ['running', 'planned', ...freed, 'to-check', 'down'],
+  running: readAgain,
+  elsewhere: readAgain,
+  handed: readAgain,
+  'shut-down': freed,
+  down: [...found, 'to-plan', 'to-check', 'not-wanted'],
+  refused: ['to-plan', 'to-check', 'not-wanted'],
+  'not-wanted': ['to-plan', 'to-check', 'down'],
+};
+
+export const setPhase = (log: Log, vm: BoardVm, to: Phase, why: string): void =>
+  changePhase(next, log, vm, to, why);

@@ -1,0 +1,232 @@
+import { causeText } from '../../../../contract/cluster/failover.ts';
+import { type Heard, placeText } from '../../../../contract/cluster/heartbeats.ts';
+import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { BoardVm } from './board.ts';
+
+export const waitingForFencing = (home: string): Finding => ({
+  id: 'failover-waits-for-fencing',
+  severity: 'error',
+  host: home,
+  title: `The failover of ${home} is waiting: ${home} is not responding, and was not fenced.`,
+  cause: 'Its VMs may still be running there. Started elsewhere as well, they would destroy their disks.',
+  remedy: `Check the fencing. If you are sure that ${home} is off, confirm it.`,
+});
+
+/** `running`: how many VMs the host reports as running. Undefined if it does not answer. */
+export const waitingForConfirmation = (home: string, running?: number): Finding => ({
+  id: running === undefined ? 'failover-waits-for-word' : 'failover-host-runs-on',
+  severity: 'error',
+  host: home,
+  title:
+    running === undefined
+      ? `${home} has left the cluster without a shutdown or a failure, and does not answer. Its VMs are not restarted elsewhere.`
+      : `${home} has left the cluster but still answers and runs ${running === 1 ? '1 VM' : `${running} VMs`}.`,
+  cause:
+    running === undefined
+      ? 'Its VMs may still be running there. Started elsewhere as well, they would destroy their disks.'
+      : 'Its cluster engine has stopped. While it is stopped, the VMs there are not protected by failover.',
+  remedy: `Start its cluster engine: systemctl start corosync pacemaker.${running === undefined ? ` If ${home} is off, confirm that it is off.` : ''}`,
+  command: 'systemctl start corosync pacemaker',
+});
+
+const vmsText = (count = 0): string => (count === 1 ? '1 VM' : `${count} VMs`);
+
+export const cutOffButAlive = (home: string, heard: Heard): Finding => ({
+  id: 'failover-host-alive',
+  severity: 'error',
+  host: home,
+  title: `${home} is cut off from the network, but alive.`,
+  cause: `By its heartbeat ${placeText(heard)}, it runs ${vmsText(heard.last?.vms)}. None of its VMs starts elsewhere, whatever the fencing reports.`,
+  remedy: `Repair its network, and start its cluster engine if that has stopped. Or switch ${home} off, and confirm that it is off.`,
+});
+
+/** For a host whose heartbeat does not confirm its fencing. */
+export const fencingUnproved = (home: string, heard: Heard): Finding => ({
+  id: 'failover-fencing-unproved',
+  severity: 'error',
+  host: home,
+  title: `${home} is reported as fenced, but may still run its VMs. They are not restarted elsewhere.`,
+  cause:
+    heard.state === 'unreadable'
+      ? `Its heartbeat ${placeText(heard)} cannot be read. ${heard.cause ?? ''}`.trim()
+      : `By its last heartbeat ${placeText(heard)}, SBD had stopped there, so it takes no poison pill. It may only have lost the storage.`,
+  remedy: `Make sure that ${home} is off, then confirm that on the Overview, or with vmcl confirm-off ${home}.`,
+});
+
+export const waitingForDisk = (home: string): Finding => ({
+  id: 'failover-waits-for-disk',
+  severity: 'error',
+  host: home,
+  title: `The failover of ${home} is waiting: its quorum disk holds an old state.`,
+  cause:
+    'The cluster knows of a newer one. A snapshot of the storage was restored, or someone put old data back. VMs that have moved or were removed since could be started from it.',
+  remedy: `Start ${home}: it uses its own VM definitions. If ${home} cannot start and the old state is right, run "vmcl disk accept ${home}" on the host that has the disk mounted.`,
+  command: `vmcl disk accept ${home}`,
+});
+
+export const waitingForOthers = (home: string, others: readonly string[]): Finding => ({
+  id: 'rejoin-waits-for-hosts',
+  severity: 'error',
+  host: home,
+  title: `The VMs of ${home} are waiting for ${others.join(', ')}.`,
+  cause: `The quorum disk of ${home} holds an old state, so only the other hosts can say which of its VMs they have.`,
+  remedy: `Start ${others.join(', ')}, or confirm as fenced what is off.`,
+});
+
+export const homeIsAlive = (home: string): Finding => ({
+  id: 'failover-home-alive',
+  severity: 'warning',
+  host: home,
+  title: `The quorum disk of ${home} is on this host although ${home} is up.`,
+  cause: 'Its VMs run there. Changes to them are not saved until the disk is back on that host.',
+  remedy: `Find out why the quorum disk could not stay on ${home}.`,
+});
+
+export const homeIsSilent = (home: string): Finding => ({
+  id: 'failover-home-silent',
+  severity: 'error',
+  host: home,
+  title: `${home} is a member of the cluster, but does not report which VMs run there.`,
+  cause: `Its quorum disk is on another host, which would start VMs of ${home} that are down. They could run twice.`,
+  remedy: `Look at minime-dispatch.service and libvirt on ${home}.`,
+});
+
+export const leftByPolicy = (home: string): Finding => ({
+  id: 'failover-left-by-policy',
+  severity: 'info',
+  host: home,
+  title: `${home} was shut down cleanly. By the policy, its VMs stay down until it is back.`,
+});
+
+export const waitingForOwner = (owner: string): Finding => ({
+  id: 'failover-waits-for-owner',
+  severity: 'info',
+  host: owner,
+  title: `Waiting until the failover that ${owner} carries out has started its VMs.`,
+});
+
+export const waitingForRejoin = (host: string): Finding => ({
+  id: 'failover-waits-for-rejoin',
+  severity: 'info',
+  host,
+  title: `Waiting until ${host} has started its own VMs.`,
+});
+
+export const peerSilent = (host: string, why: string): Finding => ({
+  id: 'failover-peer-silent',
+  severity: 'warning',
+  host,
+  title: `${host} was not asked to take a VM: ${why}.`,
+  remedy: `Look at minime-dispatch.service on ${host}, and at the network between the hosts.`,
+});
+
+/** `vms`: names of VMs that are down because they may be running on this member. */
+export const silentHostMayRunVms = (host: string, vms: readonly string[]): Finding => ({
+  id: 'silent-host-may-run-vms',
+  severity: 'error',
+  host,
+  title: `${vms.length === 1 ? vms[0] : `${vms.length} VMs`} may be running on ${host}, which does not answer.`,
+  cause: `${host} is a member of the cluster, but its host program does not answer. ${vms.join(', ')} ${vms.length === 1 ? 'does' : 'do'} not start elsewhere until ${host} answers or is fenced: two copies of a VM would destroy its disks.`,
+  remedy: `On ${host}, run: systemctl restart minime-agent minime-dispatch. If that is not possible or does not help, fence ${host} on the Overview, or with "vmcl fence ${host}" on another host. All its VMs then go down, and the protected ones restart elsewhere.`,
+});
+
+export const journalRejected = (home: string, line: number, cause: string): Finding => ({
+  id: 'journal-tampered',
+  severity: 'error',
+  host: home,
+  subject: `line ${line}`,
+  title: `A line of the journal on the quorum disk of ${home} is not trusted.`,
+  cause,
+  remedy: 'Find out who can write to the shared storage.',
+});
+
+export const journalNotWritten = (home: string, cause: string): Finding => ({
+  id: 'journal-not-written',
+  severity: 'error',
+  host: home,
+  title: `The journal on the quorum disk of ${home} cannot be written; the failover continues without it.`,
+  cause,
+  remedy:
+    'Look at the storage. If this host dies now, the next one finds out by asking the others what runs.',
+});
+
+export const diskUnreadable = (home: string, cause: string): Finding => ({
+  id: 'failover-disk-unreadable',
+  severity: 'error',
+  host: home,
+  title: `The quorum disk of ${home} cannot be read: its VMs cannot be started by the failover.`,
+  cause,
+  remedy: 'Look at the kernel log and the storage. It is tried again.',
+});
+
+/** `lastSync`: Unix milliseconds. Null if there was no sync yet. */
+export const definitionsOutdated = (home: string, lostAt: number, lastSync: number | null): Finding => ({
+  id: 'definitions-outdated',
+  severity: 'warning',
+  host: home,
+  title:
+    lastSync === null
+      ? `Some VM definitions of ${home} have never been saved.`
+      : `The definitions of the VMs of ${home} were last saved ${Math.round((lostAt - lastSync) / 60_000)} minutes before it failed.`,
+  cause: 'Other hosts do not know what was changed on these VMs since then: they start as they were.',
+  remedy: 'Compare disks, network and memory of VMs that were changed in that time.',
+});
+
+export const notHandedOver = (vm: string, home: string, to: string, cause: string): Finding => ({
+  id: 'definition-not-handed-over',
+  severity: 'warning',
+  host: to,
+  subject: vm,
+  title: `The definition of ${vm} could not be handed over from ${home} to ${to} yet.`,
+  cause,
+  remedy: `It stays on the quorum disk of ${home}, and it is tried again; nothing is lost.`,
+});
+
+const decide = (vm: string): string =>
+  `Then start it or leave it off, on the Overview or with "vmcl try-again ${vm}" or "vmcl leave-off ${vm}" on any host.`;
+
+type Named = Pick<BoardVm, 'uuid' | 'name'>;
+
+export const vmBringsHostsDown = ({ uuid, name: vm }: Named, hosts: readonly string[]): Finding => ({
+  id: 'vm-brings-hosts-down',
+  severity: 'error',
+  subject: vm,
+  down: [{ uuid, name: vm }],
+  title: `${vm} is no longer started: ${hosts.join(' and ')} failed just after starting it.`,
+  cause:
+    'A device passed through to it, or a fault of the hypervisor, may bring down every host that starts it.',
+  remedy: `Find out why these hosts failed. ${decide(vm)}`,
+});
+
+export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): Finding => ({
+  id: 'vm-ends-again',
+  severity: 'error',
+  subject: vm,
+  down: [{ uuid, name: vm }],
+  title: `${vm} is no longer restarted: it crashed ${times === 1 ? 'once' : `${times} times`} within an hour.`,
+  cause: `QEMU crashed or was killed. /var/log/libvirt/qemu/${vm}.log on its host may say why.`,
+  remedy: `Fix the cause first. ${decide(vm)}`,
+});
+
+/** One finding per home, for VMs that are down for now. `unixOffset`: see the function of that name. */
+export function vmsDown(vms: readonly BoardVm[], unixOffset: number): Finding[] {
+  const homes = new Set(vms.map(({ homes }) => homes[0] ?? ''));
+  return [...homes].map((home) => {
+    const mine = vms.filter(({ homes }) => homes[0] === home);
+    const next = Math.min(...mine.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
+    return {
+      id: 'vms-stay-down',
+      severity: 'error',
+      host: home,
+      down: mine.map(({ uuid, name, attempts }) => ({
+        uuid,
+        name,
+        ...(hasLostDisk(attempts) ? { isLost: true as const } : {}),
+      })),
+      title: `${mine.length === 1 ? '1 VM' : `${mine.length} VMs`} of ${home} could not be started.`,
+      cause: mine.map((vm) => `${vm.name}: ${causeText({ reasons: vm.reasons, why: vm.why })}`).join('\n'),
+      remedy: `Next try at ${new Date(next + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
+    };
+  });
+}

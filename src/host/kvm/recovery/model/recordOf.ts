@@ -1,0 +1,222 @@
+import type { Drill } from '../../../../contract/cluster/drill.ts';
+import {
+  type FailoverRecord,
+  type FailoverVm,
+  type StartAttempt,
+  shutDownCleanly,
+} from '../../../../contract/cluster/failover.ts';
+import type { Plan } from '../../../../contract/cluster/plan.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { HostLoss } from '../../../../contract/host-api/survey.ts';
+import { isWaiting } from './again.ts';
+import { type BoardVm, homeOf, isHandedOver, waitsForLock } from './board.ts';
+import { notTrusted } from './why.ts';
+
+export interface RecordView {
+  id: string;
+  clusterId: string;
+  kind: FailoverRecord['kind'];
+  failed: readonly string[];
+  owners: FailoverRecord['owners'];
+  begunAt: number;
+  mountedAt?: number;
+  plannedAt?: number;
+  endedAt?: number;
+  losses: ReadonlyMap<string, HostLoss>;
+  vms: readonly BoardVm[];
+  /** See the function of that name. */
+  unixOffset: number;
+  policy: Policy;
+  plan?: Plan;
+  drill?: Drill;
+  findings: readonly Finding[];
+  /** The record as the previous owner last sent it. */
+  earlier?: FailoverRecord;
+}
+
+/** The record of the current state. */
+export function recordOf(view: RecordView): FailoverRecord {
+  const losses = [...view.losses.values()];
+  const earliest = (times: (number | undefined)[]): number | undefined => {
+    const known = times.filter((time) => time !== undefined);
+    return known.length === 0 ? undefined : Math.floor(Math.min(...known));
+  };
+  // A host that is back no longer counts as lost, but the record must still show the loss.
+  const { times: before, fencing: fencedBefore = {} } = view.earlier ?? {};
+  const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? before?.detected;
+  // A host that shuts down cleanly releases its disk before it leaves.
+  const detected = lost === undefined ? undefined : earliest([lost, view.mountedAt]);
+  const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? before?.fenced;
+  const planned = before?.planned ?? view.plannedAt;
+  const seenNow = [...view.losses].flatMap(([host, loss]) =>
+    loss.seen === undefined ? [] : [[host, loss.seen] as const],
+  );
+  const seen = { ...Object.fromEntries(seenNow), ...view.earlier?.seen };
+  const plan = planFrom(view.earlier?.plan, view.plan);
+  return {
+    format: 1,
+    id: view.id,
+    clusterId: view.clusterId,
+    kind: view.kind,
+    failed: [...view.failed],
+    owners: view.owners.map(({ host, from }) => ({ host, from: Math.floor(from) })),
+    times: {
+      begun: Math.floor(view.begunAt),
+      detected,
+      fenced,
+      ...(view.mountedAt === undefined ? {} : { mounted: Math.floor(view.mountedAt) }),
+      ...(planned === undefined ? {} : { planned: Math.floor(planned) }),
+      ...(view.endedAt === undefined ? {} : { ended: Math.floor(view.endedAt) }),
+    },
+    fencing: Object.fromEntries(
+      [...view.losses].map(([host, loss]) => [host, fencingText(loss, fencedBefore[host])]),
+    ),
+    ...(Object.keys(seen).length === 0 ? {} : { seen }),
+    vms: [
+      ...view.vms.map((vm) => {
+        const told = view.earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
+        return vmOf(vm, view, told);
+      }),
+      ...handledElsewhere(view),
+    ].sort((a, b) => a.tier - b.tier),
+    plan,
+    drill: view.drill,
+    findings: [...view.findings],
+  };
+}
+
+/** VMs that a previous owner reported, and whose quorum disk has moved to another host since. */
+function handledElsewhere({ earlier, vms, endedAt }: RecordView): FailoverVm[] {
+  const left = (earlier?.vms ?? []).filter(({ uuid }) => !vms.some((vm) => vm.uuid === uuid));
+  if (endedAt === undefined) return left;
+  return left.map((vm) => ({
+    ...vm,
+    attempts: vm.attempts.map((one) => ({ ...one, outcome: one.outcome ?? ('unknown' as const) })),
+    ...(vm.outcome === 'pending'
+      ? { outcome: 'stays-down' as const, reasons: [...vm.reasons, 'Another failover continued with it.'] }
+      : {}),
+  }));
+}
+
+/** Takes each VM from the first plan that had it. What later plans changed shows in the starts. */
+function planFrom(earlier: Plan | undefined, own: Plan | undefined): Plan | undefined {
+  if (earlier === undefined || own === undefined) return earlier ?? own;
+  const known = new Set(earlier.vms.map(({ uuid }) => uuid));
+  return {
+    ...earlier,
+    failed: own.failed,
+    vms: [...earlier.vms, ...own.vms.filter(({ uuid }) => !known.has(uuid))],
+  };
+}
+
+function fencingText(loss: HostLoss, before: string | undefined): string {
+  const now = lossText(loss);
+  if (loss.state !== 'member' || before === undefined) return now;
+  return before.endsWith(now) ? before : `${before}; ${now}`;
+}
+
+export function lossText({ state, how, fencedAt }: HostLoss): string {
+  switch (state) {
+    case 'member':
+      return how ?? 'it is back';
+    case 'left':
+      return shutDownCleanly;
+    case 'unfenced':
+      return 'not responding, not fenced';
+    case 'fenced': {
+      const at = fencedAt === undefined ? '' : ` at ${new Date(fencedAt).toISOString().slice(11, 19)} UTC`;
+      return `${how ?? 'fenced'}${at}`;
+    }
+  }
+}
+
+/**
+ * Only the start that the VM still waits for stays without an outcome. Journals of owners that died can hold others,
+ * and the VM has moved on from those: how they ended will never be known.
+ */
+function ownAttempts(vm: BoardVm): StartAttempt[] {
+  const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
+  const current = vm.attempts.findLast(({ host, outcome }) => host === awaited && outcome === undefined);
+  return vm.attempts.map((attempt) =>
+    attempt === current ? { ...attempt } : { ...attempt, outcome: attempt.outcome ?? 'unknown' },
+  );
+}
+
+/**
+ * Adds starts that a previous owner reported but could not journal, because the quorum disk was full or
+ * failed.
+ */
+function withReportedAttempts(vm: BoardVm, told: readonly StartAttempt[]): StartAttempt[] {
+  const on = (host: string, attempts: readonly StartAttempt[]): number =>
+    attempts.filter((one) => one.host === host).length;
+  const missing = told.filter(
+    ({ host }, index) => on(host, told.slice(0, index + 1)) > on(host, vm.attempts),
+  );
+  return [
+    ...ownAttempts(vm),
+    ...missing.map((attempt) => ({ ...attempt, outcome: attempt.outcome ?? ('unknown' as const) })),
+  ].sort((a, b) => a.startedAt - b.startedAt);
+}
+
+function vmOf(
+  vm: BoardVm,
+  { policy, endedAt, unixOffset }: Pick<RecordView, 'policy' | 'endedAt' | 'unixOffset'>,
+  told: readonly StartAttempt[],
+): FailoverVm {
+  const now = outcomeOf(vm);
+  // After the end, only VMs that had stayed down are tried again.
+  const outcome = now === 'pending' && endedAt !== undefined ? 'stays-down' : now;
+  const runs = outcome === 'running' || outcome === 'running-elsewhere';
+  const why =
+    vm.phase === 'refused' ? notTrusted(vm) : vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
+  return {
+    uuid: vm.uuid,
+    name: vm.name,
+    home: homeOf(vm),
+    tier: vm.tier,
+    tierName: policy.tiers[vm.tier]?.name ?? '',
+    planned: vm.planned,
+    attempts: withReportedAttempts(vm, told),
+    outcome,
+    ...(runs && vm.host !== undefined ? { host: vm.host } : {}),
+    ...(runs && vm.runningAt !== undefined ? { runningAt: Math.floor(vm.runningAt) } : {}),
+    ...(vm.deaths === undefined || vm.deaths.length === 0 ? {} : { deaths: [...vm.deaths] }),
+    ...(vm.ends === undefined || vm.ends.length === 0 ? {} : { ends: [...vm.ends] }),
+    ...(vm.forgivenAt === undefined ? {} : { forgivenAt: Math.floor(vm.forgivenAt) }),
+    ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
+    ...(isWaiting(vm) && vm.retry !== undefined ? { nextTry: Math.floor(vm.retry.at + unixOffset) } : {}),
+    reasons: [...vm.reasons],
+    why,
+    handedOver: isHandedOver(vm),
+  };
+}
+
+/**
+ * True if an admin chose a host for the VM, and it will be tried there. If that host cannot take it, the choice is
+ * dropped.
+ */
+const isRequested = (vm: BoardVm): boolean =>
+  isWaiting(vm) && vm.chosen !== undefined && vm.mayComeUpOn === undefined;
+
+function outcomeOf(vm: BoardVm): FailoverVm['outcome'] {
+  switch (vm.phase) {
+    case 'elsewhere':
+      return 'running-elsewhere';
+    case 'down':
+      return 'stays-down';
+    case 'refused':
+      return 'refused';
+    case 'not-wanted':
+    case 'shut-down':
+      return 'not-wanted';
+    case 'running':
+    case 'handed':
+      return 'running';
+    case 'to-check':
+    case 'to-plan':
+    case 'planned':
+    case 'starting':
+      return 'pending';
+  }
+}

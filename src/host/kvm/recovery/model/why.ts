@@ -1,0 +1,45 @@
+import type { Why } from '../../../../contract/cluster/failover.ts';
+import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
+import { listed } from '../../../../contract/listed.ts';
+import type { BoardVm, DiskLock } from './board.ts';
+
+/** For each way in which a VM stays down, the one cause and what to do. */
+
+export const mayRunOn = (host: string, cause: string): Why => ({
+  cause,
+  remedy: `Bring ${host} back. Or fence it, or switch it off and confirm that: the VM then starts elsewhere.`,
+});
+
+export const notTrusted = ({ reasons }: BoardVm): Why => ({
+  cause: reasons.at(-1) ?? 'There is no definition of it that can be trusted.',
+  remedy: 'Start its own host, which has the definition, or restore the VM from a backup.',
+});
+
+/** Undefined unless starts have failed in this try. Such a failure says more than that no host is left. */
+export function startsFailed({ attempts, excluded }: BoardVm): Why | undefined {
+  const last = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
+  if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
+  const alike = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
+  return {
+    cause: `Its start failed on ${listed([...new Set(alike)])}: ${last.reason ?? 'no reason was given.'}`,
+    remedy: hasLostDisk(attempts)
+      ? 'Bring its disk back, or restore the VM from a backup.'
+      : 'Remove that cause. The start is then tried again by itself.',
+  };
+}
+
+const lockText = ({ of }: DiskLock): string => (of === undefined ? 'a lock on its disk' : `${of}'s lock`);
+
+/** `until`: Unix milliseconds. */
+export const lockAwaited = (lock: DiskLock, until: number): Why => ({
+  cause: `Waiting for the storage to release ${lockText(lock)}.`,
+  until: Math.floor(until),
+});
+
+export const lockStays = (lock: DiskLock): Why => ({
+  cause: `The storage has not released ${lock.of === undefined ? 'a lock' : lockText(lock)} on ${lock.path ?? 'its disk'}.`,
+  remedy:
+    lock.of === undefined
+      ? 'End the program that has the disk open, on whichever host. If a host has died with it, boot that host.'
+      : `Boot ${lock.of}, or clear its locks on the storage. NFS 3 keeps them until then; NFS 4 does not.`,
+});

@@ -1,0 +1,128 @@
+import type { Finding } from '../../../contract/finding.ts';
+import { pause } from '../../../util/time.ts';
+import type { JournalState } from '../../quorum-disk/replay.ts';
+import { Handover } from './hand-over/handover.ts';
+import type { FailoverWorld } from './model/deps.ts';
+import type { RoundState } from './model/roundState.ts';
+import { withdraw } from './plan/announce.ts';
+import { HomeWatch, type ReadyHome } from './read/homes.ts';
+import { WaitNotifier } from './read/waits.ts';
+import type { RoundOptions } from './round/beginRound.ts';
+import { Round } from './round/round.ts';
+
+const lookEveryMs = 2000;
+/** Upper limit: sending gives up earlier on admins that cannot be reached. */
+const tellMs = 90_000;
+
+/**
+ * Takes care of the VMs of all other hosts whose quorum disks are mounted here, until nothing is left to do
+ * for them or `signal` is aborted. The caller must hold the failover lock of this host. `waitingSince`: when
+ * it began to wait for that lock, in Unix milliseconds.
+ */
+export async function ownFailovers(
+  world: FailoverWorld,
+  signal: AbortSignal,
+  waitingSince?: number,
+): Promise<void> {
+  const begunAt = world.clock.now();
+  const wasHandledHere = ({ owners, endedAt = 0 }: JournalState): boolean =>
+    owners.at(-1)?.host === world.self && endedAt >= (waitingSince ?? begunAt) && endedAt < begunAt;
+  const watch = new HomeWatch(world);
+  const handover = new Handover(world);
+  const states: RoundState[] = [];
+  /** Ended, but some VMs are retried, or are not handed over yet to the hosts they run on. */
+  const open = new Set<Round>();
+  /** Ended, with nothing left to do unless an admin wants one of their VMs to run. */
+  const closed = new Set<Round>();
+  const sort = (round: Round): void => {
+    (round.isOpen ? open : closed).add(round);
+    (round.isOpen ? closed : open).delete(round);
+  };
+  const waits = new WaitNotifier(world);
+  const noting: Promise<void>[] = [];
+  let unreadable: Finding[] = [];
+  /** True once another host continues the record of a round that has more to do here. */
+  let beginsAnew = false;
+  const show = async (): Promise<void> => {
+    const running = states.filter(({ endedAt }) => endedAt === undefined).map(({ notes }) => notes.id);
+    const problems = states.flatMap((state) => [...state.problems.values()]);
+    const down = [...open].flatMap((round) => round.down);
+    await world.show(running, [...watch.problems, ...unreadable, ...problems, ...down]);
+  };
+  const carryOn = async (round: Round): Promise<void> => {
+    const before = open.has(round) ? round.running : undefined;
+    const ended = await round.run();
+    // Runs in the background; only the end of this function waits for it. Tries without a result change no
+    // disk.
+    if (ended && round.running !== before) for (const disk of round.disks) noting.push(world.noteDisk(disk));
+    sort(round);
+    beginsAnew = !ended && round.isOpen;
+    await show();
+  };
+  try {
+    while (!signal.aborted && !beginsAnew) {
+      const ready = await watch.look();
+      waits.look([...watch.problems, ...unreadable]);
+      unreadable = [];
+      await show();
+      if (ready.length > 0) {
+        const { policy, problems } = await world.policy();
+        const options: RoundOptions = {
+          world,
+          kind: 'failover',
+          policy,
+          policyProblems: problems,
+          signal,
+          handover,
+          watch,
+          readOptions: ({ settled }: ReadyHome) => ({ withoutRecord: 'all', settled }),
+          wasHandledHere,
+          show,
+          onBegin: (state: RoundState) => {
+            states.push(state);
+            return show();
+          },
+        };
+        const begun = await Round.begin(options, ready);
+        unreadable = begun.unreadable;
+        if (begun.round !== undefined) {
+          // The new round handles everything on these disks from now on.
+          for (const rounds of [open, closed])
+            for (const round of rounds)
+              if ([...begun.round.disks].some((disk) => round.disks.has(disk))) {
+                rounds.delete(round);
+                await round.replaced();
+              }
+          await carryOn(begun.round);
+          continue;
+        }
+      }
+      for (const round of closed) if (await round.hasAdminRequest()) open.add(round);
+      const due = await firstDue(open);
+      if (due !== undefined) {
+        await carryOn(due);
+        continue;
+      }
+      for (const round of open) sort(round);
+      const idle = ready.length === 0 && watch.waiting === 0 && open.size === 0;
+      if (idle && !handover.clearing) break;
+      await pause(world.clock, lookEveryMs, { signal });
+    }
+  } finally {
+    // After an error too: the next try must be the only one that writes to the disks.
+    await handover.stop();
+    await Promise.all(noting);
+    await Promise.all(states.map((state) => withdraw(state)));
+    await Promise.all(states.map(({ sender }) => sender.close()));
+    await world.show([], []);
+  }
+  // Continues from the journals, as another process of this host would.
+  if (beginsAnew && !signal.aborted) return await ownFailovers(world, signal, waitingSince ?? begunAt);
+  // If this failover is being stopped, the caller is waiting for it, and the next owner notifies the admins.
+  if (!signal.aborted) await pause(world.clock, tellMs, { signal, woken: world.notified() });
+}
+
+async function firstDue(rounds: ReadonlySet<Round>): Promise<Round | undefined> {
+  for (const round of rounds) if (await round.isDue()) return round;
+  return undefined;
+}

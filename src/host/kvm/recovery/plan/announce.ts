@@ -1,0 +1,52 @@
+import type { VmInDoubt } from '../../../../contract/host-api/survey.ts';
+import type { BoardVm } from '../model/board.ts';
+import type { RoundState } from '../model/roundState.ts';
+
+/** An order that got no answer may still be carried out for some seconds. */
+const mayYetStart = ({ phase, check }: BoardVm, now: number): boolean =>
+  phase === 'to-check' && check !== undefined && now - check.since < check.patientMs;
+
+const mayStart = (vm: BoardVm, now: number): boolean =>
+  vm.phase === 'to-plan' || vm.phase === 'planned' || vm.phase === 'starting' || mayYetStart(vm, now);
+
+/**
+ * Announces the VMs that this round is about to start, and returns them. Several hosts may want to start the same VM,
+ * because it is on more than one quorum disk. Each announces it before it asks the others, so of two hosts that ask
+ * at the same time, at least one learns of the other and waits.
+ *
+ * A VM that may be running on a host that does not answer is not announced: two owners that wait for each other's
+ * unresolved starts would wait for ever. It is reported as in doubt instead. Other owners then ask that host
+ * themselves, and wait only for it.
+ */
+export async function announce(state: RoundState): Promise<ReadonlySet<string>> {
+  const { vms, runs, yields, world, notes, isOver } = state;
+  if (isOver === true) return new Set();
+  const now = world.clock.elapsed();
+  const isStarting = runs === true && yields !== true;
+  const uuids = isStarting ? vms.filter((vm) => mayStart(vm, now)).map(({ uuid }) => uuid) : [];
+  await world.announce(notes.id, { vms: uuids, inDoubt: inDoubt(vms) });
+  return new Set(uuids);
+}
+
+/**
+ * Call this when another round, another process or another host continues. What this round still plans is not announced
+ * any more, because it would never be withdrawn. Its doubts remain until the next owner has read the journals.
+ */
+export async function withdraw(state: RoundState): Promise<void> {
+  const { world, notes, vms } = state;
+  // The round that continues has the same id.
+  if (state.isOver === true) return;
+  state.isOver = true;
+  try {
+    await world.announce(notes.id, { vms: [], inDoubt: inDoubt(vms), isOver: true });
+  } catch (error) {
+    world.log.warn({ error }, 'cannot withdraw the announcement of a failover');
+  }
+}
+
+const inDoubt = (vms: readonly BoardVm[]): VmInDoubt[] =>
+  vms.flatMap(({ uuid, phase, released, host, mayComeUpOn }) => {
+    const isAsked = phase === 'to-check' || phase === 'starting';
+    const on = isAsked ? host : mayComeUpOn;
+    return released === true || on === undefined ? [] : [{ uuid, host: on }];
+  });

@@ -1,0 +1,181 @@
+import type { Log } from '../../../host.ts';
+import type { Surveyed } from '../../../survey/survey.ts';
+import { tryLater } from '../model/again.ts';
+import type { BoardVm } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
+import { explain, type RoundState } from '../model/roundState.ts';
+import { mayRunOn } from '../model/why.ts';
+import { check } from './check.ts';
+
+/** How often to check a VM when it is not known whether it runs. */
+const recheckMs = 5000;
+
+/** Brings a VM of the board in line with what a survey shows about it. */
+export async function apply(
+  state: RoundState,
+  vm: BoardVm,
+  surveyed: Surveyed,
+  empty: ReadonlySet<string>,
+): Promise<void> {
+  const { world, notes } = state;
+  const { uuid, homes } = vm;
+  const now = world.clock.now();
+  const elapsed = world.clock.elapsed();
+  const self = { host: world.self, job: state.atHome ? 'rejoin' : 'failover' } as const;
+  vm.definedOn = surveyed.surveys
+    .filter(({ defined }) => defined?.includes(uuid) === true)
+    .map((one) => one.host);
+  const verdict = check(vm, surveyed, empty, elapsed, self);
+  const open = vm.attempts.find(({ outcome }) => outcome === undefined);
+  const startMs = state.policy.failover.startTimeoutS * 1000;
+  switch (verdict.kind) {
+    case 'runs': {
+      const { host, ours } = verdict;
+      let since = now;
+      if (ours) {
+        const attempt = vm.attempts.findLast((one) => one.host === host && one.outcome !== 'failed');
+        if (attempt?.outcome === 'running') since = attempt.endedAt ?? now;
+        else if (attempt !== undefined) {
+          Object.assign(attempt, { outcome: 'running', endedAt: Math.floor(now) });
+        }
+      } else {
+        const there = surveyed.surveys
+          .find((one) => one.host === host)
+          ?.running.find((one) => one.uuid === uuid);
+        const found = there?.paused === true ? `It is paused on ${host}` : `It ran on ${host} already`;
+        explain(vm, `${found} and was left alone.`);
+      }
+      closeOpen(vm, now, host);
+      setPhase(world.log, vm, ours ? 'running' : 'elsewhere', `found running on ${host}`);
+      vm.host = host;
+      vm.runningAt ??= now;
+      // The next tier has waited for it already, if an earlier owner started it. The clock may have been set back.
+      vm.upSince = elapsed - Math.max(0, now - since);
+      delete vm.check;
+      delete vm.mayComeUpOn;
+      delete vm.retry;
+      delete vm.lock;
+      await notes.write(homes, { what: ours ? 'started' : 'elsewhere', uuid, host });
+      return;
+    }
+    case 'shut-down':
+      setPhase(world.log, vm, 'shut-down', `its owner shut it down on ${verdict.host}`);
+      explain(vm, `Its owner shut it down on ${verdict.host}.`);
+      delete vm.check;
+      delete vm.retry;
+      await notes.write(homes, { what: 'elsewhere', uuid, host: verdict.host });
+      return;
+    case 'coming-up':
+      // Requesting the start there again waits for the one in progress and returns its result.
+      setPhase(world.log, vm, 'planned', `its start on ${verdict.host} is still in progress`);
+      vm.host = verdict.host;
+      vm.position ??= 0;
+      return;
+    case 'free': {
+      if (vm.phase !== 'to-check') {
+        // The host on which its start may still succeed need not show it.
+        const { mayComeUpOn } = vm;
+        if (mayComeUpOn === undefined) return;
+        if (!empty.has(mayComeUpOn)) {
+          if (vm.phase !== 'down') tryLater(vm, elapsed);
+          setPhase(world.log, vm, 'down', `it may still come up on ${mayComeUpOn}`);
+          return;
+        }
+        delete vm.mayComeUpOn;
+        setPhase(world.log, vm, 'to-plan', `${mayComeUpOn} is confirmed to run nothing`);
+        return;
+      }
+      const host = vm.host ?? '';
+      closeOpen(vm, now, undefined, verdict.reason);
+      await notes.write(homes, { what: 'lost', uuid, host, reason: verdict.reason });
+      free(world.log, vm, verdict.reason);
+      if (open !== undefined) explain(vm, `${verdict.reason} It is planned again.`);
+      return;
+    }
+    case 'announced': {
+      if (vm.phase === 'down') return;
+      if (vm.phase !== 'to-check') {
+        setPhase(world.log, vm, 'to-check', verdict.reason);
+        vm.host = verdict.host;
+        delete vm.hasRun;
+        vm.check = { since: elapsed, patientMs: 0 };
+      }
+      // If another host was asked to start it before, it may still come up there.
+      const host = vm.host ?? verdict.host;
+      await wait(state, vm, { host, reason: verdict.reason }, { next: verdict.next, patientMs: startMs });
+      return;
+    }
+    case 'uncertain': {
+      if (vm.phase === 'down') return;
+      // An earlier try has waited for it already. Others need the cluster lock meanwhile.
+      const isRetry = vm.retry !== undefined && (vm.check?.patientMs ?? 0) === 0;
+      const patientMs = vm.phase !== 'to-check' || isRetry ? 0 : (verdict.patientMs ?? startMs);
+      await wait(state, vm, verdict, { next: recheckMs, patientMs });
+    }
+  }
+}
+
+/** Checks the VM again later, but gives up for now once it has been checked for `patientMs`. */
+async function wait(
+  { world, notes, members, mute }: RoundState,
+  vm: BoardVm,
+  { host, reason }: { host: string; reason: string },
+  { next, patientMs }: { next: number; patientMs: number },
+): Promise<void> {
+  const elapsed = world.clock.elapsed();
+  vm.check ??= { since: elapsed, patientMs: 0 };
+  vm.check.next = elapsed + next;
+  if (elapsed - vm.check.since < patientMs) return;
+  const isMute = members.includes(host) && mute.has(host);
+  const until = isMute ? ` until ${host} answers or is fenced (vmcl fence ${host})` : '';
+  explain(vm, reason, `So it is not started anywhere else${until}.`);
+  vm.why = mayRunOn(host, reason);
+  setPhase(world.log, vm, 'down', reason);
+  vm.mayComeUpOn = host;
+  tryLater(vm, elapsed);
+  await notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason });
+}
+
+/** Closes all starts in progress, except on `but`. How they ended will never be known. */
+export function closeOpen(vm: BoardVm, now: number, but: string | undefined, reason?: string): void {
+  for (const attempt of vm.attempts) {
+    if (attempt.outcome !== undefined || attempt.host === but) continue;
+    Object.assign(attempt, {
+      outcome: 'unknown',
+      endedAt: Math.floor(now),
+      ...(reason === undefined ? {} : { reason }),
+    });
+  }
+}
+
+/**
+ * Withdraws the plan for a VM that was not started by it. If an earlier owner had requested its start on that
+ * host, it must be found out first what became of that.
+ */
+export function unplan(log: Log, vm: BoardVm, check: NonNullable<BoardVm['check']>): void {
+  const isRequested = vm.attempts.some(({ host, outcome }) => host === vm.host && outcome === undefined);
+  if (!isRequested) {
+    free(log, vm, 'its plan is withdrawn');
+    return;
+  }
+  setPhase(log, vm, 'to-check', `an earlier owner requested its start on ${vm.host}`);
+  vm.check = { ...check };
+}
+
+/**
+ * Marks a VM as running nowhere, so that it gets a host. A VM without a trusted definition is refused
+ * instead.
+ */
+export function free(log: Log, vm: BoardVm, why: string): void {
+  if (vm.host !== undefined) vm.lostFrom = vm.host;
+  delete vm.host;
+  delete vm.hasRun;
+  delete vm.check;
+  delete vm.mayComeUpOn;
+  if (vm.definition === undefined) {
+    setPhase(log, vm, 'refused', 'it has no definition that can be trusted');
+    explain(vm, 'There is no definition of it that can be trusted.');
+    return;
+  }
+  setPhase(log, vm, 'to-plan', why);
+}

@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import type { Announced, HostSurvey } from '../../../../contract/host-api/survey.ts';
+import { FailoverRig } from '../../../../embedded/testing/failoverRig.ts';
+import type { BoardVm } from '../model/board.ts';
+import { newRoundState } from '../model/roundState.ts';
+import { apply } from './apply.ts';
+import { check, type Owner } from './check.ts';
+
+const web: BoardVm = {
+  uuid: 'web',
+  name: 'web',
+  homes: ['n1'],
+  figures: { uuid: 'web', name: 'web', memory: 1, vcpus: 1 },
+  tier: 0,
+  phase: 'to-plan',
+  attempts: [],
+  excluded: [],
+  reasons: [],
+  handed: new Set(),
+};
+
+const answerOf = (host: string, announced: Announced, running: HostSurvey['running'] = []): HostSurvey => ({
+  ...{ host, at: 0, memoryTotal: 1, memoryFree: 1, cores: 1, cpuPercent: 0 },
+  ...{ running, defined: [], announced },
+});
+
+const seenBy = (self: Owner, ...surveys: HostSurvey[]) =>
+  check(web, { at: 0, surveys, silent: [], indirect: [], ahead: new Map() }, new Set(), 0, self);
+
+describe('a VM that another owner asked a silent host to start', () => {
+  const asker = { ...answerOf('n1', {}), inDoubt: [{ uuid: 'web', host: 'n3' }] };
+  const self: Owner = { host: 'n2', job: 'failover' };
+
+  it('is not started elsewhere', () => {
+    expect(seenBy(self, asker)).toMatchObject({ kind: 'uncertain', host: 'n3' });
+  });
+
+  it('is free once that host answers, also if it still does not answer the other owner', () => {
+    expect(seenBy(self, asker, answerOf('n3', {}))).toMatchObject({ kind: 'free' });
+  });
+});
+
+describe('a VM that two owners have announced', () => {
+  const answers = [answerOf('n1', { rejoin: ['web'] }), answerOf('n2', { failover: ['web'] })];
+
+  it('is started by neither, and one of them checks again sooner', () => {
+    const first = seenBy({ host: 'n1', job: 'rejoin' }, ...answers);
+    const second = seenBy({ host: 'n2', job: 'failover' }, ...answers);
+    expect(first).toMatchObject({ kind: 'announced', host: 'n2', next: 1000 });
+    expect(second).toMatchObject({ kind: 'announced', host: 'n1', next: 5000 });
+  });
+
+  it('counts also if both owners are on the same host', () => {
+    const answer = answerOf('n1', { rejoin: ['web'], failover: ['web'] });
+    expect(seenBy({ host: 'n1', job: 'rejoin' }, answer)).toMatchObject({ kind: 'announced', next: 1000 });
+    expect(seenBy({ host: 'n1', job: 'failover' }, answer)).toMatchObject({ kind: 'announced', next: 5000 });
+  });
+
+  it('is left alone once it runs', () => {
+    const there = { uuid: 'web', name: 'web', memory: 1, vcpus: 1, starting: false };
+    const answer = answerOf('n2', { failover: ['web'] }, [there]);
+    expect(seenBy({ host: 'n1', job: 'rejoin' }, answer)).toMatchObject({ kind: 'runs', host: 'n2' });
+  });
+
+  it('may still come up on a silent host that was asked to start it before', async () => {
+    const rig = await FailoverRig.start(4, 1);
+    const { clock, policy } = rig;
+    const state = newRoundState(await rig.world('n2'), {
+      ...{ kind: 'failover', atHome: false, policy, owners: [], begunAt: 0, mountedAt: 0 },
+    });
+    const since = clock.elapsed() - policy.failover.startTimeoutS * 1000;
+    const vm: BoardVm = {
+      ...{ ...web, phase: 'to-check', host: 'n3', reasons: [] },
+      check: { since, patientMs: 0 },
+    };
+    const surveys = [answerOf('n4', { failover: ['web'] })];
+    const silent = [{ host: 'n3', unavailable: 'it does not answer' }];
+    await apply(state, vm, { at: 0, surveys, silent, indirect: [], ahead: new Map() }, new Set());
+    expect(vm).toMatchObject({ phase: 'down', mayComeUpOn: 'n3' });
+  });
+});
+
+it('starts a VM that only this owner has announced', () => {
+  const answer = answerOf('n1', { rejoin: ['web'] });
+  expect(seenBy({ host: 'n1', job: 'rejoin' }, answer, answerOf('n2', { rejoin: [] })).kind).toBe('free');
+});

@@ -1,0 +1,147 @@
+import type { Announced } from '../../../../contract/host-api/survey.ts';
+import type { Surveyed } from '../../../survey/survey.ts';
+import type { BoardVm } from '../model/board.ts';
+
+/** What a survey shows about a VM of the board. */
+export type Verdict =
+  /** It runs on `host`. `ours`: true if an owner of this failover started it there. */
+  | { kind: 'runs'; host: string; ours: boolean }
+  /** It is starting on `host`. Requesting the start again returns its result. */
+  | { kind: 'coming-up'; host: string }
+  /** It ran on `host`, and its owner has shut it down there. */
+  | { kind: 'shut-down'; host: string }
+  /** Another rejoin or failover is about to start it. `next`: when to check again, in milliseconds. */
+  | { kind: 'announced'; host: string; reason: string; next: number }
+  /** It runs nowhere. `reason`: why the host on which it may have run is ruled out. */
+  | { kind: 'free'; reason: string }
+  /**
+   * It is not known whether it runs. `patientMs`: how long to keep checking. Undefined: as long as a start
+   * may take.
+   */
+  | { kind: 'uncertain'; host: string; reason: string; patientMs?: number };
+
+/**
+ * After this time, the VM is not one that the host starts itself. The limit ends a deadlock of two hosts that
+ * wait for each other.
+ */
+const rejoinMs = 3 * 60_000;
+
+/** If two owners have announced the same VM, both withdraw, and one of them checks again sooner. */
+const afterOthersMs = { first: 1000, second: 5000 };
+
+/** A rejoin or a failover, as it appears in the surveys. */
+export interface Owner {
+  host: string;
+  job: keyof Announced;
+}
+
+/**
+ * | survey | host on which it may run | verdict |
+ * |---|---|---|
+ * | finds it | | runs |
+ * | finds it paused | its start there was given up, and it could not be stopped | uncertain |
+ * | finds it starting | | the start is requested there again |
+ * | does not find it | another owner has announced it | announced |
+ * | does not find it | another owner asked a host to start it, and that host does not answer | uncertain |
+ * | does not find it | none | free |
+ * | does not find it | confirmed to run nothing (`runsNothing`) | free |
+ * | does not find it | answered, and has not announced yet which of its own VMs it starts | uncertain: it may be one of these |
+ * | does not find it | answered: it ran there, and its owner shut it down | shut down |
+ * | does not find it | answered, but libvirt hangs there | uncertain: it may still carry out a start |
+ * | does not find it | answered, and enough time has passed | free |
+ * | does not find it | answered soon after the start was requested | uncertain: the start may be about to begin |
+ * | does not find it | did not answer | uncertain |
+ */
+export function check(
+  vm: BoardVm,
+  { surveys, silent }: Surveyed,
+  empty: ReadonlySet<string>,
+  now: number,
+  self: Owner,
+): Verdict {
+  const found = surveys
+    .flatMap(({ host, running }) =>
+      running.filter(({ uuid }) => uuid === vm.uuid).map((one) => ({ host, one })),
+    )
+    .sort((a, b) => Number(a.one.starting) - Number(b.one.starting));
+  const [best] = found;
+  if (best !== undefined) {
+    const last = vm.attempts.findLast(({ host }) => host === best.host);
+    if (best.one.paused === true && last?.outcome === 'hung') {
+      return {
+        kind: 'uncertain',
+        host: best.host,
+        reason: `Its start on ${best.host} hangs, and it cannot be stopped there.`,
+        patientMs: 0,
+      };
+    }
+    // The owner that started it there may have died before it journaled the result.
+    const comesUp = best.one.starting && last?.outcome !== 'running';
+    const ours = vm.attempts.some(({ host, outcome }) => host === best.host && outcome !== 'failed');
+    return comesUp && vm.phase === 'to-check' && ours
+      ? { kind: 'coming-up', host: best.host }
+      : { kind: 'runs', host: best.host, ours };
+  }
+  const other = otherOwner(vm.uuid, surveys, self);
+  if (other !== undefined) {
+    const next = isBefore(self, other) ? afterOthersMs.first : afterOthersMs.second;
+    return { kind: 'announced', host: other.host, reason: `${other.host} is about to start it.`, next };
+  }
+  const doubt = surveys
+    .flatMap(({ inDoubt = [] }) => inDoubt)
+    .find(
+      ({ uuid, host }) => uuid === vm.uuid && !empty.has(host) && !surveys.some((one) => one.host === host),
+    );
+  if (doubt !== undefined && vm.phase !== 'to-check') {
+    const reason = `Another failover asked ${doubt.host} to start it, and ${doubt.host} does not answer.`;
+    return { kind: 'uncertain', host: doubt.host, reason };
+  }
+  const { host } = vm;
+  if (vm.phase !== 'to-check' || host === undefined) return { kind: 'free', reason: 'It runs nowhere.' };
+  if (empty.has(host)) return { kind: 'free', reason: `${host} is down.` };
+  const answer = surveys.find((one) => one.host === host);
+  const since = vm.check?.since ?? now;
+  if (answer?.rejoining === true && answer.announced?.rejoin === undefined && now - since < rejoinMs) {
+    return { kind: 'uncertain', host, reason: `${host} is about to start its own VMs.`, patientMs: rejoinMs };
+  }
+  if (vm.hasRun === true && answer?.shutDown?.includes(vm.uuid) === true) return { kind: 'shut-down', host };
+  if (answer !== undefined && answer.defined === undefined && vm.hasRun !== true)
+    return { kind: 'uncertain', host, reason: `Its start may yet begin on ${host}, where libvirt hangs.` };
+  if (answer !== undefined) {
+    const waited = now - since >= (vm.check?.patientMs ?? 0);
+    return waited
+      ? { kind: 'free', reason: `It does not run on ${host}.` }
+      : { kind: 'uncertain', host, reason: `Its start may yet begin on ${host}.` };
+  }
+  const why = silent.find((one) => one.host === host)?.unavailable ?? 'it is silent and was not fenced';
+  return {
+    kind: 'uncertain',
+    host,
+    reason: `It may be running on ${host}, which cannot be checked: ${why}.`,
+  };
+}
+
+function otherOwner(uuid: string, surveys: Surveyed['surveys'], self: Owner): Owner | undefined {
+  const owners = surveys.flatMap(({ host, announced = {} }): Owner[] =>
+    (['rejoin', 'failover'] as const)
+      .filter((job) => announced[job]?.includes(uuid) === true)
+      .map((job) => ({ host, job })),
+  );
+  return owners.find(({ host, job }) => host !== self.host || job !== self.job);
+}
+
+/** Any order will do, as long as both owners agree on it. */
+const isBefore = (one: Owner, other: Owner): boolean =>
+  one.host === other.host ? one.job === 'rejoin' : one.host < other.host;
+
+/** Hosts that are not members, and on which VMs of the board run, may start or are planned. */
+export const hostsInDoubt = (vms: readonly BoardVm[], members: ReadonlySet<string>): string[] => [
+  ...new Set(
+    vms
+      .map(({ phase, host, mayComeUpOn }) =>
+        ['to-check', 'planned', 'running', 'elsewhere'].includes(phase) ? host : mayComeUpOn,
+      )
+      .filter((host) => host !== undefined)
+      .filter((host) => !members.has(host)),
+  ),
+];

@@ -1,0 +1,62 @@
+import { refusalText } from '../../../../contract/cluster/planText.ts';
+import { placedByHand } from '../../../../planner/byHand.ts';
+import type { BoardVm } from '../model/board.ts';
+import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
+
+/**
+ * Why the VM cannot start on this host at all, worded to follow the host's name and a colon. Undefined if it
+ * can. Pure.
+ */
+export function obstacleOn(
+  vm: BoardVm,
+  host: string,
+  board: readonly BoardVm[],
+  { surveyed, policy, failed }: PlaceView,
+): string | undefined {
+  const own = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
+  if (own === undefined)
+    return (
+      surveyed.silent.find((one) => one.host === host)?.unavailable ?? 'it is not a member of the cluster'
+    );
+  const others = board.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
+  // With `again` set, the planner ignores failed trials.
+  const candidate: BoardVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
+  const { placed, plan } = placeByPlan(
+    [...others, candidate],
+    surveyed,
+    placedByHand(policy, [vm.uuid], host),
+    failed,
+  );
+  if (placed.some((one) => one.uuid === vm.uuid && one.outcome === 'start')) return undefined;
+  const made = plan?.vms.find(({ uuid }) => uuid === vm.uuid);
+  const refused = made?.refused.find((one) => one.host === host);
+  if (refused !== undefined) return refusalText(refused).slice(host.length + 2);
+  return made?.outcome === 'stays-down' && made.detail !== undefined ? made.detail : 'it cannot take the VM';
+}
+
+/**
+ * Places VMs on the hosts that admins chose for them. If the chosen host cannot take a VM, it is left for the
+ * planner, and `reasons` has the reason by uuid. Pure.
+ */
+export function placeChosen(
+  vms: readonly BoardVm[],
+  view: PlaceView,
+): { placed: Placed[]; reasons: Map<string, string> } {
+  const placed: Placed[] = [];
+  const reasons = new Map<string, string>();
+  const board = [...vms];
+  for (const [index, vm] of board.entries()) {
+    const { uuid, chosen: host } = vm;
+    if (vm.phase !== 'to-plan' || host === undefined) continue;
+    const before = vm.excluded.find((one) => one.host === host)?.reason;
+    const obstacle = before ?? obstacleOn(vm, host, board, view);
+    if (obstacle !== undefined) {
+      reasons.set(uuid, `An admin chose ${host}, which cannot take it: ${obstacle}.`);
+      continue;
+    }
+    placed.push({ uuid, outcome: 'start', host, position: 1, reasons: [`An admin chose ${host}.`] });
+    // The resources that it takes there are no longer free.
+    board[index] = { ...vm, phase: 'planned', host };
+  }
+  return { placed, reasons };
+}

@@ -1,0 +1,52 @@
+import { pause } from '../../../../util/time.ts';
+import { survey } from '../../../survey/survey.ts';
+import type { BoardVm } from '../model/board.ts';
+import type { RoundState } from '../model/roundState.ts';
+import { apply } from './apply.ts';
+import { throughEngine } from './askSilent.ts';
+import { surveyBooted } from './planning.ts';
+
+/**
+ * VMs may start on the basis of survey answers up to this age. In older ones, a VM that an admin has started
+ * manually since may be missing.
+ */
+const freshMs = 10_000;
+/** How long a host that answered before and is silent now holds back starts. */
+const silentMs = 60_000;
+const againMs = 2000;
+
+export const isFresh = ({ surveyed, world }: RoundState): boolean =>
+  surveyed !== undefined && world.clock.elapsed() - surveyed.at <= freshMs;
+
+/** True if the last survey is about to become too old. */
+export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
+  surveyed !== undefined && world.clock.elapsed() - surveyed.at > freshMs / 2;
+
+/** Asks all hosts again before planned VMs start. A VM that is found running is left alone. */
+export async function refresh(state: RoundState, due: readonly BoardVm[]): Promise<void> {
+  const { world, surveyed: before } = state;
+  const asked = [...state.members, ...state.back];
+  const ask = throughEngine(state, due);
+  const [answered, booted] = await Promise.all([
+    survey(world.peers, world.clock, asked, {
+      hurried: new Set(asked),
+      otherwise: (hosts) => ask(hosts.filter((host) => !state.mute.has(host))),
+    }),
+    surveyBooted(state),
+  ]);
+  const surveyed = { ...answered, surveys: [...answered.surveys, ...answered.indirect, ...booted] };
+  const now = world.clock.elapsed();
+  const missing = surveyed.silent.filter(({ host }) => before?.hosts.has(host) === true);
+  if (missing.length > 0 && now - (before?.at ?? 0) < silentMs) {
+    await pause(world.clock, againMs);
+    return;
+  }
+  state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
+  state.surveyed = { at: answered.at, hosts: new Set(answered.surveys.map(({ host }) => host)) };
+  const running = new Set(surveyed.surveys.flatMap((one) => one.running.map(({ uuid }) => uuid)));
+  for (const vm of due) {
+    const isAsked = vm.attempts.some(({ outcome }) => outcome === undefined);
+    if (vm.phase === 'planned' && !isAsked && running.has(vm.uuid))
+      await apply(state, vm, surveyed, new Set());
+  }
+}

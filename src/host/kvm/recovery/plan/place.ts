@@ -1,0 +1,71 @@
+import { outdatedDefinition } from '../../../../contract/vm/startOutcome.ts';
+import type { BoardVm } from '../model/board.ts';
+import { placeChosen } from './choice.ts';
+import { type Placed, type Placement, type PlaceView, placeByPlan } from './placeByPlan.ts';
+
+/**
+ * What keeps VMs from starting right after a boot most likely affects all hosts. Leaving home earlier would
+ * scatter the VMs for nothing.
+ */
+const homeFirstMs = 5 * 60_000;
+
+/**
+ * True if the VM has been failing to start at home for so long that other hosts are tried as well. If its definition is
+ * outdated, only another host can have the right one.
+ */
+export function mayLeaveHome({ phase, retry, attempts }: BoardVm, now: number): boolean {
+  if (phase !== 'to-plan' || retry === undefined) return false;
+  return (
+    now - retry.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
+  );
+}
+
+/**
+ * A VM for which an admin chose a host gets that host. A VM whose home is up starts there, as it did before;
+ * thresholds and rules about other hosts do not apply. The planner places all others.
+ */
+export function place(vms: readonly BoardVm[], view: PlaceView): Placement {
+  const { placed: chosen, reasons } = placeChosen(vms, view);
+  const hosts = new Map(chosen.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
+  const board = vms.map((vm): BoardVm => {
+    const host = hosts.get(vm.uuid);
+    return host === undefined ? vm : { ...vm, phase: 'planned', host };
+  });
+  const { placed, ...rest } = placeOthers(board, view);
+  const explained = placed.map((one) => {
+    const reason = reasons.get(one.uuid);
+    return reason === undefined ? one : { ...one, reasons: [reason, ...one.reasons] };
+  });
+  return { ...rest, placed: [...chosen, ...explained] };
+}
+
+function placeOthers(vms: readonly BoardVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
+  const atHome = new Map<string, Placed>();
+  const board = vms.map((vm, index): BoardVm => {
+    const home = vm.homes.find((host) => up.includes(host));
+    if (vm.phase !== 'to-plan' || home === undefined) return vm;
+    const { uuid } = vm;
+    const failedThere = vm.excluded.find(({ host }) => host === home);
+    if (failedThere === undefined) {
+      const reasons = [`It ran on ${home} before.`];
+      atHome.set(uuid, { uuid, outcome: 'start', host: home, position: index + 1, reasons });
+      return { ...vm, phase: 'planned', host: home };
+    }
+    if (mayLeaveHome(vm, now)) return vm;
+    atHome.set(uuid, { uuid, outcome: 'down', reasons: [`${home}: ${failedThere.reason}`] });
+    return { ...vm, phase: 'down' };
+  });
+  if (board.every(({ phase }) => phase !== 'to-plan')) return { placed: [...atHome.values()] };
+  const { placed, plan: made } = placeByPlan(board, surveyed, policy, failed);
+  const isUp = new Set(
+    vms.filter(({ homes }) => homes.some((home) => up.includes(home))).map(({ uuid }) => uuid),
+  );
+  return {
+    placed: [
+      ...atHome.values(),
+      // Its home is tried again, even if all other hosts are ruled out for good.
+      ...placed.map((one) => (one.outcome === 'down' && isUp.has(one.uuid) ? { ...one, final: false } : one)),
+    ],
+    plan: made,
+  };
+}

@@ -1,0 +1,118 @@
+import type { Why } from '../../../../contract/cluster/failover.ts';
+import type { Plan, PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
+import {
+  overCpuText,
+  refusalText,
+  staysDownText,
+  yieldedTexts,
+} from '../../../../contract/cluster/planText.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import { fromSurveys, type TrialsOfVm, trialsOf } from '../../../../planner/fromSurveys.ts';
+import type { PlanVm } from '../../../../planner/input.ts';
+import { plan } from '../../../../planner/plan.ts';
+import type { Surveyed } from '../../../survey/survey.ts';
+import { type BoardVm, runsSomewhere } from '../model/board.ts';
+
+/** Longer than hosts take to report what they run. */
+const surveyMs = 30_000;
+
+export type Placed =
+  | { uuid: string; outcome: 'start'; host: string; position: number; reasons: string[] }
+  /** `final`: true if no host may ever take it, whatever changes on the hosts. */
+  | { uuid: string; outcome: 'down'; reasons: string[]; why?: Why; final?: boolean };
+
+export interface Placement {
+  placed: Placed[];
+  /** Undefined if no plan was needed. */
+  plan?: Plan | undefined;
+}
+
+/**
+ * Has the planner place all VMs of the board in phase `to-plan` on the hosts that answered. VMs that already
+ * have a host keep it and count towards its load.
+ */
+export function placeByPlan(
+  vms: readonly BoardVm[],
+  surveyed: Surveyed,
+  policy: Policy,
+  failed: readonly string[],
+): Placement {
+  const { hosts, vms: running } = fromSurveys(surveyed.surveys, surveyed.silent);
+  const board = new Map(vms.map((vm) => [vm.uuid, vm]));
+  const alive = new Set(hosts.map(({ name }) => name));
+  const others = running.filter(({ uuid }) => !board.has(uuid));
+  const seen = new Map(running.map((vm) => [vm.uuid, vm]));
+  const tried = trialsOf(surveyed.surveys);
+  const ours = vms.flatMap((vm): PlanVm[] => {
+    if (vm.phase === 'to-plan') return [candidate(vm, failed, tried(vm.uuid))];
+    const there = seen.get(vm.uuid);
+    if (there !== undefined) return [there];
+    if (vm.host === undefined || !alive.has(vm.host)) return [];
+    // It ran before the hosts were asked, and no longer does: it was shut down, and takes up nothing.
+    if (runsSomewhere(vm) && surveyed.at - (vm.upSince ?? 0) > surveyMs) return [];
+    const holds = ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
+    const { devices } = tried(vm.uuid);
+    const taken = devices === undefined ? {} : { devices };
+    return holds ? [{ ...candidate(vm, failed), ...taken, host: vm.host, starting: true }] : [];
+  });
+  const made = plan({ hosts, vms: [...others, ...ours], policy, failed });
+  // The planner cannot use a host that did not report its state. The refusals say so.
+  return { placed: made.vms.map(placedOf), plan: made };
+}
+
+function candidate(vm: BoardVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
+  const [home = ''] = vm.homes;
+  const { memory, vcpus, cpuPercent, unprotected, unfit } = vm.figures;
+  return {
+    uuid: vm.uuid,
+    name: vm.name,
+    host: failed.includes(home) ? home : null,
+    memory,
+    vcpus,
+    cpuPercent,
+    unprotected,
+    excludedHosts: [
+      ...vm.excluded,
+      ...(unfit ?? []),
+      // The host may have been fixed since the trial. A VM that stays down because of a failed trial really
+      // starts at the next try.
+      ...(vm.retry === undefined ? (trials?.excludedHosts ?? []) : []),
+    ],
+    ...(trials === undefined || trials.provedHosts.length === 0 ? {} : { provedHosts: trials.provedHosts }),
+    // A device may have become free since as well.
+    ...(trials?.devices === undefined || vm.retry !== undefined ? {} : { devices: trials.devices }),
+  };
+}
+
+const makeRoom =
+  'Make room or add a host, and it starts by itself. Or choose a host for it with “Start on…”.';
+const remedies: Record<PlannedStaysDown['cause'], string> = {
+  rule: 'If it should run all the same, choose a host for it with “Start on…”.',
+  unprotected: 'Start its own host again, or restore the VM from a backup.',
+  'no-host': makeRoom,
+  undecided: makeRoom,
+};
+
+function placedOf(vm: Plan['vms'][number]): Placed {
+  const refusals = vm.refused.map(refusalText);
+  if (vm.outcome === 'stays-down') {
+    const final = vm.cause === 'rule' || vm.cause === 'unprotected';
+    const reasons = [staysDownText(vm), ...refusals];
+    const cause = [staysDownText(vm), ...refusals.map((text) => `${text.replace(/\.$/, '')}.`)].join(' ');
+    return { uuid: vm.uuid, outcome: 'down', reasons, why: { cause, remedy: remedies[vm.cause] }, final };
+  }
+  const over = overCpuText(vm);
+  const reasons = [...(over === null ? [] : [`It starts ${over}.`]), ...yieldedTexts(vm), ...refusals];
+  return { uuid: vm.uuid, outcome: 'start', host: vm.host, position: vm.position, reasons };
+}
+
+export interface PlaceView {
+  surveyed: Surveyed;
+  policy: Policy;
+  /** Hosts whose VMs are being placed, and that are down. */
+  failed: readonly string[];
+  /** Hosts whose VMs are being placed, and that are up. */
+  up: readonly string[];
+  /** Monotonic time. */
+  now: number;
+}

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { FailoverRig } from '../../../../embedded/testing/failoverRig.ts';
+import { writeAtomically } from '../../../util/atomicFile.ts';
+import { ownReadOptions } from './ownHome.ts';
+import { readHome } from './readHome.ts';
+
+it('starts the VMs of a host that booted even if its list of VMs with autostart is damaged', async () => {
+  const rig = await FailoverRig.start(2);
+  const host = rig.program('n1');
+  await writeAtomically(`${host.paths.state}/autostart.json`, '{"format":2}');
+  const disk = rig.disk('n1');
+  const options = await ownReadOptions(host, await rig.world('n1'), disk, {
+    back: false,
+    signal: new AbortController().signal,
+    onWait: () => Promise.resolve(),
+  });
+  expect(options?.alsoWanted).toEqual(new Set());
+  const { findings } = await readHome(disk, options ?? { withoutRecord: 'none' });
+  expect(findings).toMatchObject([{ id: 'autostart-unreadable', severity: 'error', host: 'n1' }]);
+});

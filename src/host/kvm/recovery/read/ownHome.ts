@@ -1,0 +1,79 @@
+import type { Finding } from '../../../../contract/finding.ts';
+import { isOutdatedOnKvm } from '../../../copies/entry.ts';
+import { knownCopies } from '../../../copies/store.ts';
+import type { Host } from '../../../host.ts';
+import { encodeDefinition } from '../../../quorum-disk/format.ts';
+import { goodDefinition } from '../../../quorum-disk/goodDefinition.ts';
+import type { GoodDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
+import { rememberedAutostart } from '../../../sync/autostart.ts';
+import { ownDefinition } from '../../../sync/ownDefinition.ts';
+import { unsavedRunning } from '../../../sync/run-record/unsaved.ts';
+import { downButWanted } from '../../../sync/run-record/wantedDown.ts';
+import { findingOf } from '../../../util/findingOf.ts';
+import type { FailoverWorld } from '../model/deps.ts';
+import { vmsOfOthers } from './othersHave.ts';
+import type { ReadOptions } from './readHome.ts';
+
+interface OwnHome {
+  /** True if this host has already rejoined since it booted. */
+  back: boolean;
+  signal: AbortSignal;
+  /** Called with what the VMs wait for, and with undefined when the wait is over. */
+  onWait: (finding: Finding | undefined) => Promise<void>;
+}
+
+/**
+ * How this host reads its own quorum disk to find the VMs that it must start. Undefined if `signal` is aborted
+ * while waiting for other hosts.
+ */
+export async function ownReadOptions(
+  host: Host,
+  world: FailoverWorld,
+  disk: HomeDisk,
+  { back, signal, onWait }: OwnHome,
+): Promise<ReadOptions | undefined> {
+  const found = await disk.runRecord();
+  const elsewhere =
+    found.state === 'old'
+      ? await vmsOfOthers(world, [...found.value.vms, ...(await host.hypervisor.vms())], { signal, onWait })
+      : new Set<string>();
+  if (elsewhere === undefined) return undefined;
+  const common = {
+    elsewhere,
+    withoutRecord: 'none' as const,
+    ownDefinition: (uuid: string) => definitionHere(host, uuid),
+  };
+  if (back) {
+    const down = new Set((await downButWanted(host)).map(({ uuid }) => uuid));
+    const record = await disk.runRecord();
+    const wanted = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
+    const crashed = (await host.hypervisor.vms()).filter(({ off }) => off === 'crashed');
+    return {
+      ...common,
+      settled: new Set(wanted.filter((uuid) => !down.has(uuid))),
+      crashed: new Map(crashed.map(({ uuid }) => [uuid, world.clock.now()])),
+    };
+  }
+  try {
+    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await unsavedRunning(host))];
+    return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
+  } catch (error) {
+    // The VMs that ran before the boot must not wait for this.
+    host.log.error({ error }, 'cannot read which VMs start with this host');
+    const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
+    return { ...common, alsoWanted: new Set(), findings: [findingOf(error, about)] };
+  }
+}
+
+/**
+ * The sync that repairs the disk may come later, but what ran before a boot is started only once, so without
+ * its definition a VM would stay down for good. This host can use its own definitions and needs no copy.
+ */
+async function definitionHere(host: Host, uuid: string): Promise<GoodDefinition | undefined> {
+  const [config, vms] = await Promise.all([host.config(), host.hypervisor.vms()]);
+  const vm = vms.find((each) => each.uuid === uuid && each.persistent);
+  if (config === undefined || vm === undefined || isOutdatedOnKvm(await knownCopies(host), vm))
+    return undefined;
+  const definition = await ownDefinition(host, config, vm);
+  return goodDefinition(definition, encodeDefinition(definition, await host.clusterKey()));
+}

@@ -1,0 +1,107 @@
+import type { Finding } from '../../../../contract/finding.ts';
+import type { GoodDefinition, HomeDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
+import { awayOnly } from '../../../quorum-disk/movedVms.ts';
+import { type JournalState, replay } from '../../../quorum-disk/replay.ts';
+import type { FoundRecord, RunRecord } from '../../../quorum-disk/runRecord.ts';
+import { diskWasOld } from '../../../sync/findings.ts';
+import { journalRejected } from '../model/problems.ts';
+import type { HomeView } from './wanted.ts';
+
+export interface HomeContents {
+  view: HomeView;
+  /** Of the last failover, ended or not. */
+  journal: JournalState | undefined;
+  findings: Finding[];
+  /** When all definitions were last saved, in Unix milliseconds. Null if never. */
+  lastSync: number | null;
+}
+
+export interface ReadOptions {
+  /** VMs that are wanted even if the run record does not have them. */
+  alsoWanted?: ReadonlySet<string>;
+  withoutRecord: HomeView['withoutRecord'];
+  /** Hosts on which VMs ran that could not be handed over, by uuid. */
+  lastKnown?: ReadonlyMap<string, string>;
+  /**
+   * If the home is up: its VMs that need nothing, because they run there or were shut down by their owners.
+   */
+  settled?: ReadonlySet<string> | undefined;
+  /** At home: when we noticed that VMs had stopped by themselves since this host came back, by uuid. */
+  crashed?: ReadonlyMap<string, number>;
+  /**
+   * At home, if the disk has an old state: VMs that other hosts have. All others in its run record are
+   * wanted.
+   */
+  elsewhere?: ReadonlySet<string>;
+  /**
+   * At home: returns the hypervisor's own definition of a VM whose definition on the disk is damaged or
+   * missing.
+   */
+  ownDefinition?: (uuid: string) => Promise<GoodDefinition | undefined>;
+  /** What could not be found out for these options. */
+  findings?: readonly Finding[];
+}
+
+/** Reads everything that a failover needs from a quorum disk. Rejects if the disk cannot be read. */
+export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<HomeContents> {
+  const { lines, rejected } = await disk.journal();
+  const journal = replay(lines);
+  const [stored, read, moved, guests, lastSync] = await Promise.all([
+    disk.definitions(),
+    disk.runRecord(),
+    disk.moved(),
+    // Only says where VMs belong, so they must not stay down for it.
+    disk.guests().catch(() => new Map<string, string>()),
+    disk.lastSync(),
+  ]);
+  const { elsewhere } = options;
+  const found = read.state === 'old' && elsewhere !== undefined ? without(read.value, elsewhere) : read;
+  const record =
+    found.state === 'good' && options.settled !== undefined ? without(found.value, options.settled) : found;
+  const ran = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
+  const away = new Set(awayOnly(moved).map(({ uuid }) => uuid));
+  const wanted = [...ran, ...(options.alsoWanted ?? [])].filter((uuid) => !away.has(uuid));
+  const definitions = (await completed(stored, wanted, options.ownDefinition)).filter(
+    ({ uuid }) => options.settled?.has(uuid) !== true,
+  );
+  return {
+    journal,
+    lastSync,
+    view: {
+      home: disk.home,
+      definitions,
+      record,
+      moved,
+      guests,
+      journal: journal?.ended === false ? journal : undefined,
+      withoutRecord: options.withoutRecord,
+      ...(options.lastKnown === undefined ? {} : { lastKnown: options.lastKnown }),
+      ...(options.crashed === undefined ? {} : { crashed: options.crashed }),
+      ...(options.alsoWanted === undefined ? {} : { alsoWanted: options.alsoWanted }),
+    },
+    findings: [
+      ...(options.findings ?? []),
+      ...rejected.map(({ line, cause }) => journalRejected(disk.home, line, cause)),
+      ...(read.state === 'old' ? [diskWasOld(disk.home)] : []),
+    ],
+  };
+}
+
+const without = (record: RunRecord, elsewhere: ReadonlySet<string>): FoundRecord => ({
+  state: 'good',
+  value: { ...record, vms: record.vms.filter(({ uuid }) => !elsewhere.has(uuid)) },
+});
+
+async function completed(
+  stored: readonly HomeDefinition[],
+  wanted: readonly string[],
+  ownDefinition: ReadOptions['ownDefinition'],
+): Promise<HomeDefinition[]> {
+  const byUuid = new Map(stored.map((each) => [each.uuid, each]));
+  for (const uuid of wanted) {
+    if (byUuid.get(uuid)?.state === 'good') continue;
+    const own = await ownDefinition?.(uuid);
+    if (own !== undefined) byUuid.set(uuid, own);
+  }
+  return [...byUuid.values()];
+}

@@ -1,0 +1,286 @@
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { WantedVm } from '../../../../contract/host-api/survey.ts';
+import { restartOrder } from '../../../../planner/restartOrder.ts';
+import type { HomeDefinition } from '../../../quorum-disk/homeDisk.ts';
+import { awayOnly, type MovedVm } from '../../../quorum-disk/movedVms.ts';
+import type { JournaledVm, JournalState } from '../../../quorum-disk/replay.ts';
+import type { FoundRecord } from '../../../quorum-disk/runRecord.ts';
+import { mergeAttempts } from '../model/attempts.ts';
+import type { BoardVm, Phase } from '../model/board.ts';
+
+/** Contents of a quorum disk. */
+export interface HomeView {
+  home: string;
+  definitions: readonly HomeDefinition[];
+  record: FoundRecord;
+  moved: readonly MovedVm[];
+  /** Home hosts of VMs that do not belong to `home`, by uuid. */
+  guests: ReadonlyMap<string, string>;
+  /** Of the failover to continue. Undefined if it is a new one. */
+  journal: JournalState | undefined;
+  /** VMs that are wanted even if the run record does not have them. */
+  alsoWanted?: ReadonlySet<string>;
+  /** Hosts on which VMs ran that could not be handed over, by uuid. */
+  lastKnown?: ReadonlyMap<string, string>;
+  /** When we noticed that VMs had stopped by themselves while the home was up, by uuid. */
+  crashed?: ReadonlyMap<string, number>;
+  /** If the run record is unusable: `all` VMs are wanted, or `none` except `alsoWanted`. */
+  withoutRecord: 'all' | 'none';
+}
+
+export interface ReadHomes {
+  vms: BoardVm[];
+  findings: Finding[];
+}
+
+/**
+ * | in the run record | definition | result |
+ * |---|---|---|
+ * | yes | signature valid | wanted |
+ * | yes | tampered with, cut off | refused |
+ * | yes | none, and listed as moved | not part of this failover |
+ * | yes | none | refused: there is nothing to start |
+ * | no | any | not wanted |
+ *
+ * A VM that moved after the record was written is not wanted either. If its migration had not finished, it
+ * may be running on the target host, and no other failover handles it, so it is checked there. A VM that is
+ * on several disks, because a host died while the VM was being handed over to it, counts once, with the
+ * newest definition.
+ */
+export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes {
+  const findings = views.flatMap(findingsOf);
+  const byUuid = new Map<string, { vm: Draft; savedAt: number }>();
+  for (const view of views) {
+    for (const { savedAt, ...draft } of draftsOf(view)) {
+      const known = byUuid.get(draft.uuid);
+      if (known === undefined) byUuid.set(draft.uuid, { vm: draft, savedAt });
+      else byUuid.set(draft.uuid, merge(known, { vm: draft, savedAt }));
+    }
+  }
+  const drafts = [...byUuid.values()].map(({ vm }) => vm);
+  const vms = restartOrder(policy, drafts).map(({ vm, tier }) => ({ ...vm, tier }));
+  return { vms, findings };
+}
+
+type Draft = Omit<BoardVm, 'tier'>;
+
+function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
+  const definitions = new Map(view.definitions.map((each) => [each.uuid, each]));
+  const wanted = wantedIn(view);
+  const leaving = new Map(
+    view.moved.filter(({ state }) => state === 'leaving').map(({ uuid, to }) => [uuid, to]),
+  );
+  const uuids = new Set([...wanted.keys(), ...definitions.keys(), ...(view.journal?.vms.keys() ?? [])]);
+  const drafts: (Draft & { savedAt: number })[] = [];
+  for (const uuid of uuids) {
+    const journaled = view.journal?.vms.get(uuid);
+    const definition = definitions.get(uuid);
+    const figures = wanted.get(uuid);
+    const name =
+      figures?.name ?? (definition?.state === 'good' ? definition.name : (journaled?.name ?? uuid));
+    const good = definition?.state === 'good' ? definition : undefined;
+    const planned = view.journal?.planned.get(uuid);
+    const belongsTo = view.guests.get(uuid);
+    const base: Draft & { savedAt: number } = {
+      uuid,
+      name,
+      homes: [view.home],
+      figures: figures ?? { uuid, name, memory: good?.memory ?? 0, vcpus: good?.vcpus ?? 1 },
+      phase: 'not-wanted',
+      attempts: journaled?.attempts.map((attempt) => ({ ...attempt })) ?? [],
+      excluded: excludedBy(journaled?.attempts ?? []),
+      reasons: [],
+      handed: new Set(),
+      savedAt: good?.savedAt ?? 0,
+      ...(planned === undefined ? {} : { planned }),
+      ...(belongsTo === undefined ? {} : { belongsTo }),
+      ...(journaled === undefined || journaled.deaths.length === 0 ? {} : { deaths: [...journaled.deaths] }),
+      ...(good === undefined ? {} : { definition: good.file }),
+    };
+    const crashedAt = view.crashed?.get(uuid);
+    const judged =
+      figures === undefined && isLeftOff(view, journaled)
+        ? { phase: 'not-wanted' as const, reason: 'It was shut down or removed since.' }
+        : judge(figures !== undefined, definition, journaled);
+    const lastHost = leaving.get(uuid) ?? view.lastKnown?.get(uuid);
+    const mayRun = judged.phase === 'to-plan' && lastHost !== undefined && lastHost !== view.home;
+    const { phase, reason, host, hasRun }: Judgement = mayRun
+      ? { phase: 'to-check', host: lastHost, hasRun: true }
+      : judged;
+    if (phase === undefined) continue;
+    if (phase === 'handed') {
+      base.handed.add(view.home);
+      // Another owner, which has another disk with this VM, began these starts later. Its journal has their
+      // outcome.
+      base.attempts = base.attempts.filter(({ outcome }) => outcome !== undefined);
+    }
+    drafts.push({
+      ...base,
+      phase,
+      reasons: reason === undefined ? [] : [reason],
+      ...(host === undefined ? {} : { host }),
+      ...(crashedAt === undefined ? {} : { crashedAt }),
+      ...(hasRun === true ? { hasRun } : {}),
+      ...(phase === 'handed' && journaled?.handedAt !== undefined
+        ? { runningAt: runningAtOf(journaled) ?? journaled.handedAt }
+        : {}),
+    });
+  }
+  return drafts;
+}
+
+interface Judgement {
+  /** Undefined if the VM is not part of this failover. */
+  phase?: Phase;
+  reason?: string;
+  host?: string;
+  hasRun?: true;
+}
+
+/**
+ * True if an admin has taken a VM that stayed down out of the run record since the failover began. A rejoin also
+ * journals VMs that start with their host, which the run record need not have.
+ */
+const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undefined): boolean =>
+  record.state === 'good' &&
+  journal?.kind === 'failover' &&
+  journaled?.state === 'free' &&
+  journaled.handedTo === undefined;
+
+function judge(
+  wanted: boolean,
+  definition: HomeDefinition | undefined,
+  journaled: JournaledVm | undefined,
+): Judgement {
+  if (journaled?.handedTo !== undefined) return { phase: 'handed', host: journaled.handedTo };
+  if (journaled !== undefined && journaled.state !== 'free' && journaled.host !== undefined) {
+    const { host, state } = journaled;
+    return { phase: 'to-check', host, ...(state === 'running' ? { hasRun: true } : {}) };
+  }
+  if (!wanted && journaled === undefined) {
+    if (definition === undefined) return {};
+    return { phase: 'not-wanted', reason: 'It did not run before the failure.' };
+  }
+  if (definition === undefined) {
+    return { phase: 'refused', reason: 'Its definition is not on the quorum disk.' };
+  }
+  if (definition.state === 'good') return { phase: 'to-plan' };
+  const what = definition.state === 'tampered' ? 'cannot be trusted' : 'cannot be read';
+  return { phase: 'refused', reason: `Its definition ${what}. ${definition.cause}` };
+}
+
+function wantedIn(view: HomeView): Map<string, WantedVm> {
+  const { record, moved, definitions } = view;
+  const wanted = new Map<string, WantedVm>();
+  const defined = new Set(definitions.map(({ uuid }) => uuid));
+  const figuresOf = (uuid: string): WantedVm | undefined => {
+    const definition = definitions.find((each) => each.uuid === uuid);
+    if (definition === undefined) return undefined;
+    if (definition.state !== 'good') return { uuid, name: uuid, memory: 0, vcpus: 1 };
+    const { name, memory, vcpus } = definition;
+    return { uuid, name, memory, vcpus };
+  };
+  const entries = new Map(awayOnly(moved).map((entry) => [entry.uuid, entry]));
+  const isAway = (uuid: string, since: number): boolean => {
+    const entry = entries.get(uuid);
+    return entry !== undefined && (!defined.has(uuid) || entry.at >= since);
+  };
+  if (record.state === 'good') {
+    for (const vm of record.value.vms) if (!isAway(vm.uuid, record.value.at)) wanted.set(vm.uuid, vm);
+  }
+  const also = new Set(view.alsoWanted);
+  if (record.state !== 'good' && view.withoutRecord === 'all') for (const uuid of defined) also.add(uuid);
+  for (const uuid of also) {
+    const figures = wanted.has(uuid) || entries.has(uuid) ? undefined : figuresOf(uuid);
+    if (figures !== undefined) wanted.set(uuid, figures);
+  }
+  return wanted;
+}
+
+const excludedBy = (attempts: BoardVm['attempts']): BoardVm['excluded'] =>
+  attempts
+    .filter(({ outcome }) => outcome === 'failed' || outcome === 'hung')
+    .map(({ host, outcome, reason }) => ({ host, reason: exclusionText(outcome ?? 'failed', reason) }));
+
+export const exclusionText = (outcome: string, reason: string | undefined): string =>
+  `its start there ${outcome === 'hung' ? 'was given up' : 'failed'}${reason === undefined ? '' : ` (${reason.replace(/\.$/, '')})`}`;
+
+const runningAtOf = ({ attempts }: JournaledVm): number | undefined =>
+  attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
+
+/** Ranks how much a disk knows about a VM: the disk that knows most decides. */
+const weight: Record<Phase, number> = {
+  'to-check': 6,
+  refused: 3,
+  'to-plan': 5,
+  handed: 2,
+  'not-wanted': 1,
+  planned: 5,
+  starting: 5,
+  running: 5,
+  elsewhere: 5,
+  'shut-down': 5,
+  down: 4,
+};
+
+function merge(
+  one: { vm: Draft; savedAt: number },
+  other: { vm: Draft; savedAt: number },
+): { vm: Draft; savedAt: number } {
+  const heavier = weight[other.vm.phase] > weight[one.vm.phase];
+  const newer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
+  const [lead, rest] = heavier ? [other, one] : [one, other];
+  const source = newer || one.vm.definition === undefined ? other : one;
+  const { definition } = source.vm;
+  const homes = [...new Set([...source.vm.homes, ...one.vm.homes, ...other.vm.homes])];
+  const deaths = [...(lead.vm.deaths ?? []), ...(rest.vm.deaths ?? [])];
+  const belongsTo = lead.vm.belongsTo ?? rest.vm.belongsTo;
+  const attempts = mergeAttempts(lead.vm.attempts, rest.vm.attempts);
+  return {
+    savedAt: source.savedAt,
+    vm: {
+      ...lead.vm,
+      homes,
+      figures: source.vm.figures,
+      attempts,
+      excluded: excludedBy(attempts),
+      handed: new Set([...lead.vm.handed, ...rest.vm.handed]),
+      ...(deaths.length === 0 ? {} : { deaths }),
+      ...(belongsTo === undefined ? {} : { belongsTo }),
+      ...(definition === undefined ? {} : { definition }),
+    },
+  };
+}
+
+function findingsOf({ home, record, definitions, withoutRecord }: HomeView): Finding[] {
+  const findings: Finding[] = definitions.flatMap((each) =>
+    each.state === 'good'
+      ? []
+      : [
+          {
+            id: `definition-${each.state}`,
+            severity: 'error' as const,
+            host: home,
+            subject: each.uuid,
+            title: `The definition of ${each.uuid} on the quorum disk of ${home} is not trusted.`,
+            cause: each.cause,
+            remedy:
+              'Find out who can write to the shared storage; define the VM manually on the host where it should run.',
+          },
+        ],
+  );
+  if (record.state === 'good' || (record.state === 'missing' && withoutRecord === 'none')) return findings;
+  findings.push({
+    id: 'run-record-unusable',
+    severity: 'error',
+    host: home,
+    title: `It is not known which VMs of ${home} were running.`,
+    cause: record.state === 'missing' ? `There is no run record on its quorum disk.` : record.cause,
+    remedy:
+      withoutRecord === 'all'
+        ? 'All its VMs are started, so that none is missing. Shut down those that should be off.'
+        : 'None is started automatically. Start those that should run.',
+  });
+  return findings;
+}

@@ -1,0 +1,75 @@
+import { z } from 'zod';
+import { pause } from '../../../../util/time.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
+
+const documentName = 'failover-lock';
+const lockSchema = z.object({
+  owner: z.string(),
+  id: z.string(),
+  homes: z.array(z.string()),
+  at: z.number(),
+});
+type LockText = z.infer<typeof lockSchema>;
+const retryMs = 1000;
+
+type Engine = Pick<ClusterEngine, 'state' | 'documents' | 'createDocument' | 'removeDocument'>;
+
+export interface ClusterLockOptions {
+  engine: Engine;
+  clock: Clock;
+  signal: AbortSignal;
+  /** Called with the owner that we wait for, and with undefined when the wait is over. */
+  onWait: (owner: string | undefined) => void;
+}
+
+/**
+ * Takes the lock that lets only one failover plan at a time in the whole cluster, so that two owners do not
+ * allocate the same memory. Resolves with a function that releases the lock, or with undefined if `signal` is
+ * aborted first.
+ *
+ * A lock is void if this host holds it (the caller must have its turn on this host), if its owner is no longer a
+ * member, if all quorum disks it was taken for are mounted elsewhere, or if it cannot be parsed.
+ */
+export async function takeClusterLock(
+  mine: Omit<LockText, 'at'>,
+  { engine, clock, signal, onWait }: ClusterLockOptions,
+): Promise<(() => Promise<void>) | undefined> {
+  const text = JSON.stringify({ ...mine, at: clock.now() } satisfies LockText);
+  while (!signal.aborted) {
+    if (await engine.createDocument(documentName, text)) {
+      onWait(undefined);
+      return () => engine.removeDocument(documentName, text);
+    }
+    const held = (await engine.documents(documentName)).get(documentName);
+    if (held === undefined) continue;
+    const holder = parse(held);
+    if (holder === undefined || holder.owner === mine.owner || (await isVoid(engine, holder))) {
+      await engine.removeDocument(documentName, held);
+      continue;
+    }
+    onWait(holder.owner);
+    await pause(clock, retryMs, { signal });
+  }
+  return undefined;
+}
+
+async function isVoid(engine: Engine, { owner, homes }: LockText): Promise<boolean> {
+  const { members, quorumDisks } = await engine.state();
+  const member = members.find(({ name }) => name === owner);
+  if (member?.online !== true) return true;
+  // If the engine does not know where a disk is, the owner may still have it.
+  const elsewhere = (home: string): boolean => {
+    const disk = quorumDisks.find((one) => one.home === home);
+    return disk?.state === 'mounted' && disk.mountedOn !== owner;
+  };
+  return homes.every(elsewhere);
+}
+
+function parse(text: string): LockText | undefined {
+  try {
+    return lockSchema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}

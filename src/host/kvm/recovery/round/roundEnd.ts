@@ -1,0 +1,138 @@
+import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import { endDrill } from '../../../history/drillMark.ts';
+import { runAgainMessage } from '../../../notify/message.ts';
+import { endAlarm, raiseAlarm } from '../../../recovery/alarm.ts';
+import { outcomeMessage } from '../../../recovery/report.ts';
+import { isWaiting } from '../model/again.ts';
+import { type BoardVm, homesToHandOver, isSettled } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
+import { changed, isDown, type RoundState, recordNow } from '../model/roundState.ts';
+import type { RoundOptions } from './beginRound.ts';
+
+/** After this time the failover counts as ended, although handing over continues. */
+const handoverMs = 30_000;
+/**
+ * While a host is silent, VMs for which there was no host are planned again for `silentMs`, every `retryMs`.
+ */
+const silentMs = 60_000;
+const retryMs = 10_000;
+
+interface RoundEndOptions extends Pick<RoundOptions, 'onSettled'> {
+  state: RoundState;
+  /** Members that do not answer. */
+  silent: ReadonlySet<string>;
+  /** Lets other owners plan. */
+  releaseLock: () => Promise<void>;
+}
+
+/** Finds out when a round is over, and writes that down. */
+export class RoundEnd {
+  readonly #options: RoundEndOptions;
+  readonly #news = new EndNotifier();
+  #settledAt: number | undefined;
+  #toldSettled = false;
+  #retriedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(options: RoundEndOptions) {
+    this.#options = options;
+  }
+
+  /** True if nothing is left to start. VMs may still have to be handed over. */
+  get isSettled(): boolean {
+    return this.#settledAt !== undefined;
+  }
+
+  /** Call this when there is something to start again. */
+  reopen(): void {
+    this.#settledAt = undefined;
+  }
+
+  /** `isWorking`: true while starts or other tasks are in progress. */
+  async isOver(isWorking: boolean): Promise<boolean> {
+    const { state, releaseLock, onSettled } = this.#options;
+    const { vms, world, notes, losses } = state;
+    if (isWorking || !vms.every(isSettled)) {
+      this.#settledAt = undefined;
+      return false;
+    }
+    const now = world.clock.elapsed();
+    const first = state.endedAt === undefined;
+    if (first && this.#mayGetHosts(now)) return false;
+    if (this.#settledAt === undefined) {
+      // Nothing more will be planned, so other owners need not wait until everything is handed over.
+      this.#settledAt = now;
+      await releaseLock();
+      if (!this.#toldSettled) await onSettled?.();
+      this.#toldSettled = true;
+    }
+    if (vms.some((vm) => homesToHandOver(vm).length > 0) && now - this.#settledAt < handoverMs) return false;
+    if (first) state.lookedAt = now;
+    state.endedAt ??= Math.floor(world.clock.now());
+    // Saved here before the journal says so, so that an ended failover is not examined again.
+    await world.saveRecord(recordNow(state));
+    // The next owner disregards a journal that has ended. It must know of starts that may still succeed.
+    const inDoubt = vms.filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn !== undefined);
+    const over = [...losses.keys()].filter((home) => !inDoubt.some(({ homes }) => homes.includes(home)));
+    if (over.length > 0) await notes.write(over, { what: 'ended' });
+    changed(state);
+    const record = recordNow(state);
+    await this.#news.tell(state, record, first);
+    if (first && record.drill !== undefined) await endDrill(world.engine, record.failed);
+    return true;
+  }
+
+  /**
+   * True while silent hosts may still answer and have room. Until then, VMs without a host are planned again
+   * from time to time.
+   */
+  #mayGetHosts(now: number): boolean {
+    const { state, silent } = this.#options;
+    const waiting = state.vms.filter(
+      ({ phase, noHost, mayComeUpOn }) => phase === 'down' && noHost === true && mayComeUpOn === undefined,
+    );
+    if (waiting.length === 0 || silent.size === 0) return false;
+    if (now - state.boardedAt > silentMs) return false;
+    if (now - this.#retriedAt < retryMs) return true;
+    this.#retriedAt = now;
+    for (const vm of waiting) {
+      setPhase(state.world.log, vm, 'to-plan', 'silent hosts may have room by now');
+      vm.reasons = [];
+    }
+    return true;
+  }
+}
+
+/** A VM that starts at the second or third try after a boot is not worth waking an admin. */
+const quietMs = 60_000;
+
+/**
+ * Notifies the admins how a failover ended: once for each VM that stays down, and once when all of them run,
+ * not at every try.
+ */
+class EndNotifier {
+  /** Uuids of the VMs that the admins were notified are down. */
+  #told: ReadonlySet<string> = new Set();
+
+  /** `first`: true if the failover ends for the first time. */
+  async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
+    const { vms, world } = state;
+    const now = world.clock.elapsed();
+    const isNews = (vm: BoardVm): boolean =>
+      !this.#told.has(vm.uuid) && (!isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
+    const down = vms.filter((vm) => isDown(state, vm));
+    const message = outcomeMessage(record, {
+      isFirstEnd: first && state.byAdmin !== true,
+      hasNewlyDown: down.some(isNews),
+    });
+    if (message !== undefined) world.notify(message);
+    if (down.length > 0) {
+      if (message === undefined) return;
+      this.#told = new Set(down.map(({ uuid }) => uuid));
+      for (const home of record.failed) await raiseAlarm(world, home);
+      return;
+    }
+    this.#told = new Set();
+    const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
+    if (message === undefined && over.includes(true)) world.notify(runAgainMessage(record));
+  }
+}

@@ -1,0 +1,66 @@
+import { toErrorInfo } from '../../../../contract/errors.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import { pause } from '../../../../util/time.ts';
+import { waitingForOwner } from '../model/problems.ts';
+import { clear, type RoundState, report } from '../model/roundState.ts';
+import { takeClusterLock } from './clusterLock.ts';
+
+const retryMs = 1000;
+
+interface RoundLockOptions {
+  state: RoundState;
+  signal: AbortSignal;
+  /** Called when the owner that we wait for may have changed. */
+  show: () => Promise<void>;
+  onTrouble: (error: unknown) => void;
+}
+
+/** The cluster lock, as held by one round. While it is held, no other owner plans. */
+export class RoundLock {
+  readonly #options: RoundLockOptions;
+  #unlock: (() => Promise<void>) | undefined;
+  /** Other jobs of this host must wait too. To the cluster, they are the same owner. */
+  #endTurn: (() => void) | undefined;
+
+  constructor(options: RoundLockOptions) {
+    this.#options = options;
+  }
+
+  /** Waits for other owners, and reports which one holds the lock. False if `signal` is aborted first. */
+  async take(): Promise<boolean> {
+    const { state, signal, show, onTrouble } = this.#options;
+    if (this.#unlock !== undefined) return true;
+    const { world, notes, losses } = state;
+    let waited: Finding | undefined;
+    const onWait = (owner: string | undefined): void => {
+      const finding = owner === undefined ? undefined : waitingForOwner(owner);
+      if (waited !== undefined && waited.host !== finding?.host) clear(state, waited);
+      if (finding !== undefined) report(state, finding);
+      waited = finding;
+      void show();
+    };
+    const mine = { owner: world.self, id: notes.id, homes: [...losses.keys()] };
+    const { engine, clock } = world;
+    while (!signal.aborted) {
+      try {
+        this.#endTurn ??= await world.takeTurn();
+        this.#unlock = await takeClusterLock(mine, { engine, clock, signal, onWait });
+        if (this.#unlock !== undefined) return true;
+      } catch (error) {
+        if (toErrorInfo(error).kind === 'busy') onWait(world.self);
+        else onTrouble(error);
+        await pause(clock, retryMs, { signal });
+      }
+    }
+    await this.giveBack();
+    return false;
+  }
+
+  async giveBack(): Promise<void> {
+    const unlock = this.#unlock;
+    this.#unlock = undefined;
+    await unlock?.().catch((error: unknown) => this.#options.onTrouble(error));
+    this.#endTurn?.();
+    this.#endTurn = undefined;
+  }
+}

@@ -1,0 +1,42 @@
+import { toErrorInfo } from '../../../../contract/errors.ts';
+import { pause } from '../../../../util/time.ts';
+import { type RoundState, report } from '../model/roundState.ts';
+
+/** How long to wait for starts in progress when the failover is stopped. */
+const stopMs = 15_000;
+
+/** What a round has in progress. Whatever fails is reported, and retried in the next pass of the round. */
+export class Tasks {
+  readonly #state: RoundState;
+  readonly #running = new Set<Promise<void>>();
+
+  constructor(state: RoundState) {
+    this.#state = state;
+  }
+
+  get size(): number {
+    return this.#running.size;
+  }
+
+  add(work: Promise<void>): void {
+    const task = work
+      .catch((error: unknown) => this.failed(error))
+      .then(() => {
+        this.#running.delete(task);
+        this.#state.bell.ring();
+      });
+    this.#running.add(task);
+  }
+
+  async finish(): Promise<void> {
+    const all = Promise.all(this.#running).then(() => undefined);
+    await pause(this.#state.world.clock, stopMs, { woken: all });
+  }
+
+  /** Reports a failed step. */
+  failed(error: unknown): void {
+    const { message, cause } = toErrorInfo(error);
+    this.#state.world.log.error({ error }, 'cannot finish a step of the failover; retrying');
+    report(this.#state, { id: 'failover-step-failed', severity: 'warning', title: message, cause });
+  }
+}

@@ -1,0 +1,231 @@
+import type { HostSurvey } from '../../../../contract/host-api/survey.ts';
+import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
+import { runsNothing } from '../../../survey/fates.ts';
+import { excludingRejoining, survey } from '../../../survey/survey.ts';
+import { isWaiting, tryLater } from '../model/again.ts';
+import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
+import { diedOf } from '../model/deaths.ts';
+import { setPhase } from '../model/phase.ts';
+import { lossText } from '../model/recordOf.ts';
+import { changed, isDown, type RoundState } from '../model/roundState.ts';
+import { closeOpen } from '../plan/apply.ts';
+import { throughEngine } from '../plan/askSilent.ts';
+import { dropGoneDisks } from '../plan/goneDisks.ts';
+import { place } from '../plan/place.ts';
+import { placeView, refreshMembers } from '../plan/planning.ts';
+import { reportSilentHosts } from '../plan/silentHosts.ts';
+import { takeAdminRequests } from './wishes.ts';
+
+const noReasons: ReadonlyMap<string, string[]> = new Map();
+/** Per VM, so that its record does not grow for as long as the VM cannot be started. */
+const keptAttempts = 20;
+/**
+ * How often to check that VMs that are not handed over yet still run, and that those that are down are still
+ * wanted.
+ */
+const lookEveryMs = 60_000;
+
+/**
+ * True if something can be done now. That is the case for VMs that stay down if their next try is due,
+ * another host has joined, the policy has changed or an admin asks for it. It is also the case for VMs that
+ * went down before they were handed over to the host that ran them. These VMs are then ready to be planned
+ * again, failed starts no longer exclude a host, and the journal is open again. If no host has room, hosts
+ * are only asked, and nothing is written.
+ */
+export async function tryAgain(state: RoundState): Promise<boolean> {
+  const { world, atHome } = state;
+  const before = new Set(state.members);
+  await dropGoneDisks(state);
+  await refreshMembers(state);
+  const now = world.clock.elapsed();
+  await freeFromDeadHosts(state, now);
+  const joined = !atHome && state.members.some((host) => !before.has(host));
+  const { policy } = await world.policy();
+  const isChanged = joined || policy.revision !== state.policy.revision;
+  state.policy = policy;
+  const asked = await takeAdminRequests(state);
+  const look = asked || now - (state.lookedAt ?? 0) >= lookEveryMs;
+  if (look) {
+    state.lookedAt = now;
+    await askSilentHosts(state, now);
+  }
+  const isDue = (vm: BoardVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
+  const isOver = (look || state.vms.some(isDue)) && (await withdraw(state));
+  const missing = await missingVms(state, look);
+  const due = state.vms.filter(isDue);
+  const { able, soon, refused } =
+    atHome || due.length === 0 ? { able: due, soon: false, refused: noReasons } : await withHost(state, due);
+  for (const vm of due) {
+    if (able.includes(vm)) continue;
+    tryLater(vm, now, soon);
+    if (vm.chosen === undefined) continue;
+    // The admin who chose that host sees why it could not take the VM.
+    delete vm.chosen;
+    vm.reasons = refused.get(vm.uuid) ?? vm.reasons;
+    if (refused.has(vm.uuid)) delete vm.why;
+  }
+  if (able.length < due.length) changed(state);
+  if (able.length === 0 && missing.length === 0) return isOver;
+  await reopenJournals(state);
+  for (const vm of missing) {
+    setPhase(world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
+    vm.hasRun = true;
+    vm.check = { since: now, patientMs: 0 };
+  }
+  for (const vm of able) {
+    vm.reasons = [];
+    vm.excluded = [];
+    vm.attempts = vm.attempts.slice(-keptAttempts);
+    const { mayComeUpOn: host } = vm;
+    setPhase(world.log, vm, host === undefined ? 'to-plan' : 'to-check', 'it is tried again');
+    if (host === undefined) continue;
+    vm.host = host;
+    vm.check = { since: now, patientMs: 0 };
+    delete vm.mayComeUpOn;
+  }
+  return true;
+}
+
+/** VMs that stayed down because a silent host might run them are tried at once when that host has been fenced. */
+async function freeFromDeadHosts({ world, vms, members }: RoundState, now: number): Promise<void> {
+  // Once per host, not per VM: each answer takes several tools, and this runs every two seconds.
+  for (const host of new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []))) {
+    if (members.includes(host) || !runsNothing(await world.fates.of(host))) continue;
+    for (const vm of vms) {
+      const { mayComeUpOn, retry } = vm;
+      if (mayComeUpOn !== host || retry === undefined || !isWaiting(vm)) continue;
+      closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
+      delete vm.mayComeUpOn;
+      vm.retry = { ...retry, at: now };
+    }
+  }
+}
+
+/**
+ * VMs that stayed down because a silent host might run them are tried at once when that host answers again. As long as they
+ * are not, the admins are advised to fence it.
+ */
+async function askSilentHosts({ world, vms, members, mute }: RoundState, now: number): Promise<void> {
+  const waiting = vms.filter(isWaiting);
+  const silent = members.filter((host) => mute.has(host) && waiting.some((vm) => vm.mayComeUpOn === host));
+  const { surveys } = await survey(world.peers, world.clock, silent, { hurried: new Set(silent) });
+  for (const vm of waiting) {
+    const answers = surveys.some(({ host }) => host === vm.mayComeUpOn);
+    if (answers && vm.retry !== undefined) vm.retry = { ...vm.retry, at: now };
+  }
+}
+
+/**
+ * VMs that no longer run where they ran, and that were not handed over yet. `ask`: true to ask the members
+ * too.
+ */
+async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<BoardVm[]> {
+  const left = vms.filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
+  const hosts = [...new Set(left.flatMap(({ host }) => host ?? []))];
+  const gone = new Set<string>();
+  for (const host of hosts) {
+    if (!members.includes(host) && runsNothing(await world.fates.of(host))) gone.add(host);
+  }
+  const asked = ask ? hosts.filter((host) => members.includes(host)) : [];
+  const { surveys } = await survey(world.peers, world.clock, asked, { hurried: new Set(asked) });
+  return left.filter(({ uuid, host = '' }) => {
+    const answer = surveys.find((one) => one.host === host);
+    const stopped = answer?.rejoining !== true && answer?.running.some((vm) => vm.uuid === uuid) === false;
+    return gone.has(host) || stopped;
+  });
+}
+
+/**
+ * Gives up VMs that are no longer in any run record: an admin has decided meanwhile that they stay off. True
+ * if this leaves no VM that is down.
+ */
+async function withdraw(state: RoundState): Promise<boolean> {
+  const down = state.vms.filter((vm) => isDown(state, vm));
+  if (down.length === 0) return false;
+  const records = await Promise.all([...state.notes.disks.values()].map((disk) => disk.runRecord()));
+  if (records.some((record) => record.state !== 'good')) return false;
+  const wanted = new Set(
+    records.flatMap((record) => (record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [])),
+  );
+  const over = down.filter(({ uuid }) => !wanted.has(uuid));
+  for (const vm of over) {
+    setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
+    vm.reasons = ['It was shut down or removed since.'];
+    delete vm.retry;
+    changed(state);
+  }
+  return over.length === down.length;
+}
+
+/**
+ * Of these VMs, those for which the planner finds a host by a new survey, and for each VM the reasons that
+ * the planner gave, by uuid. `soon`: true if some hosts are still starting their own VMs.
+ */
+async function withHost(
+  state: RoundState,
+  due: readonly BoardVm[],
+): Promise<{ able: BoardVm[]; soon: boolean; refused: ReadonlyMap<string, string[]> }> {
+  const { world, members, vms } = state;
+  const ask = throughEngine(state, due);
+  const surveyed = await survey(world.peers, world.clock, members, {
+    hurried: new Set(members),
+    otherwise: (hosts) => ask(hosts.filter((host) => due.some(({ mayComeUpOn }) => mayComeUpOn === host))),
+  });
+  reportSilentHosts(state, surveyed);
+  const answers = [...surveyed.surveys, ...surveyed.indirect];
+  const certain: BoardVm[] = [];
+  for (const vm of due) if (await isCertain(state, vm, answers)) certain.push(vm);
+  const board = vms.map((vm): BoardVm => {
+    return certain.includes(vm) ? { ...vm, phase: 'to-plan', excluded: [] } : vm;
+  });
+  const { placed } = place(board, placeView(state, excludingRejoining(surveyed)));
+  const startable = new Set(placed.filter(({ outcome }) => outcome === 'start').map(({ uuid }) => uuid));
+  return {
+    able: certain.filter(({ uuid }) => startable.has(uuid)),
+    soon: surveyed.surveys.some(({ rejoining }) => rejoining === true),
+    refused: new Map(placed.map(({ uuid, reasons }) => [uuid, reasons])),
+  };
+}
+
+/** True if the VM can no longer come up where its start was last seen, or has already done so. */
+async function isCertain(
+  { world, members }: RoundState,
+  { uuid, mayComeUpOn: host }: BoardVm,
+  surveys: readonly HostSurvey[],
+): Promise<boolean> {
+  if (host === undefined) return true;
+  const answer = surveys.find((one) => one.host === host);
+  if (answer !== undefined) {
+    const there = answer.running.find((one) => one.uuid === uuid);
+    // A hypervisor that does not answer may still carry out the start.
+    const answers = answer.defined !== undefined || there !== undefined;
+    return answers && answer.rejoining !== true && there?.starting !== true && there?.paused !== true;
+  }
+  return !members.includes(host) && runsNothing(await world.fates.of(host));
+}
+
+/**
+ * Begins the journals again with only what the next owner must know, so that they do not grow for as long as
+ * a VM cannot be started.
+ */
+async function reopenJournals({ world, notes, losses, kind, vms }: RoundState): Promise<void> {
+  for (const home of notes.disks.keys()) {
+    const loss = losses.get(home);
+    const begun: JournalEvent = {
+      what: 'begun',
+      owner: world.self,
+      kind,
+      homes: [...losses.keys()],
+      loss: loss === undefined ? '' : lossText(loss),
+    };
+    const events = vms.filter(({ homes }) => homes.includes(home)).flatMap(whereabouts);
+    await notes.begin(home, [begun, ...events]);
+  }
+}
+
+function whereabouts(vm: BoardVm): JournalEvent[] {
+  const { uuid, name, host, mayComeUpOn, deaths = [] } = vm;
+  const died = diedOf(uuid, deaths);
+  if (mayComeUpOn !== undefined) return [...died, { what: 'starting', uuid, name, host: mayComeUpOn }];
+  return homesToHandOver(vm).length > 0 && host !== undefined ? [{ what: 'elsewhere', uuid, host }] : died;
+}

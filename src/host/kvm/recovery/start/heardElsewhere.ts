@@ -1,0 +1,36 @@
+import { type Heard, placeText } from '../../../../contract/cluster/heartbeats.ts';
+import { vmMark } from '../../../util/vmMark.ts';
+import { tryLater } from '../model/again.ts';
+import type { BoardVm } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
+import { changed, explain, type RoundState } from '../model/roundState.ts';
+import { mayRunOn } from '../model/why.ts';
+
+/**
+ * The last check before a start. A host that gave no answer may still name the VM in its heartbeat, and the heartbeat of a
+ * failed host may have come back since the failover began. Leaves such VMs down, and returns the others.
+ */
+export function withoutHeard(state: RoundState, due: readonly BoardVm[]): BoardVm[] {
+  const { world, heard, surveyed, members, back } = state;
+  const beating = heard.filter(
+    ({ host, state: is }) => is === 'beating' && surveyed?.hosts.has(host) !== true,
+  );
+  const isGone = (host: string): boolean => !members.includes(host) && !back.includes(host);
+  const mayRun = (vm: BoardVm, { host, last }: Heard): boolean =>
+    last?.marks?.includes(vmMark(vm.uuid)) === true ||
+    (vm.homes.includes(host) && isGone(host) && (last?.vms ?? 0) > 0);
+  return due.filter((vm) => {
+    const by = beating.find((one) => one.host !== vm.host && mayRun(vm, one));
+    if (by === undefined) return true;
+    vm.why = mayRunOn(
+      by.host,
+      `By its heartbeat ${placeText(by)}, ${by.host} is alive and may be running it.`,
+    );
+    explain(vm, vm.why.cause);
+    setPhase(world.log, vm, 'down', vm.why.cause);
+    vm.mayComeUpOn = by.host;
+    tryLater(vm, world.clock.elapsed());
+    changed(state);
+    return false;
+  });
+}

@@ -1,0 +1,142 @@
+import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
+import { tryLater } from '../model/again.ts';
+import { type BoardVm, homeOf } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
+import { changed, explain, type RoundState, report } from '../model/roundState.ts';
+import { mayRunOn } from '../model/why.ts';
+import { dropGoneDisks } from '../plan/goneDisks.ts';
+import { exclusionText } from '../read/wanted.ts';
+import { awaitLock, isLockError } from './locks.ts';
+import { type StartResult, startOn } from './starter.ts';
+
+/**
+ * If no answer came, the start may still be about to begin on the other host. That host ignores requests that
+ * arrive after this time.
+ */
+const patientMs = 5000;
+
+/**
+ * Starts a planned VM on its planned host. Resolves when the result is known, or when it is clear that it
+ * cannot be known.
+ */
+export async function launch(state: RoundState, vm: BoardVm, mayStart: () => boolean): Promise<void> {
+  const { world, notes, policy } = state;
+  const { host, definition, homes } = vm;
+  const [home] = homes;
+  if (host === undefined || definition === undefined || home === undefined) {
+    throw new Error(`${vm.name} was planned without a host or a definition`);
+  }
+  // A start that a previous owner requested: asking again does not make it another start.
+  const open = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
+  const attempt: StartAttempt = open ?? { host, startedAt: Math.floor(world.clock.now()) };
+  setPhase(world.log, vm, 'starting', `on ${host}`);
+  const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
+  if (!isOurs || !mayStart()) {
+    // Journaled but never requested: the next owner will find that it runs nowhere.
+    setPhase(world.log, vm, 'planned', 'this host may no longer start it');
+    // If the disk has moved, the next owner does not know of this start, and may be making its own.
+    if (!isOurs) await dropGoneDisks(state);
+    return;
+  }
+  if (open === undefined) vm.attempts.push(attempt);
+  changed(state);
+  const { startTimeoutS } = policy.failover;
+  const dead = new AbortController();
+  state.starts.set(vm.uuid, dead);
+  const until = Math.floor(world.clock.now() + (state.ahead.get(host) ?? 0) + patientMs);
+  const belongsTo = homeOf(vm);
+  const order = { host, home, belongsTo, definition, timeoutS: startTimeoutS, until, dead: dead.signal };
+  const result = await startOn(world.peers, world.clock, order);
+  state.starts.delete(vm.uuid);
+  await settle(state, vm, attempt, result);
+  changed(state);
+}
+
+async function settle(
+  state: RoundState,
+  vm: BoardVm,
+  attempt: StartAttempt,
+  result: StartResult,
+): Promise<void> {
+  const { world, notes } = state;
+  const { uuid, homes } = vm;
+  const { host } = attempt;
+  const now = Math.floor(world.clock.now());
+  const elapsed = world.clock.elapsed();
+  const end = (outcome: NonNullable<typeof attempt.outcome>, reason?: string): void => {
+    Object.assign(attempt, { outcome, endedAt: now, ...(reason === undefined ? {} : { reason }) });
+  };
+  switch (result.outcome) {
+    case 'running':
+      end('running');
+      setPhase(world.log, vm, 'running', `started on ${host}`);
+      vm.runningAt = now;
+      vm.upSince = elapsed;
+      delete vm.retry;
+      delete vm.lock;
+      await notes.write(homes, { what: 'started', uuid, host });
+      return;
+    case 'failed':
+      if (isLockError(result.reason)) {
+        vm.attempts = vm.attempts.filter((one) => one !== attempt);
+        await notes.write(homes, { what: 'lost', uuid, host, reason: 'Its disk was still locked.' });
+        awaitLock(state, vm, result.reason);
+        return;
+      }
+      end('failed', result.reason);
+      exclude(vm, host, 'failed', result.reason);
+      await notes.write(homes, { what: 'failed', uuid, host, reason: result.reason });
+      setPhase(world.log, vm, 'to-plan', `its start failed on ${host}`);
+      return;
+    case 'hung':
+      end('hung', result.reason);
+      await notes.write(homes, { what: 'hung', uuid, host, reason: result.reason, stopped: result.stopped });
+      if (result.stopped) {
+        exclude(vm, host, 'hung', result.reason);
+        setPhase(world.log, vm, 'to-plan', `its start hung on ${host} and was stopped`);
+        return;
+      }
+      explain(
+        vm,
+        `Its start on ${host} hangs and may still succeed, so it is not tried elsewhere: ${result.reason}`,
+      );
+      vm.why = mayRunOn(host, `Its start on ${host} hangs and may still succeed.`);
+      setPhase(world.log, vm, 'down', `its start hangs on ${host}`);
+      vm.mayComeUpOn = host;
+      tryLater(vm, elapsed);
+      return;
+    case 'refused':
+      end('failed', result.reason);
+      explain(vm, `${host} refused its definition: ${result.reason}`);
+      report(state, {
+        id: 'definition-refused',
+        severity: 'error',
+        host,
+        subject: vm.name,
+        title: `${host} does not trust the definition of ${vm.name}.`,
+        cause: result.reason,
+        remedy: `Check that the cluster key is the same on ${host}, and who can write to the shared storage.`,
+      });
+      await notes.write(homes, { what: 'refused', uuid, reason: result.reason });
+      setPhase(world.log, vm, 'refused', `${host} refused its definition`);
+      return;
+    case 'late': {
+      const reason = `It was asked too late to start it.`;
+      end('failed', reason);
+      await notes.write(homes, { what: 'lost', uuid, host, reason });
+      setPhase(world.log, vm, 'to-plan', `the request reached ${host} too late`);
+      return;
+    }
+    case 'unknown':
+      explain(vm, `${host} did not report the result of its start: ${result.reason}`);
+      setPhase(world.log, vm, 'to-check', `${host} did not report the result`);
+      vm.check = { since: elapsed, patientMs };
+  }
+}
+
+function exclude(vm: BoardVm, host: string, outcome: string, reason: string): void {
+  // The chosen host failed to start it, so now any host may.
+  if (vm.chosen === host) delete vm.chosen;
+  vm.excluded.push({ host, reason: exclusionText(outcome, reason) });
+  explain(vm, `${host}: ${exclusionText(outcome, reason)}`);
+}

@@ -1,0 +1,110 @@
+import { pause } from '../../../../util/time.ts';
+import { tryLater } from '../model/again.ts';
+import { type BoardVm, type DiskLock, waitsForLock } from '../model/board.ts';
+import { setPhase } from '../model/phase.ts';
+import { changed, explain, type RoundState, unixOffset } from '../model/roundState.ts';
+import { lockAwaited, lockStays } from '../model/why.ts';
+
+/** The default lease of NFS 4, for storage that does not tell its own. */
+const usualLeaseS = 90;
+/** A server looks for leases that have run out only now and then. */
+const graceMs = 60_000;
+const lookEveryMs = 500;
+/** If a lock cannot be looked at, only a start shows whether it has ended. */
+const startEveryMs = 5000;
+const answerMs = 15_000;
+
+/** QEMU's own locks, and those of virtlockd and sanlock. */
+const lockErrors =
+  /Failed to get (shared )?"[^"]+" lock|Failed to lock byte|Lockspace resource .* is locked|Failed to acquire lock/;
+
+export const isLockError = (reason: string): boolean => lockErrors.test(reason);
+
+const endOf = ({ since, leaseS = usualLeaseS }: DiskLock): number => since + leaseS * 1000;
+
+/**
+ * Call this when a start has met a lock. That is no failed start: the VM keeps its host and its room there, and other VMs
+ * do not wait for it.
+ */
+export function awaitLock(state: RoundState, vm: BoardVm, reason: string): void {
+  const { world, losses } = state;
+  const now = world.clock.elapsed();
+  const of = [vm.lostFrom, ...vm.homes].find((host) => host !== undefined && !state.members.includes(host));
+  const lostAt = of === undefined ? undefined : losses.get(of)?.detectedAt;
+  const path = /using the image \[(\/.*)\]\?/i.exec(reason)?.[1];
+  // If this very lock was found to have ended, looking at it does not tell what QEMU meets.
+  const isHidden = path === undefined || path === vm.lock?.path;
+  vm.lock = {
+    since: lostAt === undefined ? now : Math.min(now, lostAt - unixOffset(state)),
+    of,
+    ...vm.lock,
+    ...(path === undefined ? {} : { path }),
+    isHeld: true,
+    next: isHidden ? now + startEveryMs : now,
+  };
+  setPhase(world.log, vm, 'planned', 'its disk is locked');
+  keepWaiting(state, vm, vm.lock);
+}
+
+/** Shows until when the VM waits, or leaves it down for now if the lock has outlived that by far. */
+function keepWaiting(state: RoundState, vm: BoardVm, lock: DiskLock): void {
+  const { clock, log } = state.world;
+  const patientUntil = Math.max(endOf(lock), lock.since + usualLeaseS * 1000) + graceMs;
+  if (clock.elapsed() < patientUntil) {
+    vm.why = lockAwaited(lock, endOf(lock) + unixOffset(state));
+    return;
+  }
+  vm.why = lockStays(lock);
+  explain(vm, vm.why.cause);
+  setPhase(log, vm, 'down', vm.why.cause);
+  tryLater(vm, clock.elapsed());
+}
+
+/** Watches the locks that VMs wait for. */
+export class LockWatch {
+  #isLooking = false;
+
+  /** Undefined if no VM waits, or a look is in progress. */
+  look(state: RoundState, signal: AbortSignal): Promise<void> | undefined {
+    const now = state.world.clock.elapsed();
+    const due = state.vms.filter((vm) => waitsForLock(vm) && (vm.lock?.next ?? 0) <= now);
+    if (due.length === 0 || this.#isLooking) return undefined;
+    this.#isLooking = true;
+    return lookAt(state, due, signal).finally(() => {
+      this.#isLooking = false;
+    });
+  }
+}
+
+async function lookAt(state: RoundState, due: readonly BoardVm[], signal: AbortSignal): Promise<void> {
+  const { peers, clock } = state.world;
+  const ask = async ({
+    host,
+    lock,
+  }: BoardVm): Promise<{ locked?: boolean | undefined; leaseS?: number | undefined }> =>
+    host === undefined || lock?.path === undefined
+      ? {}
+      : await peers.call(host, 'disk.locked', { path: lock.path }, { timeoutMs: answerMs }).catch(() => ({}));
+  // The locks of one host end together. So one stands for all, and then all go on at once, in their order.
+  const firsts = due.filter((vm) => vm === due.find((other) => isAlike(vm, other)));
+  const answers = await Promise.all(firsts.map(ask));
+  let isChanged = false;
+  for (const vm of due) {
+    const { lock } = vm;
+    if (lock === undefined || !waitsForLock(vm)) continue;
+    const { locked, leaseS } = answers[firsts.findIndex((first) => isAlike(first, vm))] ?? {};
+    isChanged ||= locked !== true || (leaseS !== undefined && leaseS !== lock.leaseS);
+    if (leaseS !== undefined) lock.leaseS = leaseS;
+    if (locked === true) keepWaiting(state, vm, lock);
+    else lock.isHeld = false;
+    isChanged ||= vm.phase === 'down';
+  }
+  if (isChanged) changed(state);
+  else await pause(clock, lookEveryMs, { signal });
+}
+
+const folderOf = ({ lock }: BoardVm): string | undefined => lock?.path?.replace(/[^/]*$/, '');
+
+const isAlike = (one: BoardVm, other: BoardVm): boolean =>
+  one === other ||
+  (one.lock?.of !== undefined && one.lock.of === other.lock?.of && folderOf(one) === folderOf(other));

@@ -1,0 +1,72 @@
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import { lastOpenTier, type TierMember, withinStartLimit } from '../../../recovery/tiers.ts';
+import { type BoardVm, hasHung, isSettled, runsSomewhere, waitsForLock } from '../model/board.ts';
+
+/** What is known about the readiness of a tier. */
+export interface TierReadiness {
+  /** Uuids of VMs whose guest agent answered, or that have no agent. */
+  answered: ReadonlySet<string>;
+}
+
+/**
+ * True if the next tier must wait for this VM. It waits for a start that hangs only until that times out the
+ * first time, and not for a lock.
+ */
+const holdsBack = (vm: BoardVm): boolean => !isSettled(vm) && !hasHung(vm) && !waitsForLock(vm);
+
+/**
+ * The tiers whose VMs may start now: the first one, and each further one once all tiers before it are ready.
+ */
+export function openTiers(
+  vms: readonly BoardVm[],
+  policy: Policy,
+  readiness: TierReadiness,
+  now: number,
+): ReadonlySet<number> {
+  const members = vms.map(
+    (vm): TierMember => ({
+      tier: vm.tier,
+      holdsBack: holdsBack(vm),
+      // VMs that a previous owner started were ready then, or have been waited for long enough.
+      up: runsSomewhere(vm)
+        ? { since: vm.upSince ?? 0, hasAnswered: readiness.answered.has(vm.uuid) }
+        : undefined,
+    }),
+  );
+  const last = lastOpenTier(members, policy, now);
+  return new Set([...policy.tiers.keys()].filter((tier) => tier <= last));
+}
+
+/** VMs of open tiers whose guest agents the next tier waits for. */
+export function agentsToAsk(
+  vms: readonly BoardVm[],
+  policy: Policy,
+  open: ReadonlySet<number>,
+  { answered }: TierReadiness,
+): BoardVm[] {
+  const waits = vms.some((vm) => vm.phase === 'planned' && !open.has(vm.tier));
+  if (!waits) return [];
+  return vms.filter(
+    (vm) =>
+      open.has(vm.tier) &&
+      policy.tiers[vm.tier]?.readiness.kind === 'guest-agent' &&
+      runsSomewhere(vm) &&
+      !answered.has(vm.uuid),
+  );
+}
+
+/**
+ * VMs to start now, in order: only those of open tiers, and no more than `startsPerHost` at a time on each
+ * host.
+ */
+export function nextStarts(
+  vms: readonly BoardVm[],
+  open: ReadonlySet<number>,
+  startsPerHost: number,
+): BoardVm[] {
+  const starting = vms.filter(({ phase }) => phase === 'starting');
+  const due = vms
+    .filter((vm) => vm.phase === 'planned' && open.has(vm.tier) && !waitsForLock(vm))
+    .sort((a, b) => a.tier - b.tier || (a.position ?? 0) - (b.position ?? 0));
+  return withinStartLimit(due, starting, ({ host }) => host, startsPerHost);
+}

@@ -1,0 +1,57 @@
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import type { StartOutcome } from '../../../../contract/vm/startOutcome.ts';
+import { withTimeout } from '../../../../util/time.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { Peers } from '../../../ports/peers.ts';
+
+/**
+ * The other host gives up by itself when the start times out. It then needs this long to check the VM and
+ * answer.
+ */
+const graceMs = 20_000;
+
+/** `unknown`: there was no answer, so the VM may be running there. */
+export type StartResult = StartOutcome | { outcome: 'unknown'; reason: string };
+
+export interface StartOrder {
+  host: string;
+  home: string;
+  /** See `vm.start`. */
+  belongsTo: string;
+  definition: Buffer;
+  timeoutS: number;
+  /** By the clock of `host`. See `vm.start`. */
+  until: number;
+  /** Aborted once the host is known to be dead, so that we stop waiting for it. */
+  dead: AbortSignal;
+}
+
+/** Never rejects. */
+export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Promise<StartResult> {
+  const { host, home, belongsTo, definition, timeoutS, until, dead } = order;
+  const timeoutMs = timeoutS * 1000 + graceMs;
+  try {
+    const params = { home, belongsTo, definition: definition.toString('base64'), timeoutS, until };
+    const asked = peers.call(host, 'vm.start', params, { timeoutMs, signal: dead });
+    return await Promise.race([withTimeout(asked, timeoutMs + 1000, { clock }), untilDead(dead)]);
+  } catch (error) {
+    if (dead.aborted) return { outcome: 'unknown', reason: `${host} died.` };
+    const { kind, message, cause } = toErrorInfo(error, { host });
+    const reason = [message, cause].filter((part) => part !== undefined).join(' ');
+    // These errors are answers too: the other host confirms that it did not start the VM.
+    const answered: readonly string[] = ['invalid-input', 'not-permitted', 'unsupported'];
+    if (error instanceof MinimeError && answered.includes(kind)) return { outcome: 'failed', reason };
+    return { outcome: 'unknown', reason };
+  }
+}
+
+/** Rejects once `dead` is aborted. */
+function untilDead(dead: AbortSignal): Promise<never> {
+  const died = new Promise<never>((_resolve, reject) => {
+    const give = (): void => reject(new Error('it died'));
+    if (dead.aborted) give();
+    else dead.addEventListener('abort', give, { once: true });
+  });
+  died.catch(() => undefined);
+  return died;
+}

@@ -1,0 +1,129 @@
+import { randomUUID } from 'node:crypto';
+import { getRecord, listRecords, storeRecord } from '../../history/store.ts';
+import { configOf, type Host } from '../../host.ts';
+import type { Message } from '../../notify/message.ts';
+import { notify } from '../../notify/send.ts';
+import { policyForFailover } from '../../policy/policyInForce.ts';
+import { judgeDefinitions, judgeRecord, readDiskNote } from '../../quorum-disk/diskNote.ts';
+import { FileHomeDisk } from '../../quorum-disk/fileHomeDisk.ts';
+import { gone, type HomeDisk, withTimeLimit } from '../../quorum-disk/homeDisk.ts';
+import { movedLock } from '../../quorum-disk/movedVms.ts';
+import type { DiskKey } from '../../quorum-disk/signedFile.ts';
+import { type ActivityKind, activityWriter } from '../../run-files/activity.ts';
+import { announcer } from '../../run-files/announced.ts';
+import { pendingRetries, takeRetries } from '../../run-files/retries.ts';
+import { fatesOf } from '../../survey/fates.ts';
+import { surveyThroughEngine } from '../../survey/throughEngine.ts';
+import { updateNoteAfterFailover } from '../../sync/noteDisk.ts';
+import type { FailoverWorld } from './model/deps.ts';
+import { withoutOutdated } from './read/outdated.ts';
+
+/** A disk that takes longer to answer is treated as failed. */
+const diskMs = 10_000;
+const turnWaitS = 2;
+
+/** Connects a failover to a real host. `ownDisk` returns this host's own disk, which the rejoin uses. */
+export async function worldOf(
+  host: Host,
+  kind: ActivityKind,
+): Promise<FailoverWorld & { ownDisk(): Promise<HomeDisk | undefined> }> {
+  const { nodeName, clusterId } = await configOf(host);
+  const key = await host.clusterKey();
+  const known = new Map<string, HomeDisk>();
+  const mounted = async (): Promise<HomeDisk[]> => {
+    const disks = await host.quorumDisks.mounted();
+    const homes = new Set(disks.map(({ home }) => home));
+    for (const home of known.keys()) if (!homes.has(home)) known.delete(home);
+    return disks.map(({ home, folder }) => {
+      const disk = known.get(home) ?? diskAt(host, { folder, home, clusterId, key }, home === nodeName);
+      known.set(home, disk);
+      return disk;
+    });
+  };
+  return {
+    self: nodeName,
+    clusterId,
+    clock: host.clock,
+    engine: host.engine,
+    peers: host.peers,
+    heartbeats: host.heartbeats,
+    fates: await fatesOf(host),
+    awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
+    ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
+    isMounted: async (disk) => (await mounted()).includes(disk),
+    noteDisk: async ({ home }) => {
+      try {
+        await updateNoteAfterFailover(host, home);
+      } catch (error) {
+        host.log.warn({ error, home }, 'cannot record in the cluster what is on the quorum disk');
+      }
+    },
+    policy: () => policyForFailover(host),
+    saveRecord: async (record) => {
+      try {
+        await storeRecord(host, record);
+      } catch (error) {
+        host.log.error({ error, id: record.id }, 'cannot save the record of a failover');
+      }
+    },
+    storedRecord: (id) => getRecord(host.paths, id).catch(() => undefined),
+    records: () => listRecords(host.paths).catch(() => []),
+    takeRetries: (uuids) => takeRetries(host, uuids).catch(() => new Map<string, string>()),
+    pendingRetries: () => pendingRetries(host).catch(() => []),
+    takeTurn: () =>
+      new Promise((resolve, reject) => {
+        const planning = (): Promise<void> => new Promise((done) => resolve(done));
+        host.exclusively('planning', planning, turnWaitS).catch(reject);
+      }),
+    surveyThroughEngine: (others, question) => surveyThroughEngine(host, others, question),
+    announce: announcer(host, kind),
+    show: activityWriter(host, kind),
+    ...notifier(host),
+    newId: () => randomUUID(),
+    log: host.log,
+  };
+}
+
+/**
+ * Every access checks first that the disk is still mounted, so that nothing is written into an empty mount
+ * point. `own`: sync writes the list of moved VMs of this disk too.
+ */
+function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
+  const disk = new FileHomeDisk(key);
+  const mounted = async (): Promise<void> => {
+    const disks = await host.quorumDisks.mounted();
+    if (!disks.some(({ home }) => home === key.home)) throw gone(key.home);
+  };
+  const note = () => readDiskNote(host.engine, key.home);
+  const guarded: HomeDisk = {
+    home: disk.home,
+    definitions: () => mounted().then(async () => judgeDefinitions(await disk.definitions(), await note())),
+    runRecord: () => mounted().then(async () => judgeRecord(await disk.runRecord(), await note())),
+    moved: () => mounted().then(() => disk.moved()),
+    guests: () => mounted().then(() => disk.guests()),
+    lastSync: () => mounted().then(() => disk.lastSync()),
+    journal: () => mounted().then(() => disk.journal()),
+    append: (line) => mounted().then(() => disk.append(line)),
+    beginJournal: (lines) => mounted().then(() => disk.beginJournal(lines)),
+    handOver: (vm) => mounted().then(() => disk.handOver(vm)),
+  };
+  const patient = withTimeLimit(host.clock, diskMs, withoutOutdated(host, guarded));
+  // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
+  // must not wait for a failover, which may wait for an admin.
+  const lock = own ? 'sync' : movedLock(key.home);
+  return { ...patient, handOver: (vm) => host.exclusively(lock, () => patient.handOver(vm)) };
+}
+
+/** Sends the messages of a failover, each as soon as it is created. */
+function notifier(host: Host): Pick<FailoverWorld, 'notify' | 'notified'> {
+  const underWay = new Set<Promise<void>>();
+  return {
+    notify: (message: Message) => {
+      const sending = notify(host, message).finally(() => underWay.delete(sending));
+      underWay.add(sending);
+    },
+    notified: async () => {
+      await Promise.all(underWay);
+    },
+  };
+}
