@@ -60,8 +60,8 @@ export function mustBeDone({ results }: { results: { problem?: ErrorInfo | undef
 
 /** The admin heeds a preview: makes sure that a silent host is off if it asks for that, and knows of an autostart. */
 export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void {
-  for (const host of scene.esxiHosts.filter((each) => !scene.isOff(each)))
-    if (notes.some((note) => note.startsWith(`${host} does not answer`) && note.includes('stays off')))
+  for (const host of scene.machines.filter((each) => !scene.isOff(each)))
+    if (notes.some((note) => note.startsWith(`${host} `) && /make sure/i.test(note)))
       throw refusal(`The admin does not go on, since ${host} is not off.`);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {
     scene.note(`the preview says: ${note}`);

@@ -13,13 +13,16 @@ const withOldCopy = (vm: VmWatch, judge: Judge): string[] =>
   );
 
 /** The copy on this host as a problem names it, and the host that takes the orders of that problem's buttons. */
-async function offered({ admin }: Judge, vm: VmWatch, host: string) {
-  const at = isEsxi(host) ? admin.keeper : host;
-  const copy = problemsOf(await admin.call(at, 'status', {}))
-    .map((problem) => problem.copy)
-    .find((each) => each?.uuid === vm.uuid && each.host === host);
-  if (copy === undefined) throw refusal('No problem offers that.');
-  return { at, copy };
+async function offered({ admin, scene }: Judge, vm: VmWatch, host: string) {
+  // It shows only after the agent's next look at its copies.
+  for (const end = scene.now + 70_000; ; await admin.nextLook()) {
+    const at = isEsxi(host) ? admin.keeper : host;
+    const copy = problemsOf(await admin.call(at, 'status', {}))
+      .map((problem) => problem.copy)
+      .find((each) => each?.uuid === vm.uuid && each.host === host);
+    if (copy !== undefined) return { at, copy };
+    if (scene.now > end) throw refusal('No problem offers that.');
+  }
 }
 
 async function decide(judge: Judge, vm: VmWatch, host: string, what: 'choose' | 'discard'): Promise<void> {
