@@ -107,7 +107,7 @@ export class Admin {
   /** True if the admin was told that no VM of this host, or of the cluster, is restarted, and an error still says why. */
   knowsOfOutage(host: string): boolean {
     const ofAll = new RegExp(
-      `VMs (of ${host} )?that are down stay down|starts no VMs|${host} .*VMs (are not restarted|stay down)`,
+      `VMs (of ${host} )?that are down stay down|starts no VMs|${host}.* are neither restarted|${host} .*VMs (are not restarted|stay down)`,
     );
     const errors = this.problems.filter(({ severity }) => severity === 'error');
     return (
