@@ -16,13 +16,13 @@ export const excuses = {
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
   'autostart-was-announced': 0.02,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
-  'in-memory-only': 0.01,
+  'in-memory-only': 0.002,
   /** A VM went down where Minime was told not to restart it: on an unprotected ESXi host, or outside a cluster. */
-  unprotected: 0.2,
+  unprotected: 0.21,
   /** Without quorum, a quorum disk or libvirt, a message speaks of all VMs of a host. Only until the repairs. */
-  'named-as-a-group': 0.15,
+  'named-as-a-group': 0.1,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */
-  'nobody-to-report': 0.05,
+  'nobody-to-report': 0.01,
 };
 export type Excuse = keyof typeof excuses;
 
