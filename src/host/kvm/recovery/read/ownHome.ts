@@ -7,7 +7,7 @@ import { goodDefinition } from '../../../quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
 import { rememberedAutostart } from '../../../sync/autostart.ts';
 import { ownDefinition } from '../../../sync/ownDefinition.ts';
-import { unsavedRunning } from '../../../sync/run-record/unsaved.ts';
+import { unsavedOwnVms } from '../../../sync/run-record/unsaved.ts';
 import { downButWanted } from '../../../sync/run-record/wantedDown.ts';
 import { findingOf } from '../../../util/findingOf.ts';
 import type { FailoverWorld } from '../model/deps.ts';
@@ -55,7 +55,7 @@ export async function ownReadOptions(
     };
   }
   try {
-    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await unsavedRunning(host))];
+    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await unsavedOwnVms(host))];
     return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
     // The VMs that ran before the boot must not wait for this.
