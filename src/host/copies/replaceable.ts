@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
-import type { Sighting } from '../../contract/vm/copies.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import type { CopyEntry, Sighting } from '../../contract/vm/copies.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { withHost } from '../vmware/hosts/reach.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { type Located, locateCopies } from './locate.ts';
@@ -88,12 +88,38 @@ export async function mustBeReplaceable(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
       ),
     ...(isDefinedHere ? [] : found.off.map((name) => offLinuxNote(vm.name, name))),
+    ...(mayRunHere ? [] : await leftWithHostNotes(host, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
   return { notes, copies: found.copies };
 }
 
-export const offLinuxNote = (name: string, host: string): string =>
+/** The host that got the VM, if it has left the cluster and no member has the VM: a removed host keeps its VMs running. */
+export async function leftWithHost(
+  host: Host,
+  entry: CopyEntry | undefined,
+  { copies }: Located,
+): Promise<string | undefined> {
+  const copy = entry?.current?.copy;
+  if (copy === undefined || vmxOfCopy(copy.id) !== undefined || copies.some(({ id }) => id === copy.id))
+    return undefined;
+  return (await clusterHosts(host))?.hosts.includes(copy.host) === false ? copy.host : undefined;
+}
+
+export async function leftWithHostNotes(
+  host: Host,
+  entry: CopyEntry | undefined,
+  found: Located,
+): Promise<string[]> {
+  const gone = await leftWithHost(host, entry, found);
+  return gone === undefined
+    ? []
+    : [
+        `${gone} has left the cluster. If ${entry?.name} is still there, make sure that it stays off: it would run twice.`,
+      ];
+}
+
+const offLinuxNote = (name: string, host: string): string =>
   `${host} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. It is kept, and does not start unless its autostart was left to libvirt.`;
 
 /**

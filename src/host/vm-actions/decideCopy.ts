@@ -4,7 +4,7 @@ import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../cop
 import { type Located, locateCopies } from '../copies/locate.ts';
 import { readEntry } from '../copies/majority.ts';
 import { withOrder } from '../copies/order.ts';
-import { mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
+import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
 import { utcTime } from '../copies/words.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -36,6 +36,7 @@ export async function previewCopyDecision(host: Host, { copy, what }: CopyDecisi
         standingOf(entry, copy.id) === 'outdated' ? (outdatedSince(entry, copy.id) ?? head.at) : head.at;
       return `${copy.name} loses all that it has written elsewhere since ${utcTime(since)}. The copy on ${where} becomes outdated, and its disks are kept.`;
     }),
+    ...(await leftWithHostNotes(host, entry, found)),
     ...(await mustBeAlone(host, copy, found)),
     'Backups continue with this copy, and their retention deletes the restore points of the other in time.',
     ...(own.power === 'on' ? [] : ['It stays off until you start it.']),

@@ -5,7 +5,9 @@ import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
 import { type Located, locateCopies } from '../../copies/locate.ts';
+import { readEntry } from '../../copies/majority.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
+import { leftWithHost } from '../../copies/replaceable.ts';
 import { mayRunThere } from '../../copies/words.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
@@ -145,6 +147,12 @@ export async function mustHaveWayBack(host: Host, move: KvmMove): Promise<Locate
   });
   const [found] = await Promise.all([locateCopies(host, move.uuid), mustHaveNoOrder(host, move)]);
   mustKnowAllLinuxHosts(move, found, 'it does not go back');
+  const gone = await leftWithHost(host, await readEntry(host, move), found);
+  if (gone !== undefined)
+    throw refuse(
+      `${name} cannot go back to ${from}: it may run on ${gone}, which has left the cluster.`,
+      `Make sure that it stays off there. Then remove the move from the list, and restore it, or register ${vmx} and make that copy the VM.`,
+    );
   const other = found.copies.find(
     (copy) =>
       !isKvmCopy(copy) &&
