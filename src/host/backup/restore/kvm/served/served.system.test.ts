@@ -18,7 +18,7 @@ import { ServingProgram } from '../../../testing/servingProgram.ts';
 import { listenForVms } from '../../../testing/servingSocket.ts';
 import type { Platform } from '../../../worker/platform.ts';
 import { finishRestore } from '../finishRestore.ts';
-import type { RestoreOptions } from '../restore.ts';
+import type { RestoreOptions } from '../restorePlan.ts';
 import { nameOfDisk, readDiskName } from './diskName.ts';
 
 const xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices><disk type="file" device="disk"><driver name="qemu" type="qcow2"/><target dev="vda"/><source file="/old/web.qcow2"/></disk></devices></domain>`;
