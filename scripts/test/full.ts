@@ -1,9 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
 import { inOrderOfUrgency, planned, suitesOfTurn, whileTimeLasts } from './choose.ts';
+import { longSuites } from './longSuites.ts';
 import { runProcess } from './process.ts';
 import { runSuite } from './runSuite.ts';
-import { build, longSuites, type Suite } from './suites.ts';
+import { build, type Suite } from './suites.ts';
 import { finish, named, whatCanRun } from './summary.ts';
 import type { Counts } from './vitestReport.ts';
 

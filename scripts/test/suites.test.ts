@@ -2,7 +2,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inOrderOfUrgency, isGuarding, minutesOf, planned, suitesOfTurn, turns } from './choose.ts';
-import { busySteps, longSuites, timedSteps } from './suites.ts';
+import { longSuites } from './longSuites.ts';
+import { busySteps, timedSteps } from './suites.ts';
 
 const suites = longSuites(1);
 
