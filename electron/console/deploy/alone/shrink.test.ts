@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { deployedCluster } from '../testing/deployedCluster.ts';
+import { specOf } from '../testing/specs.ts';
+import { shrink } from './shrink.ts';
+
+/** The message with which it ends. Any command after its checks cancels it. */
+async function shrinkToN1(quorate: string[], agent = 'active') {
+  const { design, hosts } = deployedCluster(specOf(3));
+  const abort = new AbortController();
+  for (const host of hosts)
+    host.answer = (argv) => {
+      if (argv[0] === 'corosync-quorumtool')
+        return quorate.includes(host.label)
+          ? { stdout: 'Nodes: 2\nQuorate:          Yes\n' }
+          : { code: 2, stdout: 'Nodes: 1\nQuorate:          No\n' };
+      if (argv.join(' ') === 'systemctl is-active minime-agent.service') return { stdout: `${agent}\n` };
+      abort.abort();
+      return undefined;
+    };
+  const members = hosts.map(({ label }) => ({ nodeName: label, hostId: label }));
+  return await shrink({ clusterId: 'c1', members }, 'n1', {
+    hosts: new Map(hosts.map((host) => [host.label, host])),
+    resources: design.resources,
+    signal: abort.signal,
+    reporter: { step: () => undefined, finding: () => undefined },
+  }).catch((error: Error) => (abort.signal.aborted ? 'it began' : error.message));
+}
+
+it('refuses to keep a host that is cut off from the others', async () => {
+  expect(await shrinkToN1(['n2', 'n3'])).toBe('n1 cannot continue alone: it has no quorum, and n2 has.');
+});
+
+it('keeps a host with quorum, and continues an attempt that was cut short', async () => {
+  expect(await shrinkToN1(['n1', 'n2', 'n3'])).toBe('it began');
+  expect(await shrinkToN1(['n2', 'n3'], 'inactive')).toBe('it began');
+});
