@@ -1,6 +1,6 @@
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
-import { type WorkOptions, workers } from '../../host/backup/worker/work.ts';
+import { doWork } from '../../host/backup/worker/doWork.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import type { Boot } from '../world/boot.ts';
@@ -33,15 +33,13 @@ export function embeddedBackupWork(cluster: ClusterParts, boot: Boot, caller: Li
       signal?.addEventListener('abort', cancel);
       if (signal?.aborted === true) cancel();
       const platform = workerPlatform(cluster, boot, worker, stop.signal);
-      // Each worker takes what the schema of the same name returns.
-      const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<never>;
       const embedded = name === 'look' ? { onSystemDisk: true } : {};
       try {
         const real = { ...params, ...embedded, folder: cluster.at(folder), toFolder: cluster.at(toFolder) };
-        return await work(real, {
+        return (await doWork(platform, name, real, {
           signal: stop.signal,
           onProgress: (progress) => (caller.over ? undefined : onProgress?.(progress)),
-        });
+        })) as never;
       } catch (error) {
         throw withHostPaths(cluster, error);
       } finally {

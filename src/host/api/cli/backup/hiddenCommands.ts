@@ -5,7 +5,8 @@ import { type BackupWorkName, backupWork } from '../../../../contract/backups/ba
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { type OpenPoint, serveFiles } from '../../../backup/restore/files/serveFiles.ts';
 import { serveVm } from '../../../backup/restore/kvm/served/serveVm.ts';
-import { type WorkOptions, workers } from '../../../backup/worker/work.ts';
+import { doWork } from '../../../backup/worker/doWork.ts';
+import type { WorkOptions } from '../../../backup/worker/work.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
 import { parseJson } from '../../../util/json.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -40,9 +41,12 @@ export function addWorkCommand(backup: Command, { platform, terminal, finish }: 
     };
     try {
       const { name, params } = requestSchema.parse(parseJson(await request));
-      // Each worker takes what the schema of the same name returns.
-      const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<unknown>;
-      say({ result: await work(backupWork[name].params.parse(params), { signal: stop.signal, onProgress }) });
+      say({
+        result: await doWork(platform, name, backupWork[name].params.parse(params), {
+          signal: stop.signal,
+          onProgress,
+        }),
+      });
     } catch (error) {
       const isCancelled = stop.signal.aborted && !(error instanceof MinimeError);
       say({

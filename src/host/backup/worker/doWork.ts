@@ -1,0 +1,31 @@
+import type { BackupWorkName } from '../../../contract/backups/backupWork.ts';
+import { pointOfFile } from '../../../contract/backups/pointPlace.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { Platform } from './platform.ts';
+import { type WorkOptions, workers } from './work.ts';
+/** Carries out one task. `params` must have passed the schema of that name. */
+export async function doWork(
+  platform: Platform,
+  name: BackupWorkName,
+  params: unknown,
+  options: WorkOptions,
+): Promise<unknown> {
+  const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<unknown>;
+  try {
+    return await work(params, options);
+  } catch (error) {
+    const { code, path = '' } = error as NodeJS.ErrnoException;
+    const place = code === 'ENOENT' ? pointOfFile(path) : undefined;
+    if (place === undefined) throw error;
+    // An admin may delete any point that a task reads, or builds on.
+    throw new MinimeError(
+      {
+        kind: 'conflict',
+        message: `The restore point ${place.point} was deleted while it was in use, or lacks a file.`,
+        cause: `${path} is not there.`,
+        remedy: 'Try again. If that restore point is still listed, verify it.',
+      },
+      { cause: error },
+    );
+  }
+}
