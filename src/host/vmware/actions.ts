@@ -11,6 +11,7 @@ import { vmwareCopyId, vmxOfCopy } from '../copies/entry.ts';
 import { mustBeTheVm, startOnVmware } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { mustHaveNoOrder } from '../copies/order.ts';
+import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
@@ -39,16 +40,21 @@ export async function actOnVmware(
   // Wishes go by UUID, and to stop an outdated copy says nothing about the VM.
   const listed =
     (await readVmwareStatus(host)).keeper?.hosts.find((each) => each.name === name)?.state?.vms ?? [];
-  const current = uuids.filter((uuid) => !listed.some((vm) => vm.uuid === uuid && vm.outdated === true));
+  const current = uuids.filter((uuid) => {
+    const copies = listed.filter((vm) => vm.uuid === uuid);
+    return copies.length === 0 || copies.some(({ outdated }) => outdated !== true);
+  });
   // First, so that no other host starts them if this one dies a second later.
   if (stops) await dropRestarts(host, current);
   if (isProtected && action !== 'track-changes')
     await giveOrder(host, { kind: stops ? 'leave-off' : 'try-again', uuids: current });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
+    const record = await knownCopies(host);
     const act = async (uuid: string): Promise<VmResult> => {
       try {
-        const vm = vmIn(state, uuid, name);
+        const vmx = vmxOfCopy(record.get(uuid)?.current?.copy.id ?? '');
+        const vm = vmIn(state, { uuid, vmx }, name);
         await actions[action](reached, vm, state.freeLicence);
         done.push(vm.name);
         return { uuid };
@@ -108,6 +114,25 @@ async function start(reached: Reached, vm: VmwareVm): Promise<void> {
   if (vm.power === 'on') return;
   await startOnVmware(reached, vm, { thorough: true });
   await dropRestarts(reached.host, [vm.uuid]);
+  await mustBeSeenRunning(reached, vm);
+}
+
+/** Several polls of the keeper. */
+const seenMs = 30_000;
+
+/** A VM is protected only once the keeper has seen it run. Other hosts cannot tell. */
+async function mustBeSeenRunning({ host, known }: Reached, { vmx, name }: VmwareVm): Promise<void> {
+  if (known.protected !== true) return;
+  for (const end = host.clock.elapsed() + seenMs; host.clock.elapsed() < end; await host.clock.sleep(500)) {
+    const { keeper } = await readVmwareStatus(host);
+    const { vms = [] } = keeper?.hosts.find((each) => each.name === known.name)?.state ?? {};
+    if (keeper === undefined || vms.some((vm) => vm.vmx === vmx && vm.power === 'on')) return;
+  }
+  throw new MinimeError({
+    kind: 'timeout',
+    message: `${name} was powered on, but is not seen running on ${known.name}. If it is off, it is not restarted.`,
+    remedy: 'Look at it and its host in VMware, and start it again.',
+  });
 }
 
 /** If this ends early, the keeper starts the VM when it goes off. */

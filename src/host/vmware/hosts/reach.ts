@@ -41,9 +41,18 @@ export async function withHost<T>(
   }
 }
 
-/** Throws `not-found`, or `conflict` if the UUID does not tell which VM is meant. */
-export function vmIn({ vms }: VmwareState, uuid: string, hostName: string): VmwareVm {
-  const [vm, other] = vms.filter((each) => each.valid && each.uuid === uuid);
+/** `vmx`: tells a VM from an outdated copy beside it. */
+export interface VmwareRef {
+  uuid: string;
+  vmx?: string | undefined;
+}
+
+/** Throws `not-found`, or `conflict` if it is not clear which VM is meant. */
+export function vmIn({ vms }: VmwareState, { uuid, vmx }: VmwareRef, hostName: string): VmwareVm {
+  const copies = vms.filter((each) => each.valid && each.uuid === uuid);
+  const named = copies.filter((each) => each.vmx === vmx);
+  // Its files may have been moved.
+  const [vm, other] = named.length > 0 ? named : copies;
   if (vm === undefined) {
     throw new MinimeError({
       kind: 'not-found',

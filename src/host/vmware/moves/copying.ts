@@ -66,7 +66,7 @@ export async function copy(step: Step): Promise<void> {
   const { host, move, signal, show } = step;
   try {
     const vm = await withHost(host, move.from, async ({ vmware }) =>
-      vmIn(await vmware.state(), move.uuid, move.from),
+      vmIn(await vmware.state(), move, move.from),
     );
     const lost = vm.disks.find((disk) => disk.shared || whyLeftOut({ power: 'off' }, disk) !== undefined);
     if (lost !== undefined) {

@@ -25,7 +25,7 @@ export async function switchOver(step: Step): Promise<void> {
   try {
     await withHost(host, move.from, async (reached) => {
       const { vmware } = reached;
-      const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), move.uuid, move.from);
+      const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), move, move.from);
       const isThere = (await vmware.state()).vms.some(({ vmx }) => vmx === move.vmx);
       if (move.point !== undefined && !isThere) return await vmware.saveSettings();
       if (was === undefined) {
@@ -80,7 +80,7 @@ async function settled(reached: Reached, { move, signal, show }: Step): Promise<
   show('Waiting until its snapshot is removed');
   await stateOnce(
     reached,
-    (state) => ownSnapshots(reached.prefix, vmIn(state, move.uuid, move.from)).length === 0,
+    (state) => ownSnapshots(reached.prefix, vmIn(state, move, move.from)).length === 0,
     { ms: 60 * minuteMs, signal },
   );
 }

@@ -2,7 +2,7 @@ import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { ownName, ownSnapshots, removeClones } from '../../../vmware/hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn } from '../../../vmware/hosts/reach.ts';
+import { type Reached, stateOnce, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
 
 /** The disks of a VM at one moment. */
 export interface Frozen {
@@ -32,12 +32,13 @@ export async function thaw({ host, vmware, prefix }: Reached, uuid: string, only
 /** The state once the VM has no snapshot of ours. Rejects with `busy` if the host takes long to remove one. */
 export async function withoutOurs(
   reached: Reached,
-  uuid: string,
+  which: VmwareRef,
   signal?: AbortSignal,
 ): Promise<VmwareState> {
+  const { uuid } = which;
   const { known, prefix, vmware } = reached;
   const isFree = (state: VmwareState): boolean =>
-    ownSnapshots(prefix, vmIn(state, uuid, known.name)).length === 0;
+    ownSnapshots(prefix, vmIn(state, which, known.name)).length === 0;
   const now = await vmware.state();
   if (isFree(now)) return now;
   // Most often its removal is under way.
@@ -49,7 +50,7 @@ export async function withoutOurs(
   if (later !== undefined) return later;
   throw new MinimeError({
     kind: 'busy',
-    message: `${known.name} is still removing the snapshot of the last backup of ${vmIn(now, uuid, known.name).name}.`,
+    message: `${known.name} is still removing the snapshot of the last backup of ${vmIn(now, which, known.name).name}.`,
     remedy: 'Try again later. That takes long if the guest has written much.',
   });
 }
@@ -77,7 +78,7 @@ export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean
     const { kind, message, cause = '' } = toErrorInfo(error);
     if (!['tool-failed', 'timeout', 'unsupported'].includes(kind)) throw error;
     await mustStillBeKeeper(reached.host);
-    await withoutOurs(reached, vm.uuid);
+    await withoutOurs(reached, vm);
     return {
       ...(await take(false)),
       whyCrash: `VMware Tools could not quiesce it. ${message} ${cause}`.trim(),

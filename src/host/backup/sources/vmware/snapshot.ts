@@ -4,7 +4,7 @@ import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmware
 import type { Area } from '../../../ports/vmware.ts';
 import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { obstacleOf, whyLeftOut } from '../../../vmware/hosts/obstacles.ts';
-import { mustHaveProved, type Reached, vmIn } from '../../../vmware/hosts/reach.ts';
+import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 import { blockBytes } from '../../images/blocks.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
@@ -22,14 +22,15 @@ const pollEveryMs = 2000;
 /** Freezes the disks of a VMware VM. Ending the snapshot closes `reached`. */
 export async function snapshotOf(
   reached: Reached,
-  uuid: string,
+  which: VmwareRef,
   options: SnapshotOptions,
 ): Promise<{ snapshot: DiskSnapshot; definition: Definition }> {
   const { host, known } = reached;
   mustHaveProved(known, 'backup');
   await mustStillBeKeeper(host);
-  const state = await withoutOurs(reached, uuid);
-  const vm = vmIn(state, uuid, known.name);
+  const state = await withoutOurs(reached, which);
+  const vm = vmIn(state, which, known.name);
+  const { uuid } = vm;
   const obstacle = obstacleOf(state, vm);
   if (obstacle !== undefined) throw obstacle;
   const room = new RoomGuard(vm.name);
@@ -116,7 +117,7 @@ function reading(
   const { vm, snapshot } = frozen;
   const readers = new Readers(reached, vm);
   const confirm = async (): Promise<void> => {
-    const now = vmIn(await vmware.state(), vm.uuid, known.name);
+    const now = vmIn(await vmware.state(), vm, known.name);
     const marks = ({ disks: all }: Frozen['vm']): string => JSON.stringify(all);
     if (snapshot === undefined && (now.power !== 'off' || marks(now) !== marks(vm)))
       throw changed(vm.name, 'It was started or changed meanwhile.');

@@ -9,6 +9,7 @@ import { snapshotOf } from './snapshot.ts';
 
 interface VmwareSourceVm extends SourceVm {
   vmwareHost: string;
+  vmx: string;
   /** Why it must not be backed up. */
   refusal: MinimeError | undefined;
 }
@@ -34,6 +35,7 @@ export function withVmware(host: Host, own: BackupSource): BackupSource {
           copyId: vmwareCopyId(vmx),
           isBeingRestored: false,
           vmwareHost,
+          vmx,
           refusal,
         };
       });
@@ -46,7 +48,7 @@ export function withVmware(host: Host, own: BackupSource): BackupSource {
       if (vm.refusal !== undefined) throw vm.refusal;
       const reached = await reach(host, vm.vmwareHost);
       try {
-        const { snapshot, definition } = await snapshotOf(reached, vm.uuid, options);
+        const { snapshot, definition } = await snapshotOf(reached, vm, options);
         definitions.set(vm.uuid, definition);
         return snapshot;
       } catch (error) {
