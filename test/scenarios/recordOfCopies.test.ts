@@ -8,6 +8,7 @@ import { answerWrite, entryPath, knownCopies } from '../../src/host/copies/store
 import { seal } from '../../src/host/quorum-disk/signed.ts';
 import { leaveAutostartToHypervisor, rememberedAutostart } from '../../src/host/sync/autostart.ts';
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
+import { withHost } from '../../src/host/vmware/hosts/reach.ts';
 import { protect } from '../../src/host/vmware/recovery/admin.ts';
 import { beginRestore, boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 
@@ -165,3 +166,46 @@ test('a restore hands on the autostart that Minime has taken from a VM of VMware
       ]);
     },
   ));
+
+test('of two hosts that each restored the VM alone, neither starts it until an admin chooses', () =>
+  withWeb({ local: true }, async (site) => {
+    await kill(site, 'n3');
+    await site.outcome(site.membership.remove('n3'));
+    await kill(site, 'n2');
+    expectDone(await restore(site, 'n1', 'no'));
+    await kill(site, 'n1');
+    await boot(site, 'n2');
+    await site.order('n2', 'fence.confirm', { target: 'n1' });
+    await site.wait(60);
+    expectDone(await restore(site, 'n2', 'no'));
+    await boot(site, 'n1');
+    const found = await ofCopies(site);
+    expect(found.map(({ id, host }) => `${id} ${host}`)).toEqual(['copy-disputed n1', 'copy-disputed n2']);
+    for (const host of site.members) await power(site, host, 'start');
+    expect(running(site)).toEqual([]);
+    await site.order('n2', 'copies.decide', { copy: found[1]?.copy ?? expect.unreachable(), what: 'choose' });
+    for (const host of site.members) await power(site, host, 'start');
+    expect(site.runsOn('web')).toEqual(['n2']);
+  }));
+
+test('a VM on ESXi is started and backed up beside its outdated copy', () =>
+  VmwareSite.run({ vms: [{ name: 'web', host: 'e1' }] }, async (site) => {
+    const { point } = await site.backUp('web');
+    const old = site.esxi.state('e1').vms[0]?.vmx ?? '';
+    site.esxi.cutPower('e1');
+    await site.wait(60);
+    const to = { kind: 'vmware', host: 'e2', datastore: 'shared' } as const;
+    await site.work('restore', { folder: repository, vm: uuid, point: point.name, to });
+    await site.outcome(withHost(site.host(), 'e2', ({ vmware }) => vmware.register(old)));
+    await site.wait(30);
+    expect(await site.order('n1', 'vmware.act', { host: 'e2', uuids: [uuid], action: 'start' })).toEqual({
+      results: [{ uuid }],
+    });
+    expect(site.esxi.state('e2').vms.map(({ vmx, power: is }) => [vmx === old, is])).toEqual([
+      [false, 'on'],
+      [true, 'off'],
+    ]);
+    site.write('web');
+    await site.backUp('web');
+    expect(site.points('web').at(-1)?.data).toEqual(running(site)[0]?.data);
+  }));

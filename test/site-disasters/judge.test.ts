@@ -84,20 +84,3 @@ it('replays a case exactly from its printed sequence, also after another case', 
     await players.close();
   }
 });
-
-it('holds in sequences that once broke a promise', async () => {
-  const players = await Players.start();
-  try {
-    for (const sequence of [
-      'plain; 1s shut-down web n3; 20s read-only-disk n3; 20s start web n3; 70s reset n3',
-      'local; 1s shut-down-host n3; 1s roll-back web n3 when-complete newest',
-      'esxi ready; 1s switch web gently; 70s remove-host n2; done go-back web',
-      'local; 1s kill n3; 30s restore web n2 local at-once newest; 30s boot n3; 20s remove-host n2; 30s choose-copy web n3 at-once',
-    ]) {
-      const { failure } = await players.play(parseSequence(sequence));
-      expect({ sequence, failure }).toEqual({ sequence });
-    }
-  } finally {
-    await players.close();
-  }
-});

@@ -10,6 +10,7 @@ import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
+import { vmListSchema } from './vmList.ts';
 
 /**
  * Requests between the hosts of a cluster: JSON-RPC 2.0 with Content-Length framing on `vmcl dispatch`, which
@@ -232,6 +233,8 @@ export const dispatchCalls = {
   'copies.find': { params: uuid, result: z.object({ copies: z.array(sightingSchema).max(1000) }) },
   /** Whether a process of this host carries out an order for this VM. */
   'copies.working': { params: uuid, result: z.object({ working: z.boolean() }) },
+  /** The VMs of the calling host, whenever they have changed. */
+  'host.vms': { params: vmListSchema, result: z.object({}) },
   /** The state of the keeper of VMware hosts, or this host's copy of it. No `signed` if its version is `known`. */
   'vmware.keeperState': {
     params: z.object({ known: z.string().max(64) }),

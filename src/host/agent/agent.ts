@@ -18,6 +18,7 @@ import type { StatusFile } from '../run-files/statusFile.ts';
 import { type VmwareStatus, vmwareStatusFile, vmwareStatusName } from '../run-files/vmwareStatus.ts';
 import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
 import { EngineQuestions } from '../survey/throughEngine.ts';
+import { bringDocuments } from '../sync/keptDocuments.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, rm, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
@@ -25,6 +26,7 @@ import { keepVmware } from '../vmware/keepVmware.ts';
 import { watchLosses } from './failoverAhead.ts';
 import { heldHomesFolder } from './heldHomes.ts';
 import { HomeSupervisor } from './homeSupervisor.ts';
+import { OwnListSender } from './ownListSender.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { regularSync } from './regularSync.ts';
 import { RetryLoop } from './retryLoop.ts';
@@ -54,6 +56,7 @@ export interface AgentOptions {
 export class Agent {
   readonly #options: AgentOptions;
   readonly #sync: PeriodicLoop;
+  readonly #ownList: OwnListSender;
   readonly #moves: RetryLoop;
   #load: PeriodicLoop | undefined;
   #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
@@ -74,6 +77,7 @@ export class Agent {
     this.#options = options;
     this.#vmwareStatus = vmwareStatusFile(host);
     const strays = new StrayKeeper(host);
+    this.#ownList = new OwnListSender(host);
     this.#sync = new PeriodicLoop({
       clock: host.clock,
       run: async () => {
@@ -82,6 +86,7 @@ export class Agent {
         // To find that nothing has changed must not start several tools. While libvirt sends no events, its
         // last known state is worth nothing.
         const { hypervisor } = this.#hypervisorLost ? host : shown;
+        void this.#ownList.send();
         await regularSync({ ...host, hypervisor });
         await strays.look();
       },
@@ -108,8 +113,19 @@ export class Agent {
   /** Continues what the previous agent left unfinished. */
   async begin(): Promise<void> {
     const { host, shown = host, self, watch, die } = this.#options;
-    const [startOwnVms, requestSync] = [() => void this.startOwnVms(), () => this.#sync.request()];
-    this.#lookouts = beginWatches(host, { shown, self, startOwnVms, requestSync, die });
+    this.#lookouts = beginWatches(host, {
+      shown,
+      self,
+      startOwnVms: () => void this.startOwnVms(),
+      requestSync: () => this.#sync.request(),
+      failures: () =>
+        new Map(
+          [...this.#homes].flatMap(([home, { failure }]) => (failure === undefined ? [] : [[home, failure]])),
+        ),
+      die,
+    });
+    // Before this host takes its quorum disk, for which the deployment waits: a cluster that has grown has its settings.
+    await bringDocuments(host);
     const folder = heldHomesFolder(host);
     await mkdir(folder, { recursive: true, mode: 0o755 });
     this.#watches = [
@@ -123,6 +139,7 @@ export class Agent {
         this.#sync.request();
       }),
       await watchLosses(host),
+      ...(await this.#ownList.watch()),
     ];
     this.#questions = host.engine.watch((what) => {
       if (what === 'state') void this.#answer();

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
+import type { ErrorInfo } from '../../contract/errors.ts';
 import { pause } from '../../util/time.ts';
 import type { Host } from '../host.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { heldHomesFolder, homeLock } from './heldHomes.ts';
-import { RetryLoop } from './retryLoop.ts';
+import type { RetryLoop } from './retryLoop.ts';
 
 const lockWaitS = 5;
 const retryMs = 1000;
@@ -27,6 +28,10 @@ export class HomeSupervisor {
     this.#loop = loop;
     this.#beside = beside;
     this.ended = this.#run();
+  }
+
+  get failure(): ErrorInfo | undefined {
+    return this.#loop.failure;
   }
 
   stop(): Promise<void> {

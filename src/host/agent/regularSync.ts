@@ -13,9 +13,7 @@ import { downButWanted } from '../sync/run-record/wantedDown.ts';
  * really been fenced. Rejects like `syncRoutine`.
  */
 export async function regularSync(host: Host): Promise<SyncReport> {
-  await bringDocuments(host).catch((error: unknown) =>
-    host.log.warn({ error }, 'cannot give the cluster the settings that this host had alone; retrying later'),
-  );
+  await bringDocuments(host);
   const report = await syncRoutine(host);
   try {
     if (await isAnyToStart(host)) await host.agent.startOwnVms();

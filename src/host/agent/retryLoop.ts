@@ -1,4 +1,4 @@
-import { toErrorInfo } from '../../contract/errors.ts';
+import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import { timeLimit } from '../../util/time.ts';
 import type { Clock } from '../ports/clock.ts';
 
@@ -20,6 +20,9 @@ const pauseMs = { first: 1000, longest: 60_000 };
  */
 const stopTimeoutMs = 75_000;
 
+/** A run that lasts longer is past what made the last one fail: calls to storage and libvirt time out earlier. */
+const recoveredMs = 60_000;
+
 /** A loop that is retried until it succeeds. */
 export class RetryLoop {
   readonly #options: RetryLoopOptions;
@@ -29,10 +32,19 @@ export class RetryLoop {
    */
   #again = false;
   #pauseMs = pauseMs.first;
+  #failure: ErrorInfo | undefined;
+  #begunAt = 0;
   #current: { abort: AbortController; ended: Promise<void> } | undefined;
 
   constructor(options: RetryLoopOptions) {
     this.#options = options;
+  }
+
+  /** Why it keeps failing. */
+  get failure(): ErrorInfo | undefined {
+    const hasRecovered =
+      this.#current !== undefined && this.#options.clock.elapsed() - this.#begunAt > recoveredMs;
+    return this.#wanted && !hasRecovered ? this.#failure : undefined;
   }
 
   /** If the loop is running or stopping, it runs once more afterwards. */
@@ -57,11 +69,13 @@ export class RetryLoop {
 
   #begin(): void {
     this.#again = false;
+    this.#begunAt = this.#options.clock.elapsed();
     const abort = new AbortController();
     const ended = this.#options.run(abort.signal).then(
       () => this.#ended(abort.signal.aborted ? 'stopped' : 'done'),
       (error: unknown) => {
-        if (toErrorInfo(error).kind !== 'cancelled') this.#options.onFailure(error);
+        this.#failure = toErrorInfo(error);
+        if (this.#failure.kind !== 'cancelled') this.#options.onFailure(error);
         this.#ended(abort.signal.aborted ? 'stopped' : 'failed');
       },
     );
@@ -70,6 +84,7 @@ export class RetryLoop {
 
   #ended(how: 'done' | 'failed' | 'stopped'): void {
     this.#current = undefined;
+    if (how !== 'failed') this.#failure = undefined;
     if (how === 'done') this.#wanted = this.#again;
     if (!this.#wanted) return;
     if (how !== 'failed') {

@@ -24,7 +24,7 @@ it('notifies the admins once if there is no quorum for two minutes, and has the 
     { name: 'n2', nodeId: 2, online: false },
   ];
   fake.engine = { ...fake.engine, engine: 'running', quorate: false, waitsFor: 'n2', members };
-  const notifier = new UnattendedNotifier(fake.host, 'n1');
+  const notifier = new UnattendedNotifier(fake.host, 'n1', () => new Map());
   const mailsAt = async (at: number): Promise<number> => {
     minutes = at;
     await notifier.look();
@@ -46,7 +46,7 @@ it('starts the engine again after a boot if only Corosync runs, and says so afte
   const members = [{ name: 'n1', nodeId: 1, online: true }];
   fake.engine = { ...fake.engine, engine: 'running', quorate: true, members };
   const retry = vi.spyOn(fake.host.engine, 'retryStartup');
-  const notifier = new UnattendedNotifier(fake.host, 'n1');
+  const notifier = new UnattendedNotifier(fake.host, 'n1', () => new Map());
   for (minutes of [0, 2]) await notifier.look();
   await allSent();
   expect(retry).toHaveBeenCalledTimes(2);

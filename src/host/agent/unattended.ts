@@ -1,14 +1,17 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
+import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { missingVms } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
 import { WaitNotifier } from '../kvm/recovery/read/waits.ts';
 import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { copyChannels } from '../notify/settings.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
+import { readRecord } from '../quorum-disk/syncMark.ts';
 import { raiseAlarm } from '../recovery/alarm.ts';
 import { hasFlag } from '../run-files/flags.ts';
-import { unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
+import { cannotLookAfter, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
 const longerMs = 90_000;
@@ -22,6 +25,7 @@ const standInMs = 30_000;
 export class UnattendedNotifier {
   readonly #host: Host;
   readonly #self: string;
+  readonly #failures: () => ReadonlyMap<string, ErrorInfo>;
   readonly #waits: WaitNotifier;
   readonly #standIn: WaitNotifier;
   #lastNotCopied = '';
@@ -29,7 +33,9 @@ export class UnattendedNotifier {
   /** True if the admins were notified while the cluster could not note that, and not yet that the VMs run. */
   #toldAlone = false;
 
-  constructor(host: Host, self: string) {
+  /** `failures`: by home, why its failover or rejoin keeps failing here. */
+  constructor(host: Host, self: string, failures: () => ReadonlyMap<string, ErrorInfo>) {
+    this.#failures = failures;
     this.#host = host;
     this.#self = self;
     const notify = (message: Message): void => {
@@ -37,9 +43,10 @@ export class UnattendedNotifier {
       notifyInBackground(host, message);
     };
     const { clock, engine, log } = host;
+    const world = { clock, engine, log, notify, missingVms: () => missingVms(host) };
     // One wait often turns into another. The admins must hear of it after two minutes in all.
-    this.#waits = new WaitNotifier({ clock, engine, log, notify }, longerMs, { isOneWait: true });
-    this.#standIn = new WaitNotifier({ clock, engine, log, notify }, longerMs + standInMs);
+    this.#waits = new WaitNotifier(world, longerMs, { isOneWait: true });
+    this.#standIn = new WaitNotifier(world, longerMs + standInMs);
   }
 
   /** True if this host is in service again: the next rejoin must report that the VMs run. Never rejects. */
@@ -49,8 +56,8 @@ export class UnattendedNotifier {
       const state = await host.engine.state();
       const hasEngine = state.engine === 'running' && pacemakerAnswers(state);
       this.#isInService = hasEngine && state.quorate;
-      this.#waits.look(await this.#problems(state, hasEngine));
-      this.#standIn.look(await this.#untold(unmountedDisks(state)));
+      await this.#waits.look(await this.#problems(state, hasEngine));
+      await this.#standIn.look(await this.#untold(unmountedDisks(state)));
       if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
       if (!this.#isInService || !this.#toldAlone) return false;
       this.#toldAlone = false;
@@ -69,7 +76,24 @@ export class UnattendedNotifier {
     if (!hasEngine && !hasRejoined) await this.#retry();
     const hasOwnDisk = (await host.quorumDisks.mounted()).some(({ home }) => home === this.#self);
     const waitsForDisk = !hasRejoined && !hasOwnDisk;
-    return whatVmsWaitFor(state, { self: this.#self, hasEngine, waitsForDisk, now: host.clock.now() });
+    return [
+      ...whatVmsWaitFor(state, { self: this.#self, hasEngine, waitsForDisk, now: host.clock.now() }),
+      ...(this.#isInService ? await this.#stuck(hasRejoined && hasOwnDisk) : []),
+    ];
+  }
+
+  /** Quorum disks that are mounted here, and whose VMs stay down all the same. `syncs`: only a sync would find own VMs down. */
+  async #stuck(syncs: boolean): Promise<Finding[]> {
+    const host = this.#host;
+    const causes = new Map<string, Omit<ErrorInfo, 'kind'>>(this.#failures());
+    const { problems = [] } = (syncs ? await readRecord(host.paths.run) : undefined)?.report ?? {};
+    const failed = problems.find(({ id }) => id === 'sync-failed');
+    if (failed !== undefined) causes.set(this.#self, { message: failed.title, remedy: failed.remedy });
+    if (causes.size === 0) return [];
+    const homes = new Set((await missingVms(host)).map((vm) => vm.host));
+    return [...causes].flatMap(([home, error]) =>
+      homes.has(home) ? cannotLookAfter(this.#self, home, error) : [],
+    );
   }
 
   /** Leaves out hosts of which the admins have been told that VMs are down. */

@@ -1,3 +1,4 @@
+import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
@@ -121,3 +122,16 @@ function notBack({ quorumDisks }: EngineState, self: string): Finding {
     remedy: `On ${self}, see vmcl status.`,
   };
 }
+
+export const cannotLookAfter = (
+  self: string,
+  home: string,
+  { message, remedy }: Omit<ErrorInfo, 'kind'>,
+): Finding => ({
+  id: 'quorum-disk-unattended',
+  severity: 'error',
+  host: home,
+  title: `${self} cannot restart ${home === self ? 'its VMs' : `the VMs of ${home}`}: those that are down stay down.`,
+  cause: message,
+  remedy: remedy ?? `On ${self}, see vmcl status, and journalctl -u minime-agent.`,
+});

@@ -1,3 +1,4 @@
+import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { KeeperStandby } from '../vmware/standby.ts';
@@ -14,13 +15,15 @@ export interface WatchOptions {
   self: string;
   startOwnVms: () => void;
   requestSync: () => void;
+  /** By home: why its failover or rejoin keeps failing. */
+  failures: () => ReadonlyMap<string, ErrorInfo>;
   die: (why: string) => void;
 }
 
 /** The loops that look out for trouble. They run apart from the sync, which may wait for storage. */
 export function beginWatches(
   host: Host,
-  { shown, self, startOwnVms, requestSync, die }: WatchOptions,
+  { shown, self, startOwnVms, requestSync, failures, die }: WatchOptions,
 ): PeriodicLoop[] {
   const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): PeriodicLoop =>
     new PeriodicLoop({
@@ -33,7 +36,7 @@ export function beginWatches(
       limitMs: 15 * 60_000,
       onStuck: () => die(`it takes too long to ${what}`),
     });
-  const unattended = new UnattendedNotifier(host, self);
+  const unattended = new UnattendedNotifier(host, self, failures);
   const twice = new RunsTwiceWatch(host, self);
   const copies = new CopiesWatch(host, shown, self);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });

@@ -5,6 +5,7 @@ import { withHost } from '../vmware/hosts/reach.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { type Located, locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
+import { lastSeenVms } from './vmLists.ts';
 import { mayRunThere } from './words.ts';
 
 /** Whether another copy may become the VM. */
@@ -88,34 +89,38 @@ export async function mustBeReplaceable(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
       ),
     ...(isDefinedHere ? [] : found.off.map((name) => offLinuxNote(vm.name, name))),
-    ...(mayRunHere ? [] : await leftWithHostNotes(host, entry, found)),
+    ...(await leftWithHostNotes(host, vm, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
   return { notes, copies: found.copies };
 }
 
-/** The host that got the VM, if it has left the cluster and no member has the VM: a removed host keeps its VMs running. */
+/** The host that had the VM last, if it has left the cluster and no member runs the VM: a removed host keeps its VMs running. */
 export async function leftWithHost(
   host: Host,
+  { uuid }: NamedVm,
   entry: CopyEntry | undefined,
   { copies }: Located,
 ): Promise<string | undefined> {
-  const copy = entry?.current?.copy;
-  if (copy === undefined || vmxOfCopy(copy.id) !== undefined || copies.some(({ id }) => id === copy.id))
+  const seen = (await lastSeenVms(host)).get(uuid);
+  const copy = seen === undefined ? entry?.current?.copy : { id: seen.copyId, host: seen.host };
+  if (copy === undefined || vmxOfCopy(copy.id) !== undefined) return undefined;
+  if (copies.some(({ id, power }) => id === copy.id && (power === 'on' || seen === undefined)))
     return undefined;
   return (await clusterHosts(host))?.hosts.includes(copy.host) === false ? copy.host : undefined;
 }
 
 export async function leftWithHostNotes(
   host: Host,
+  vm: NamedVm,
   entry: CopyEntry | undefined,
   found: Located,
 ): Promise<string[]> {
-  const gone = await leftWithHost(host, entry, found);
+  const gone = await leftWithHost(host, vm, entry, found);
   return gone === undefined
     ? []
     : [
-        `${gone} has left the cluster. If ${entry?.name} is still there, make sure that it stays off: it would run twice.`,
+        `${gone} has left the cluster. If ${vm.name} is still there, make sure that it stays off, also when ${gone} boots: it would run twice.`,
       ];
 }
 

@@ -10,13 +10,20 @@ import { rm } from '../util/files.ts';
 /** These are about hosts, fencing and failovers of one cluster. */
 const staysBehind = /^(disk|alarm|drill|maintenance|fence|question|failover)-/;
 
-/** Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. */
+/** Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. Never rejects. */
 export async function bringDocuments(host: Host): Promise<void> {
   const folder = join(host.paths.state, documentsFolder);
-  const kept = await documentsIn(folder);
-  if (kept.size === 0 || isAlone(await host.config())) return;
-  for (const [name, text] of kept) if (!staysBehind.test(name)) await host.engine.createDocument(name, text);
-  await rm(folder, { recursive: true, force: true });
+  try {
+    const kept = await documentsIn(folder);
+    if (kept.size === 0 || isAlone(await host.config())) return;
+    // Without quorum, the CIB of other hosts may yet replace this one.
+    if (!(await host.engine.state({ fresh: true })).quorate) return;
+    for (const [name, text] of kept)
+      if (!staysBehind.test(name)) await host.engine.createDocument(name, text);
+    await rm(folder, { recursive: true, force: true });
+  } catch (error) {
+    host.log.warn({ error }, 'cannot give the cluster the settings that this host had alone; retrying later');
+  }
 }
 
 /** Saves the documents of the cluster for when this host is alone. Its agent must be stopped. */

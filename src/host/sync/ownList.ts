@@ -1,29 +1,105 @@
-import { join } from 'node:path';
-import { z } from 'zod';
-import { isAlone } from '../../../contract/host-api/manifest.ts';
-import { isSameJson } from '../../../contract/stored/unknownFields.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
-import { poll } from '../../copies/poll.ts';
-import type { Host } from '../../host.ts';
-import { nodeNameOf } from '../../host.ts';
-import { hasFlag } from '../../run-files/flags.ts';
-import { mkdir } from '../../util/files.ts';
-import { readJsonIfExists } from '../../util/filesIfThere.ts';
-import { writeStored } from '../../util/storedFile.ts';
+import { isAlone } from '../../contract/host-api/manifest.ts';
+import type { WantedVm } from '../../contract/host-api/survey.ts';
+import type { ListedVm } from '../../contract/host-api/vmList.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import { kvmCopyId } from '../copies/entry.ts';
+import { poll } from '../copies/poll.ts';
+import { lastSeenVms, readVmList, saveVmList } from '../copies/vmLists.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { nextSample } from '../load/usage.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
+import type { MovedVm } from '../quorum-disk/movedVms.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import { rememberedAutostart } from './autostart.ts';
+import { splitMoved } from './moved.ts';
+import { wantedOf } from './run-record/running.ts';
+/** This host's own list of VMs: see `copies/vmLists.ts`. */
 
-const unsavedSchema = z.object({ format: z.literal(1), vms: z.array(z.string()) });
+/** What a sync has found, as far as it came. */
+export interface Synced {
+  all?: readonly VmRecord[];
+  /** The VMs in the run record, if that could be written. */
+  recorded?: readonly WantedVm[] | undefined;
+  moved?: readonly MovedVm[];
+}
 
-const pathOf = (host: Host): string => join(host.paths.state, 'unsaved-running.json');
+/** The caller holds the sync lock. Never rejects. */
+export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Synced): Promise<void> {
+  try {
+    if ((await hasFlag(host, 'shutting-down')) || isAlone(await host.config())) return;
+    const self = await nodeNameOf(host);
+    const before = new Map((await readVmList(host, self)).map((vm) => [vm.uuid, vm]));
+    const vms = splitMoved(all ?? (await host.hypervisor.vms()), moved).vms.filter(
+      ({ persistent }) => persistent,
+    );
+    const autostart = await rememberedAutostart(host).catch(() => new Map());
+    const saved = new Set(recorded?.map(({ uuid }) => uuid));
+    const isComplete = recorded !== undefined && (await hasFlag(host, 'rejoined'));
+    const active = recorded === undefined ? await activeOf(host, vms) : [];
+    const listed = vms.map(({ uuid, name, spec, state, off, autostart: isOwn }): ListedVm => {
+      const old = before.get(uuid);
+      const wasWanted = old?.wanted === true;
+      const wanted = isComplete
+        ? saved.has(uuid)
+        : isActive(state) || ((wasWanted || saved.has(uuid)) && off !== 'by-will');
+      const entry = wasWanted ? old.unsaved : active.find((vm) => vm.uuid === uuid);
+      return {
+        uuid,
+        name,
+        copyId: kvmCopyId(spec.copyMark),
+        wanted,
+        since: wanted && !wasWanted ? host.clock.now() : (old?.since ?? 0),
+        autostart: isOwn || autostart.has(uuid),
+        unsaved: wanted && !saved.has(uuid) ? entry : undefined,
+      };
+    });
+    for (const old of before.values()) {
+      if (!old.wanted || listed.some(({ uuid }) => uuid === old.uuid)) continue;
+      const movedTo =
+        moved.find(({ uuid }) => uuid === old.uuid)?.to ?? (recorded === undefined ? old.movedTo : undefined);
+      if (
+        movedTo !== undefined &&
+        !(await readVmList(host, movedTo)).some(({ uuid, since }) => uuid === old.uuid && since > old.since)
+      )
+        listed.push({ ...old, movedTo, unsaved: undefined });
+    }
+    await saveVmList(host, self, await withReturned(host, self, listed, vms));
+  } catch (error) {
+    host.log.info({ error }, 'cannot write the list of the VMs of this host');
+  }
+}
 
-/** UUIDs of VMs that ran here while the run record could not be written. */
-const unsavedRunning = async (host: Host): Promise<string[]> =>
-  (await readJsonIfExists(pathOf(host), unsavedSchema))?.vms ?? [];
+/** A VM that runs here is this host's, also if it was away in between, or another host's clock is ahead. */
+async function withReturned(
+  host: Host,
+  self: string,
+  listed: ListedVm[],
+  vms: readonly VmRecord[],
+): Promise<ListedVm[]> {
+  const seen = await lastSeenVms(host);
+  const running = new Set(vms.filter(({ state }) => state === 'running').map(({ uuid }) => uuid));
+  return listed.map((vm) => {
+    const last = seen.get(vm.uuid);
+    if (last === undefined || last.host === self || !running.has(vm.uuid)) return vm;
+    return { ...vm, since: Math.max(vm.since, last.since + 1) };
+  });
+}
 
-/** The rejoin starts these too. One that another host has may have failed over from another quorum disk. */
+const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[]> =>
+  wantedOf({
+    vms,
+    usage: nextSample(undefined, await host.hypervisor.usage(), host.clock.now()),
+    portability: await new PortabilityReader(host).view(),
+    before: [],
+    unfinished: new Set(),
+  });
+
+/** UUIDs of VMs that the rejoin starts although the run record lacks them. One that another host has may have failed over. */
 export async function unsavedOwnVms(host: Host): Promise<string[]> {
-  const unsaved = await unsavedRunning(host);
-  if (unsaved.length === 0) return [];
   const self = await nodeNameOf(host);
+  const unsaved = (await readVmList(host, self)).flatMap((vm) => vm.unsaved?.uuid ?? []);
+  if (unsaved.length === 0) return [];
   const others = await poll(host, 'members', async (name) =>
     name === self
       ? []
@@ -31,26 +107,4 @@ export async function unsavedOwnVms(host: Host): Promise<string[]> {
   );
   const elsewhere = [...others.answers.values()].flat();
   return unsaved.filter((uuid) => !elsewhere.includes(uuid));
-}
-
-/** After each sync. `isRecorded`: it has brought the run record up to date. Never rejects. */
-export async function noteUnsavedRunning(host: Host, isRecorded: boolean): Promise<void> {
-  try {
-    const before = await unsavedRunning(host);
-    if (isRecorded && before.length === 0) return;
-    if (
-      !(await hasFlag(host, 'rejoined')) ||
-      (await hasFlag(host, 'shutting-down')) ||
-      isAlone(await host.config())
-    )
-      return;
-    const vms = (isRecorded ? [] : await host.hypervisor.vms())
-      .filter(({ uuid, state, off }) => isActive(state) || (before.includes(uuid) && off !== 'by-will'))
-      .map(({ uuid }) => uuid);
-    if (isSameJson(before, vms)) return;
-    await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
-    await writeStored(pathOf(host), unsavedSchema, { format: 1, vms });
-  } catch (error) {
-    host.log.info({ error }, 'cannot record on this host which VMs its run record lacks');
-  }
 }

@@ -32,8 +32,8 @@ import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
 import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
+import { noteOwnVms, type Synced } from './ownList.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
-import { noteUnsavedRunning } from './run-record/unsaved.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
 /**
@@ -80,7 +80,7 @@ class SyncRun {
   /** Stamp of the run record. */
   #stamp = 0;
   /** Undefined if the hypervisor did not say what runs. */
-  #isRunningRecorded: boolean | undefined = false;
+  #seen: Synced | undefined = {};
   missingSince: Record<string, number>;
 
   constructor(host: Host, config: HostConfig, missingSince: Record<string, number>) {
@@ -103,7 +103,7 @@ class SyncRun {
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
     }
-    if (this.#isRunningRecorded !== undefined) await noteUnsavedRunning(this.#host, this.#isRunningRecorded);
+    if (this.#seen !== undefined) await noteOwnVms(this.#host, this.#seen);
     return {
       at: this.#host.clock.now(),
       written: this.#written,
@@ -127,15 +127,17 @@ class SyncRun {
     // Must be read before the VMs are listed: a VM that leaves in between would look as if it had come home.
     await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, signed));
     const listedAsMoved = await movedOrNone(signed);
-    this.#isRunningRecorded = undefined;
+    this.#seen = undefined;
     const all = await this.#host.hypervisor.vms();
+    this.#seen = {};
     const back = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
     await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, back));
     const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
-    this.#isRunningRecorded = await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
+    const isRecorded = await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
     const record = await trustedRunRecord(signed);
     this.#stamp = record?.stamp ?? 0;
     const { vms, home, stale } = splitMoved(all, moved);
+    this.#seen = { recorded: isRecorded ? record?.vms : undefined, all, moved };
     for (const vm of vms)
       if (vm.unreadable !== undefined) this.#problem(notRead(nodeName, vm.name, vm.unreadable));
     const settled = new Set([...home, ...goneGuests(moved, record)]);

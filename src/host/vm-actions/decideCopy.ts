@@ -36,7 +36,7 @@ export async function previewCopyDecision(host: Host, { copy, what }: CopyDecisi
         standingOf(entry, copy.id) === 'outdated' ? (outdatedSince(entry, copy.id) ?? head.at) : head.at;
       return `${copy.name} loses all that it has written elsewhere since ${utcTime(since)}. The copy on ${where} becomes outdated, and its disks are kept.`;
     }),
-    ...(await leftWithHostNotes(host, entry, found)),
+    ...(await leftWithHostNotes(host, copy, entry, found)),
     ...(await mustBeAlone(host, copy, found)),
     'Backups continue with this copy, and their retention deletes the restore points of the other in time.',
     ...(own.power === 'on' ? [] : ['It stays off until you start it.']),

@@ -6,7 +6,10 @@ import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { waitUntilStopped } from '../migration/shutdown.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
+import { noteOwnVms, type Synced } from '../sync/ownList.ts';
 import { notePaused } from '../sync/paused.ts';
 import { leaveOff } from '../sync/run-record/changeWanted.ts';
 import { noteRunning } from '../sync/run-record/noteRunning.ts';
@@ -92,8 +95,16 @@ async function carryOut(
 async function keepRunning(host: Host): Promise<void> {
   try {
     await host.exclusively('sync', async () => {
-      const disk = await ownDisk(host);
-      if (disk !== undefined) await noteRunning(host, disk, await host.hypervisor.vms());
+      const all = await host.hypervisor.vms();
+      let synced: Synced = { all };
+      try {
+        const disk = await ownDisk(host);
+        if (disk === undefined) return;
+        await noteRunning(host, disk, all);
+        synced = { all, recorded: (await trustedRunRecord(disk))?.vms, moved: await movedOrNone(disk) };
+      } finally {
+        await noteOwnVms(host, synced);
+      }
     });
   } catch (error) {
     host.log.warn({ error }, 'cannot record that VMs are to run; the next sync does');

@@ -1,4 +1,5 @@
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import { readVmList } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
@@ -14,7 +15,8 @@ export async function wantedVms(
   for (const { home } of await host.quorumDisks.mounted()) {
     const disk = await diskOf(host, home);
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
-    for (const { uuid, name } of record?.vms ?? [])
+    const unsaved = (await readVmList(host, home)).flatMap((listed) => listed.unsaved ?? []);
+    for (const { uuid, name } of [...(record?.vms ?? []), ...unsaved])
       if (name === vm || uuid === vm.toLowerCase()) vms.push({ uuid, name, home });
   }
   return { vms };

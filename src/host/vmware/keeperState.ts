@@ -10,6 +10,8 @@ import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
+import { isProbeVm } from './hosts/ownThings.ts';
+import { pendingRestarts } from './hosts/restarts.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
 import { KeptFiles, keeperDisk, stateFile } from './keptFiles.ts';
 import { journalFile } from './recovery/journal.ts';
@@ -136,4 +138,20 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
         .keepState(state)
         .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
   return isNewer ? newest.journal : undefined;
+}
+
+/** Names of the VMs that should run on VMware, by this host's copy. */
+export async function lastWantedVms(host: Host): Promise<string[]> {
+  const { journal, lastStates } = await readKeeperState(await localCopy(host), await hostNames(host));
+  const running = lastStates.flatMap(([, { vms }]) =>
+    vms.filter((vm) => vm.power === 'on' && !isProbeVm(vm)),
+  );
+  const { restarts } = await pendingRestarts.read(host.engine);
+  const all = [
+    ...running,
+    ...restarts,
+    ...(journal?.down ?? []),
+    ...(journal?.hosts.flatMap(({ wanted }) => wanted) ?? []),
+  ];
+  return [...new Set(all.map(({ name }) => name))].sort();
 }

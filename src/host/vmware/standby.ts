@@ -9,7 +9,7 @@ import type { StatusFile } from '../run-files/statusFile.ts';
 import { standbyStatusFile, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
-import { keepLocalCopy, localCopyFolder } from './keeperState.ts';
+import { keepLocalCopy, lastWantedVms, localCopyFolder } from './keeperState.ts';
 
 /** By then, Pacemaker has replaced a keeper whose host has failed. */
 const reportAfterMs = 90_000;
@@ -69,7 +69,8 @@ export class KeeperStandby {
     const gap = this.#gap;
     if (now - gap.since >= reportAfterMs) {
       const title = `Nobody looks after the VMware hosts: VMs of ${names} are neither restarted nor backed up.`;
-      const remedy = 'Remove that cause: "vmcl status" shows more. Until then, watch these VMs in VMware.';
+      const vms = await lastWantedVms(host).catch(() => []);
+      const remedy = `Remove that cause: "vmcl status" shows more. Until then, watch ${firstOf(vms, 100) || 'these VMs'} in VMware.`;
       const finding: Finding = { id: 'vmware-no-keeper', severity: 'error', title, cause, remedy };
       await this.#status.show({ problems: [finding] });
       if (gap.isNotified !== true && this.#working(state)[0] === this.#self) {

@@ -2,6 +2,7 @@ import { type ErrorInfo, MinimeError } from '../../../src/contract/errors.ts';
 import type { HostCallName } from '../../../src/contract/host-api/hostProtocol.ts';
 import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
+import { isEsxi } from '../judge/scene.ts';
 import type { VmWatch } from '../judge/vmWatch.ts';
 
 type Words = readonly string[];
@@ -63,8 +64,15 @@ export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void 
   for (const host of scene.machines.filter((each) => !scene.isOff(each)))
     if (notes.some((note) => note.startsWith(`${host} `) && /make sure/i.test(note)))
       throw refusal(`The admin does not go on, since ${host} is not off.`);
+  // Nothing else keeps a VM off on a host that is off and has left the cluster.
+  for (const host of scene.machines)
+    if (notes.some((note) => note.startsWith(`${host} has left`))) scene.scrapped.add(host);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {
     scene.note(`the preview says: ${note}`);
     for (const host of scene.esxiHosts) if (note.includes(host)) vm.announced.add(host);
   }
 }
+
+/** True if a host has left the cluster with a copy of the VM. */
+export const hasLeft = ({ scene }: Judge, { definedOn }: VmWatch): boolean =>
+  definedOn.some((host) => !isEsxi(host) && scene.machines.includes(host) && !scene.members.includes(host));

@@ -7,7 +7,7 @@ import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi } from '../judge/scene.ts';
 import { type Consent, stateOf, type VmWatch } from '../judge/vmWatch.ts';
-import { type Actions, cross, inSight, isAtRest, perVm, readWarnings } from './action.ts';
+import { type Actions, cross, hasLeft, inSight, isAtRest, perVm, readWarnings } from './action.ts';
 
 const starts: RestoreStart[] = ['at-once', 'when-complete', 'no'];
 export const folderOf = (place: string | undefined): string => (place === 'local' ? localFolder : vmFolder);
@@ -77,16 +77,13 @@ async function replace(
   if (consent.isUsed !== true && vm.runsOn.length === 0) vm.isWanted = 'start' in to && to.start !== 'no';
 }
 
-/** True if the console offers to bring the VM back. One that has left the cluster with its host is not lost. */
-function looksLost(vm: VmWatch, judge: Judge): boolean {
-  const { troubles, machines, members } = judge.scene;
-  const { definedOn } = vm;
+/** True if the console offers to bring the VM back. */
+function looksLost({ definedOn }: VmWatch, judge: Judge): boolean {
   const isHidden = (host: string): boolean =>
-    ['split', 'stop-engine-unseen', 'lose-storage'].some((fault) => troubles.has(`${fault} ${host}`));
-  return (
-    inSight(judge, definedOn).every(isHidden) &&
-    !definedOn.some((host) => !isEsxi(host) && machines.includes(host) && !members.includes(host))
-  );
+    ['split', 'stop-engine-unseen', 'lose-storage'].some((fault) =>
+      judge.scene.troubles.has(`${fault} ${host}`),
+    );
+  return inSight(judge, definedOn).every(isHidden);
 }
 
 /** With a job, its retention may take the point away, and its backup may be in the way. */
@@ -96,7 +93,10 @@ const runsThere = (judge: Judge, given: readonly string[]): boolean =>
   isUndisturbed(judge, given) && judge.vm(given[0]).runsOn.join() === given[1];
 /** No failover can bring it back meanwhile. */
 const isLostForGood = (judge: Judge, given: readonly string[]): boolean =>
-  isUndisturbed(judge, given) && judge.scene.traits.has('local') && !judge.vm(given[0]).mayGoToKvm;
+  isUndisturbed(judge, given) &&
+  !hasLeft(judge, judge.vm(given[0])) &&
+  judge.scene.traits.has('local') &&
+  !judge.vm(given[0]).mayGoToKvm;
 const wasOnlyOnEsxi = ({ copies }: VmWatch): boolean => copies.every(({ platform }) => platform === 'esxi');
 const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }) => platform === 'esxi');
 

@@ -104,18 +104,6 @@ export class Admin {
     ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
   }
 
-  /** True if the admin was told that no VM of this host, or of the cluster, is restarted, and an error still says why. */
-  knowsOfOutage(host: string): boolean {
-    const ofAll = new RegExp(
-      `VMs (of ${host} )?that are down stay down|starts no VMs|${host}.* are neither restarted|${host} .*VMs (are not restarted|stay down)`,
-    );
-    const errors = this.problems.filter(({ severity }) => severity === 'error');
-    return (
-      errors.some((each) => each.id === 'hypervisor-unreachable' && each.host === host) ||
-      (errors.length > 0 && this.#scene.site.mails.some((subject) => ofAll.test(subject)))
-    );
-  }
-
   async #read<T>(host: string, read: (readers: SectionReaders) => Promise<T>): Promise<T | undefined> {
     const { site } = this.#scene;
     const { boot } = site.cluster.host(host);

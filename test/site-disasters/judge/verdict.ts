@@ -19,8 +19,6 @@ export const excuses = {
   'in-memory-only': 0.002,
   /** A VM went down where Minime was told not to restart it: on an unprotected ESXi host, or outside a cluster. */
   unprotected: 0.21,
-  /** Without quorum, a quorum disk or libvirt, a message speaks of all VMs of a host. Only until the repairs. */
-  'named-as-a-group': 0.1,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */
   'nobody-to-report': 0.01,
 };

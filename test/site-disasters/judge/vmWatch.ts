@@ -117,10 +117,11 @@ export class VmWatch {
   /** Minime has reported that the VM is set back. From now on its former disks are outdated. */
   carriedOut(consent: Consent): void {
     this.#former = undefined;
-    if (!this.consents.delete(consent) || this.forkedAt !== undefined) return;
+    this.consents.delete(consent);
+    if (consent.isUsed === true || this.forkedAt !== undefined) return;
     const running = this.copies.find(({ runsOn }) => runsOn.some((host) => !this.#isWithoutStorage(host)));
     if (running === undefined) this.#become(consent.state);
-    else if (!consent.isFor(running.disk))
+    else if (!consent.isFor(running.disk) && !this.#excuseAutostart(running.runsOn[0] ?? ''))
       this.#verdict.fail(
         'outdated-start',
         'replaced while it runs',
@@ -163,23 +164,31 @@ export class VmWatch {
   }
 
   #condemn(start: Start, rivals: readonly string[]): void {
-    const { site, members, now } = this.#scene;
+    const { members } = this.#scene;
     const { host, disk, platform } = start;
-    const isByItself = isEsxi(host)
-      ? site.esxi.record.starts.findLast(({ vm }) => vm === this.name)?.by === 'autostart'
-      : site.cluster.host(host).domains.get(this.uuid)?.autostart === true;
-    if (isByItself && isEsxi(host) && this.announced.has(host)) {
-      this.#verdict.excused.add('autostart-was-announced');
-      this.forkedAt = now;
-      return;
-    }
+    if (this.#excuseAutostart(host)) return;
     const where = isEsxi(host) || members.includes(host) ? platform : 'a removed host';
-    const how = `${isByItself ? 'autostart' : 'Minime'} on ${where}`;
+    const how = `${this.#hasStartedByItself(host) ? 'autostart' : 'Minime'} on ${where}`;
     const text = `${this.name} starts on ${host} from ${disk}`;
     if (rivals.length > 0)
       this.#verdict.fail('runs-twice', how, `${text}, and runs on ${rivals.join(', ')}.`);
     else
       this.#verdict.fail('outdated-start', how, `${text}, at write ${stateOf(start)}, not ${this.#state}.`);
+  }
+
+  #hasStartedByItself(host: string): boolean {
+    const { esxi, cluster } = this.#scene.site;
+    return isEsxi(host)
+      ? esxi.record.starts.findLast((start) => start.vm === this.name && start.host === host)?.by ===
+          'autostart'
+      : cluster.host(host).domains.get(this.uuid)?.autostart === true;
+  }
+
+  #excuseAutostart(host: string): boolean {
+    if (!this.announced.has(host) || !this.#hasStartedByItself(host)) return false;
+    this.#verdict.excused.add('autostart-was-announced');
+    this.forkedAt = this.#scene.now;
+    return true;
   }
 
   #isWithoutStorage(host: string): boolean {

@@ -10,6 +10,7 @@ import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
 import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
+import { saveVmList } from '../../copies/vmLists.ts';
 import { drillContents } from '../../drill/contents.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../history/store.ts';
@@ -52,6 +53,10 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     },
     survey: () => surveyHost(host),
     'host.fate': ({ host: other }) => fateSeenHere(host, other),
+    'host.vms': async ({ vms }) => {
+      await saveVmList(host, asker, vms);
+      return {};
+    },
     'vm.start': (params) => startVm(host, params),
     'vm.ready': async ({ uuid }) => ({ agent: await host.hypervisor.agentAnswers(uuid) }),
     'vm.secured': (vm) => secured(host, vm),

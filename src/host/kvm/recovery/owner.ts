@@ -62,7 +62,7 @@ export async function ownFailovers(
   try {
     while (!signal.aborted && !beginsAnew) {
       const ready = await watch.look();
-      waits.look([...watch.problems, ...unreadable]);
+      await waits.look([...watch.problems, ...unreadable]);
       unreadable = [];
       await show();
       if (ready.length > 0) {

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { missingVms } from '../../copies/vmLists.ts';
 import { getRecord, listRecords, storeRecord } from '../../history/store.ts';
 import { configOf, type Host } from '../../host.ts';
 import type { Message } from '../../notify/message.ts';
@@ -17,6 +18,7 @@ import { surveyThroughEngine } from '../../survey/throughEngine.ts';
 import { updateNoteAfterFailover } from '../../sync/noteDisk.ts';
 import type { FailoverWorld } from './model/deps.ts';
 import { withoutOutdated } from './read/outdated.ts';
+import { withUnsaved } from './read/unsaved.ts';
 
 /** A disk that takes longer to answer is treated as failed. */
 const diskMs = 10_000;
@@ -58,6 +60,7 @@ export async function worldOf(
         host.log.warn({ error, home }, 'cannot record in the cluster what is on the quorum disk');
       }
     },
+    missingVms: () => missingVms(host),
     policy: () => policyForFailover(host),
     saveRecord: async (record) => {
       try {
@@ -107,7 +110,11 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
     beginJournal: (lines) => mounted().then(() => disk.beginJournal(lines)),
     handOver: (vm) => mounted().then(() => disk.handOver(vm)),
   };
-  const patient = withTimeLimit(host.clock, diskMs, withoutOutdated(host, guarded));
+  const patient = withTimeLimit(
+    host.clock,
+    diskMs,
+    withoutOutdated(host, own ? guarded : withUnsaved(host, guarded)),
+  );
   // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
   // must not wait for a failover, which may wait for an admin.
   const lock = own ? 'sync' : movedLock(key.home);

@@ -1,4 +1,5 @@
 import type { WantedVm } from '../../../contract/host-api/survey.ts';
+import { readVmList, saveVmList } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import type { Definition } from '../../quorum-disk/format.ts';
 import { diskOf, ownDisk } from '../../quorum-disk/ownDisk.ts';
@@ -29,6 +30,17 @@ export async function leaveOff(host: Host, uuid: string): Promise<boolean> {
   return await host.exclusively('sync', async () => {
     let known = false;
     for (const { home } of await host.quorumDisks.mounted()) {
+      const listed = await readVmList(host, home);
+      const wanted = listed.find((vm) => vm.uuid === uuid && vm.wanted);
+      if (wanted !== undefined) {
+        const left = { ...wanted, wanted: false, unsaved: undefined };
+        await saveVmList(
+          host,
+          home,
+          listed.map((vm) => (vm === wanted ? left : vm)),
+        ).catch((error: unknown) => (wanted.unsaved === undefined ? undefined : Promise.reject(error)));
+        known ||= wanted.unsaved !== undefined;
+      }
       const disk = await diskOf(host, home);
       const record = disk === undefined ? undefined : await trustedRunRecord(disk);
       if (disk === undefined || record === undefined) continue;

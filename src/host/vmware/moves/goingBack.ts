@@ -2,6 +2,8 @@ import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/erro
 import type { BackStep, KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Sighting } from '../../../contract/vm/copies.ts';
 import { locateCopies } from '../../copies/locate.ts';
+import { readEntry } from '../../copies/majority.ts';
+import { leftWithHost } from '../../copies/replaceable.ts';
 import { withHost } from '../hosts/reach.ts';
 import { recordRestart } from '../hosts/restarts.ts';
 import { registered, shutdownMs } from '../power.ts';
@@ -117,8 +119,18 @@ async function remove(step: Step, back: Back): Promise<void> {
 async function undo(step: Step, back: Back): Promise<void> {
   const { host, move, signal, show } = step;
   show('Returning to its copy on KVM');
-  const holder = (await locateUnlessReplaced(step)).copies.find(({ id }) => id === back.copy)?.host;
+  const found = await locateUnlessReplaced(step);
+  const holder = found.copies.find(({ id }) => id === back.copy)?.host;
   await makeTheVm(host, move, { id: back.copy, host: holder ?? move.to }, signal);
+  const gone = await leftWithHost(host, move, await readEntry(host, move), found);
+  if (gone !== undefined) {
+    const error = refuse(
+      `${gone} has left the cluster with ${move.name}.`,
+      'Start it there if it is off.',
+    ).info;
+    await advance(host, move, { phase: 'moved', error, stuck: undefined });
+    return tell(host, `The move of ${move.name} has ended. It may be down.`, error);
+  }
   if (ageOf(step) > (holder === undefined ? failoverMs : shutdownMs) && move.stuck === undefined)
     throw new MinimeError({
       kind: 'not-found',

@@ -147,7 +147,7 @@ export async function mustHaveWayBack(host: Host, move: KvmMove): Promise<Locate
   });
   const [found] = await Promise.all([locateCopies(host, move.uuid), mustHaveNoOrder(host, move)]);
   mustKnowAllLinuxHosts(move, found, 'it does not go back');
-  const gone = await leftWithHost(host, await readEntry(host, move), found);
+  const gone = await leftWithHost(host, move, await readEntry(host, move), found);
   if (gone !== undefined)
     throw refuse(
       `${name} cannot go back to ${from}: it may run on ${gone}, which has left the cluster.`,

@@ -4,6 +4,7 @@ import { kvmCopyId } from '../../../copies/entry.ts';
 import { autostartOnKvm } from '../../../copies/gate.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
+import { lastSeenVms } from '../../../copies/vmLists.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
 import { withCopyMark } from '../../../linux/libvirt/definitions/copyMark.ts';
 import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
@@ -130,7 +131,8 @@ export async function planReplacement(
     notes: [...others, ...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
   };
   const held = isArriving && cause === 'restore' ? await heldAutostartOf(host, vm.uuid) : undefined;
-  const hasAutostart = present?.autostart ?? held !== undefined;
+  const hasAutostart =
+    present?.autostart ?? (held !== undefined || (await lastSeenVms(host)).get(vm.uuid)?.autostart === true);
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
     await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });

@@ -33,6 +33,8 @@ export interface FailoverWorld {
    * restored. Never rejects.
    */
   noteDisk(disk: HomeDisk): Promise<void>;
+  /** VMs that should run and are not seen running, for messages. Never rejects. */
+  missingVms(): Promise<{ name: string; host: string }[]>;
   /** The policy as far as it is known, and its problems. Never rejects. */
   policy(): Promise<{ policy: Policy; problems: Finding[] }>;
   /**

@@ -7,7 +7,7 @@ import { goodDefinition } from '../../../quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
 import { rememberedAutostart } from '../../../sync/autostart.ts';
 import { ownDefinition } from '../../../sync/ownDefinition.ts';
-import { unsavedOwnVms } from '../../../sync/run-record/unsaved.ts';
+import { unsavedOwnVms } from '../../../sync/ownList.ts';
 import { downButWanted } from '../../../sync/run-record/wantedDown.ts';
 import { findingOf } from '../../../util/findingOf.ts';
 import type { FailoverWorld } from '../model/deps.ts';

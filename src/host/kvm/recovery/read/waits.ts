@@ -1,4 +1,5 @@
 import type { Finding } from '../../../../contract/finding.ts';
+import { firstOf } from '../../../../util/words.ts';
 import { waitsMessage } from '../../../notify/message.ts';
 import { raiseAlarm } from '../../../recovery/alarm.ts';
 import type { FailoverWorld } from '../model/deps.ts';
@@ -6,40 +7,65 @@ import type { FailoverWorld } from '../model/deps.ts';
 /** What the cluster engine or a booting host will soon resolve by itself is not worth waking an admin. */
 const patienceMs = 15_000;
 
-/** Notifies the admins, once for each reason, of what VMs wait for. */
+type World = Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify' | 'missingVms'>;
+
+interface Wait {
+  since: number;
+  /** The VMs that its notifications have named. Undefined before the first. */
+  named?: Set<string>;
+  /** Since when a VM is missing that none has named. */
+  newsSince?: number | undefined;
+}
+
+/** Notifies the admins of what VMs wait for: once for each reason, and again if it keeps further VMs down. */
 export class WaitNotifier {
-  readonly #world: Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify'>;
+  readonly #world: World;
   readonly #patienceMs: number;
-  readonly #known = new Map<string, { since: number; told: boolean }>();
+  readonly #known = new Map<string, Wait>();
   readonly #isOneWait: boolean;
 
   /** `isOneWait`: a problem that follows another one without a break is as old as that, unless that was reported. */
-  constructor(
-    world: Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify'>,
-    longerMs = 0,
-    { isOneWait = false } = {},
-  ) {
+  constructor(world: World, longerMs = 0, { isOneWait = false } = {}) {
     this.#world = world;
     this.#isOneWait = isOneWait;
     this.#patienceMs = patienceMs + longerMs;
   }
 
-  /** Takes all current problems. Those with severity `error` keep VMs down. */
-  look(problems: readonly Finding[]): void {
+  /** Takes all current problems. Those with severity `error` keep the VMs of their host down, or those of all hosts. */
+  async look(problems: readonly Finding[]): Promise<void> {
     const now = this.#world.clock.elapsed();
     const waiting = problems.filter(({ severity }) => severity === 'error');
     const keys = new Set(waiting.map(keyOf));
-    const untold = [...this.#known.values()].flatMap(({ since, told }) => (told ? [] : since));
+    const untold = [...this.#known.values()].flatMap(({ since, named }) =>
+      named === undefined ? since : [],
+    );
     const since = this.#isOneWait ? Math.min(now, ...untold) : now;
     for (const key of this.#known.keys()) if (!keys.has(key)) this.#known.delete(key);
     for (const finding of waiting) {
-      const known = this.#known.get(keyOf(finding)) ?? { since, told: false };
-      this.#known.set(keyOf(finding), known);
-      if (known.told || now - known.since < this.#patienceMs) continue;
-      known.told = true;
-      this.#world.notify(waitsMessage(finding.title, finding.cause, finding.remedy));
-      if (finding.host !== undefined) void raiseAlarm(this.#world, finding.host);
+      const wait = this.#known.get(keyOf(finding)) ?? { since };
+      this.#known.set(keyOf(finding), wait);
+      if (now - wait.since >= this.#patienceMs) await this.#notify(finding, wait, now);
     }
+  }
+
+  async #notify({ id, title, cause, remedy, host }: Finding, wait: Wait, now: number): Promise<void> {
+    // Without its engine, this host cannot tell whether any other looks after VMs.
+    const isOfAll = host === undefined || id === 'engine-not-running';
+    const missing = (await this.#world.missingVms())
+      .filter((vm) => isOfAll || vm.host === host)
+      .map((vm) => `${vm.name} (${vm.host})`);
+    const { named } = wait;
+    if (named !== undefined) {
+      for (const name of named) if (!missing.includes(name)) named.delete(name);
+      wait.newsSince = missing.length > named.size ? (wait.newsSince ?? now) : undefined;
+      if (now - (wait.newsSince ?? now) < this.#patienceMs) return;
+    }
+    wait.named = new Set(missing);
+    wait.newsSince = undefined;
+    const message = waitsMessage(title, cause, remedy);
+    const names = missing.length === 0 ? [] : [`Not seen running: ${firstOf(missing, 100)}.`];
+    this.#world.notify({ ...message, lines: [...message.lines, ...names] });
+    if (host !== undefined) void raiseAlarm(this.#world, host);
   }
 }
 

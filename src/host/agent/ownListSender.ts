@@ -1,0 +1,54 @@
+import { coalesce } from '../../util/queue.ts';
+import { poll } from '../copies/poll.ts';
+import { readVmList, vmListsFolder } from '../copies/vmLists.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import type { Watch } from '../ports/watch.ts';
+import { mkdir, watchFolder } from '../util/files.ts';
+
+/** Sends this host's list of VMs to each member that does not have it as it is now. */
+export class OwnListSender {
+  readonly #host: Host;
+  /** By member: the list that it has, as JSON. */
+  readonly #sent = new Map<string, string>();
+  /** Those that do not answer get it at the next call. Never rejects. */
+  readonly send = coalesce(() =>
+    this.#send().catch((error: unknown) =>
+      this.#host.log.info({ error }, 'cannot send the list of the VMs of this host'),
+    ),
+  );
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Any process may sync, and this host may die a moment later. Empty if the system disk cannot be written. */
+  async watch(): Promise<Watch[]> {
+    try {
+      const folder = await vmListsFolder(this.#host);
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      return [
+        watchFolder(
+          folder,
+          () => void this.send(),
+          () => undefined,
+        ),
+      ];
+    } catch (error) {
+      this.#host.log.warn({ error }, 'cannot watch the lists of VMs');
+      return [];
+    }
+  }
+
+  async #send(): Promise<void> {
+    const host = this.#host;
+    const self = await nodeNameOf(host);
+    const vms = await readVmList(host, self);
+    const text = JSON.stringify(vms);
+    const { answers } = await poll(host, 'members', async (other) => {
+      if (other !== self && this.#sent.get(other) !== text)
+        await host.peers.call(other, 'host.vms', { vms }, { timeoutMs: 5000 });
+    });
+    this.#sent.clear();
+    for (const other of answers.keys()) this.#sent.set(other, text);
+  }
+}

@@ -1,0 +1,79 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { type ListedVm, vmListSchema } from '../../contract/host-api/vmList.ts';
+import { isSameJson } from '../../contract/stored/unknownFields.ts';
+import { clusterHosts, configOf, type Host } from '../host.ts';
+import { mkdir } from '../util/files.ts';
+import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
+import { writeStored } from '../util/storedFile.ts';
+import { vmMark } from '../util/vmMark.ts';
+import { standingOf } from './entry.ts';
+import { knownCopies } from './store.ts';
+
+/** What each Linux host last said of its VMs, on this host's own disk. The list of a host that has left the cluster stays. */
+
+const fileSchema = vmListSchema.extend({ format: z.literal(1) });
+
+export const vmListsFolder = async (host: Host): Promise<string> =>
+  join(host.paths.state, 'vm-lists', encodeURIComponent((await configOf(host)).clusterId));
+
+/** Empty if it is missing or damaged. */
+export const readVmList = async (host: Host, of: string): Promise<ListedVm[]> =>
+  (await readJsonIfExists(join(await vmListsFolder(host), `${of}.json`), fileSchema))?.vms ?? [];
+
+export async function saveVmList(host: Host, of: string, vms: ListedVm[]): Promise<void> {
+  if (isSameJson(await readVmList(host, of), vms)) return;
+  const folder = await vmListsFolder(host);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms });
+}
+
+export interface LastSeenVm extends ListedVm {
+  host: string;
+  /** True if it has run on another host that still lists it, whose quorum disk then has it. */
+  isListedTwice: boolean;
+}
+
+/** By UUID: each VM on the host that began to run it last, without outdated copies. Never rejects: no failover may end for these lists. */
+export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> {
+  const seen = new Map<string, LastSeenVm>();
+  try {
+    if ((await host.config()) === undefined) return seen;
+    const record = await knownCopies(host);
+    const files = (await namesIn(await vmListsFolder(host))).filter((name) => name.endsWith('.json'));
+    for (const of of files.map((name) => name.slice(0, -'.json'.length)).sort()) {
+      for (const vm of await readVmList(host, of)) {
+        if (standingOf(record.get(vm.uuid), vm.copyId) === 'outdated') continue;
+        const other = seen.get(vm.uuid);
+        const last =
+          other === undefined || vm.since > other.since ? { ...vm, host: vm.movedTo ?? of } : other;
+        const isListedTwice =
+          other !== undefined && (other.isListedTwice || Math.min(other.since, vm.since) > 0);
+        seen.set(vm.uuid, { ...last, isListedTwice });
+      }
+    }
+  } catch (error) {
+    host.log.warn({ error }, 'cannot read the lists of VMs');
+  }
+  return seen;
+}
+
+/**
+ * VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no engine, no libvirt and no
+ * quorum disk. Never rejects.
+ */
+export async function missingVms(host: Host): Promise<LastSeenVm[]> {
+  const [seen, heard, processes, cluster] = await Promise.all([
+    lastSeenVms(host),
+    host.heartbeats.heard(),
+    host.hypervisor.processes().catch(() => []),
+    clusterHosts(host).catch(() => undefined),
+  ]);
+  const running = new Set([
+    ...processes.map(vmMark),
+    ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
+  ]);
+  return [...seen.values()].filter(
+    (vm) => vm.wanted && !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
+  );
+}
