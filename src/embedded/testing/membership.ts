@@ -110,7 +110,8 @@ export class Membership {
     const hosts = engine.hosts
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
-    if (this.#quorate([keep]).length === 0 && this.#quorate(hosts).length > 0)
+    const hasQuorum = (name: string): boolean => engine.hasQuorum(bootOf(cluster, name));
+    if (!hasQuorum(keep) && hosts.some((name) => installations.of(name)?.hasUnits === true && hasQuorum(name)))
       throw refusal(`${keep} has no quorum, and other hosts have.`);
     engine.isQuiesced = true;
     const stops = await Promise.allSettled(hosts.map((name) => this.#stopUnits(name, name === keep)));
