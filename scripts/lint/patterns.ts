@@ -17,8 +17,8 @@ const rules: readonly Rule[] = [
     files: /^src\/host\//,
     except: mayStart,
     // By the method, since a port may have any name. Loops and monitors are started without arguments.
-    refused: /(?<!Guestfish)\.(start|register)\((?!\))|\.setAutostart\((?![^,]+,\s*false\b)/g,
-    why: 'only src/host/copies/gate.ts may start or register a VM, or give it autostart',
+    refused: /(?<!Guestfish)\.(start|resume|register)\((?!\))|\.setAutostart\((?![^,]+,\s*false\b)/g,
+    why: 'only src/host/copies/gate.ts may start, resume or register a VM, or give it autostart',
   },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {

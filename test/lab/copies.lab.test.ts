@@ -135,3 +135,24 @@ test('a VM with a local disk and autostart is restored while its host is dead, a
   // It holds what web wrote after its backup.
   await lab.exec('n3', ['test', '-s', guestDiskPath(web)]);
 });
+
+test('the old copy is made the VM while it runs, and stays so after a return to an earlier snapshot', async () => {
+  const uuid = (await lab.exec('n3', ['virsh', 'domuuid', 'web'])).trim();
+  await lab.exec('n3', ['virsh', 'snapshot-create-as', 'web', 'unmarked']);
+  await lab.startVm('n3', 'web');
+  await lab.exec('n3', ['vmcl', 'copies', 'choose', 'web', '--host', 'n3', '--yes']);
+  const list = () => lab.exec('n2', ['vmcl', 'copies', 'list']);
+  const chosen = /n1: outdated.*\n.*n3: the VM, power o\w+ \(kvm:\w/;
+  expect(await list()).toMatch(chosen);
+
+  const { operationId } = await console_.call('vm.changeSnapshot', {
+    clusterId,
+    node: 'n3',
+    uuid,
+    change: { what: 'revert', name: 'unmarked' },
+  });
+  expect((await console_.finished(operationId)).state).toBe('done');
+  expect(await list()).toMatch(chosen);
+  await lab.exec('n1', ['vmcl', 'copies', 'remove', 'web', '--host', 'n1', '--yes']);
+  await lab.exec('n1', ['sh', '-c', 'grep -q web-vda /var/lib/minime/outdated-copies/*/domain.xml']);
+});

@@ -65,6 +65,8 @@ export const vmwareHostViewSchema = z.object({
     .optional(),
   /** When all its `.vmx` files were last compared with their copies. */
   copiedAt: z.number().optional(),
+  /** True until this keeper has asked it once: `state` is that of an earlier keeper. */
+  unasked: z.boolean().optional(),
   /** True while its probe runs. */
   probing: z.boolean().optional(),
 });

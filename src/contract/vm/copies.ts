@@ -48,6 +48,8 @@ export type CopyPreview = z.infer<typeof copyPreviewSchema>;
 export const sightingSchema = copySchema.extend({
   /** `on`: also paused or being started. `unknown`: its host cannot read it. */
   power: z.enum(['on', 'off', 'unknown']).catch('unknown'),
+  /** Set if its VMware host starts it at a boot. */
+  autostart: z.literal(true).optional(),
   /** Set if its VMware host does not answer, so that this is its last known state. */
   silent: z.literal(true).optional(),
 });
@@ -63,6 +65,8 @@ const generationSchema = z.object({
   at: z.number(),
   /** A noun for messages: "restore", "move". */
   cause: z.string().max(100),
+  /** The restore point that it descends from. Others from before `at` may be of another copy. */
+  point: z.string().max(100).optional(),
   /** The copy whose definition it has overwritten, as a roll-back does. */
   overwrote: copyId.optional(),
 });

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { hashContent } from '../../host/linux/libvirt/definitions/content.ts';
+import { withCopyMark } from '../../host/linux/libvirt/definitions/copyMark.ts';
 import { withDamage } from '../../host/linux/libvirt/definitions/damageNote.ts';
 import type {
   DiskLayer,
@@ -152,9 +153,17 @@ export class EmbeddedHypervisor implements Hypervisor {
     await pull(this.#options, this.#domain(uuid), options);
   }
 
+  async setCopyMark(uuid: string, mark: string): Promise<void> {
+    this.#editXml(uuid, (xml) => withCopyMark(xml, mark));
+  }
+
   async noteDamage(uuid: string, damage: string): Promise<void> {
+    this.#editXml(uuid, (xml) => withDamage(xml, damage));
+  }
+
+  #editXml(uuid: string, edit: (xml: string) => string): void {
     const { content, autostart } = this.#domain(uuid);
-    const noted = domainOf({ ...content, xml: withDamage(content.xml, damage) });
+    const noted = domainOf({ ...content, xml: edit(content.xml) });
     this.#options.host.domains.set(uuid, { ...noted, autostart });
     this.#options.onChange();
   }

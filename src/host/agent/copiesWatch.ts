@@ -149,7 +149,7 @@ export class CopiesWatch {
         host: this.#self,
         power: isOff(state) ? ('off' as const) : ('on' as const),
       }));
-    const ofVmware = (await vmwareSightings(host)).filter(({ silent }) => silent !== true);
+    const ofVmware = (await vmwareSightings(host)).filter(({ isLive }) => isLive);
     const found = [...own, ...ofVmware].flatMap((copy) => {
       const entry = record.get(copy.uuid);
       return (entry && copyFinding(entry, copy, this.#self)) ?? [];

@@ -29,6 +29,9 @@ export function copyFinding(
   if (standing !== 'outdated') return undefined;
   const outdatedAt = outdatedSince(entry, id);
   const copy = { id, host, uuid, name, outdatedAt };
+  if (entry.current?.copy.host === host && vmxOfCopy(id) === undefined)
+    about.cause +=
+      ' If this is that copy, its definition has lost its mark, by "virsh define" or a snapshot: then make it the VM.';
   if (power === 'on') {
     return {
       ...about,

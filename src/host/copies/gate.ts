@@ -17,6 +17,7 @@ import {
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, mustHaveNoOrder } from './order.ts';
+import { saveOutdatedHere } from './saveDefinition.ts';
 import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
 /** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */
@@ -99,6 +100,16 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
   await host.hypervisor.start(vm.uuid, signal);
 }
 
+/** Asks no other host: a VM that storage has paused must go on without a majority too. */
+export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
+  const entry = (await knownCopies(host)).get(uuid);
+  if (entry !== undefined) {
+    const copy = await copyDefinedHere(host, uuid);
+    if (standingOf(entry, copy.id) === 'outdated') throw notCurrent(entry, copy, 'resumed');
+  }
+  await host.hypervisor.resume(uuid);
+}
+
 /** Switches libvirt's own autostart on. */
 export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
   await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
@@ -130,6 +141,7 @@ export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): P
       { id: kvmCopyId(copyMarks[vm.uuid]), host: await nodeNameOf(host) },
       'accepted',
     );
+  await saveOutdatedHere(host, entry);
 }
 
 const surveying = { timeoutMs: 10_000 };

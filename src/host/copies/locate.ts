@@ -1,4 +1,5 @@
 import { toErrorInfo } from '../../contract/errors.ts';
+import type { VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import type { Sighting } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
@@ -22,14 +23,15 @@ export interface Located {
   silentVmware: string[];
 }
 
-/** VMware's VMs as the keeper last saw them, by UUID. Empty on other hosts. */
-export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm)[]> {
+/** VMware's VMs as the keeper last saw them, by UUID. Empty on other hosts. `isLive`: its host has answered this keeper's last call. */
+export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm & { isLive: boolean })[]> {
   const { keeper } = await readVmwareStatus(host);
-  return (keeper?.hosts ?? []).flatMap(({ name, state, silent }) =>
+  return (keeper?.hosts ?? []).flatMap(({ name, state, silent, unasked }) =>
     (state?.vms ?? []).map((vm) => ({
       ...vmwareSighting(name, vm),
       uuid: vm.valid ? vm.uuid : (vm.lastUuid ?? ''),
       name: vm.name,
+      isLive: silent === undefined && unasked !== true,
       silent: silent === undefined ? undefined : true,
     })),
   );
@@ -37,11 +39,12 @@ export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm)[
 
 const vmwareSighting = (
   host: string,
-  { vmx, valid, power }: Pick<VmwareVm, 'vmx' | 'valid' | 'power'>,
+  { vmx, valid, power, autostart }: VmwareVm | VmwareVmView,
 ): Sighting => ({
   id: vmwareCopyId(vmx),
   host,
   power: valid ? (power === 'on' ? 'on' : 'off') : 'unknown',
+  autostart: autostart || undefined,
 });
 
 /** If libvirt does not answer, the processes still tell whether the VM runs. */

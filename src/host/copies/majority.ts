@@ -11,6 +11,7 @@ import {
   answerWrite,
   digestOf,
   type EntryFile,
+  entryPath,
   learn,
   ownFile,
   ownRecord,
@@ -61,7 +62,16 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   const indirect = await surveyThroughEngine(host, unasked, { vms: [uuid], timeoutMs: throughEngineMs });
   const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > (entry?.ballot.epoch ?? 0));
   const counted = [...asked.answers.keys(), ...indirect.map((answer) => answer.host)];
-  if (!isBehind && (entry === undefined || isMajority(asked, counted))) return entry;
+  if (!isBehind && ((entry === undefined && asked.answers.has(self)) || isMajority(asked, counted)))
+    return entry;
+  if (!asked.answers.has(self))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `It is not known which copy of ${name} is the VM: ${self} cannot read ${await entryPath(host, uuid)}.`,
+      cause: asked.silent.get(self),
+      remedy:
+        'Bring back another Linux host. If there is none, remove all other copies of the VM, then that file.',
+    });
   throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
 }
 
@@ -115,7 +125,11 @@ export async function changeEntry(
     if (missing !== undefined) throw mayRunThere(name, missing, asked.silent.get(missing));
     const stored = [...asked.answers].flatMap(([other, { outcome }]) => (outcome === 'stored' ? other : []));
     if (!isMajority(asked, stored))
-      throw noMajority(`It cannot be recorded which copy of ${name} is the VM`, asked);
+      throw noMajority(
+        `It cannot be recorded which copy of ${name} is the VM`,
+        asked,
+        [...asked.answers.keys()].filter((other) => !stored.includes(other)),
+      );
     return answers.map(({ file }) => file);
   };
   for (let tried = 0; tried < tries; tried++) {
@@ -157,10 +171,19 @@ async function backOff(host: Host, tried: number): Promise<void> {
   await host.clock.sleep(100 * tried * (rank + 1));
 }
 
-const noMajority = (what: string, { silent }: Poll<unknown>): MinimeError =>
+const noMajority = (
+  what: string,
+  { silent }: Poll<unknown>,
+  unwritable: readonly string[] = [],
+): MinimeError =>
   new MinimeError({
     kind: 'busy',
     message: `${what}: that takes a majority of the Linux hosts.`,
-    cause: [...silent.values()].sort().join(' ') || 'Their system disks cannot be written.',
+    cause: [
+      ...unwritable.map((name) => `${name} cannot write to its system disk, which may be full.`),
+      ...silent.values(),
+    ]
+      .sort()
+      .join(' '),
     remedy: 'Bring them back, check their system disks, or confirm that they are off. Then try again.',
   });

@@ -14,6 +14,8 @@ export interface CopySwitch {
   to: Copy;
   /** The copy whose definition `make` overwrites. */
   overwrites?: string | undefined;
+  /** The restore point that the new copy descends from. */
+  point?: string | undefined;
   /** Records with the switch that the new copy is to run on this host. */
   toStart?: boolean;
   /** Runs once no copy can start any more: checks for the last time that none runs, then defines or registers the new one. */
@@ -65,7 +67,14 @@ export async function withOrder<T>(
     const warn = (error: unknown): void =>
       host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
     const switchTo = async (copy: CopySwitch): Promise<void> => {
-      const next = { id: own.id, copy: copy.to, at: host.clock.now(), cause, overwrote: copy.overwrites };
+      const next = {
+        id: own.id,
+        copy: copy.to,
+        at: host.clock.now(),
+        cause,
+        point: copy.point,
+        overwrote: copy.overwrites,
+      };
       try {
         await add({ next });
         await copy.make();

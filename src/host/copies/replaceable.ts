@@ -59,7 +59,7 @@ export async function mustBeReplaceable(
   host: Host,
   vm: NamedVm,
   { to, mayRunHere = false, isOfVmware, isMove = false }: Replacing,
-): Promise<{ notes: string[]; copies: Sighting[] }> {
+): Promise<{ notes: string[]; copies: Sighting[]; hadAutostart?: boolean }> {
   const self = await nodeNameOf(host);
   const entry = await readEntry(host, vm);
   const wasOnVmware = isOfVmware || vmxOfCopy(entry?.current?.copy.id ?? '') !== undefined;
@@ -92,7 +92,9 @@ export async function mustBeReplaceable(
     ...(await leftWithHostNotes(host, vm, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
-  return { notes, copies: found.copies };
+  const hadAutostart =
+    valid.some(({ autostart }) => autostart) || (await lastSeenVms(host)).get(vm.uuid)?.autostart === true;
+  return { notes, copies: found.copies, hadAutostart };
 }
 
 /** The host that had the VM last, if it has left the cluster and no member runs the VM: a removed host keeps its VMs running. */

@@ -10,7 +10,7 @@ import { configIfGood, configOf, type Host, type StatePaths } from '../host.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
 import { clearFlag, hasFlag } from '../run-files/flags.ts';
 import { writeAtomically, writeUntilReboot } from '../util/atomicFile.ts';
-import { mkdir } from '../util/files.ts';
+import { mkdir, rm } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
 
@@ -32,6 +32,13 @@ const folderOf = async (host: Host): Promise<string> =>
 export const entryPath = async (host: Host, uuid: string): Promise<string> =>
   join(await folderOf(host), `${uuid}.json`);
 
+/** For what the system disk has refused. It counts as no vote, but this host must not plan by an older entry. */
+const unsavedFolder = (host: Host): string => join(host.paths.run, 'copies');
+const unsavedPath = (host: Host, uuid: string): string => join(unsavedFolder(host), `${uuid}.json`);
+
+const readText = async (host: Host, uuid: string): Promise<string | undefined> =>
+  (await readIfExists(unsavedPath(host, uuid))) ?? (await readIfExists(await entryPath(host, uuid)));
+
 export const signFile = async (host: Host, file: EntryFile): Promise<string> =>
   seal('copies', file, await host.clusterKey());
 
@@ -48,7 +55,7 @@ export async function verifyFile(host: Host, signed: string, uuid?: string): Pro
 
 /** Undefined if there is none. Rejects if it cannot be read: that must not pass for "no entry". */
 export async function ownFile(host: Host, uuid: string): Promise<EntryFile | undefined> {
-  const signed = await readIfExists(await entryPath(host, uuid));
+  const signed = await readText(host, uuid);
   return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
 }
 
@@ -69,7 +76,7 @@ export async function ownRecord(host: Host, { fresh = false } = {}): Promise<Own
   const revision = `${folder} ${await readIfExists(revisionPath(host))}`;
   const known = cache.get(host.paths);
   if (!fresh && known?.revision === revision) return known.record;
-  for (const name of (await namesIn(folder)).sort()) {
+  for (const name of [...(await namesIn(folder)), ...(await namesIn(unsavedFolder(host)))].sort()) {
     const uuid = vmUuidSchema.safeParse(name.replace(/\.json$/, '')).data;
     if (uuid === undefined) continue;
     try {
@@ -102,16 +109,23 @@ async function changeFile(
   const write = async (): Promise<EntryFile> => {
     const path = await entryPath(host, uuid);
     const key = await host.clusterKey();
-    const opened = unseal('copies', (await readIfExists(path)) ?? '', key);
+    const opened = unseal('copies', (await readText(host, uuid)) ?? '', key);
     const body = opened.state === 'good' ? opened.body : undefined;
     const found = fileSchema.safeParse(body).data;
     const before: EntryFile = found?.uuid === uuid ? found : { format: 1, uuid, promised: noBallot };
     const after = change(before);
     if (after === before) return before;
     const signed = seal('copies', replaceStored(body, fileSchema, after, path) as object, key);
-    await mkdir(dirname(path), { recursive: true, mode: 0o755 });
-    await writeAtomically(path, `${signed}\n`);
-    await writeUntilReboot(revisionPath(host), randomUUID());
+    try {
+      await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+      await writeAtomically(path, `${signed}\n`);
+      await rm(unsavedPath(host, uuid), { force: true });
+    } catch (error) {
+      await writeUntilReboot(unsavedPath(host, uuid), signed);
+      throw error;
+    } finally {
+      await writeUntilReboot(revisionPath(host), randomUUID());
+    }
     return after;
   };
   try {

@@ -7,7 +7,7 @@ import { mkdir } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 import { vmMark } from '../util/vmMark.ts';
-import { standingOf } from './entry.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { knownCopies } from './store.ts';
 
 /** What each Linux host last said of its VMs, on this host's own disk. The list of a host that has left the cluster stays. */
@@ -62,7 +62,7 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
  * VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no engine, no libvirt and no
  * quorum disk. Never rejects.
  */
-export async function missingVms(host: Host): Promise<LastSeenVm[]> {
+export async function missingVms(host: Host): Promise<(NamedVm & { host: string })[]> {
   const [seen, heard, processes, cluster] = await Promise.all([
     lastSeenVms(host),
     host.heartbeats.heard(),
@@ -73,7 +73,17 @@ export async function missingVms(host: Host): Promise<LastSeenVm[]> {
     ...processes.map(vmMark),
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
   ]);
-  return [...seen.values()].filter(
-    (vm) => vm.wanted && !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
+  const wanted = [...seen.values()].filter((vm) => vm.wanted);
+  // The host of a restore may have fallen silent before its next list.
+  const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) =>
+    order !== undefined &&
+    order.id === current?.id &&
+    vmxOfCopy(current.copy.id) === undefined &&
+    seen.get(uuid)?.wanted !== true
+      ? { uuid, name, host: order.host }
+      : [],
+  );
+  return [...wanted, ...ordered].filter(
+    (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
   );
 }

@@ -6,6 +6,7 @@ import {
 } from '../../contract/cluster/failover.ts';
 import type { NotificationKind, WebhookBody } from '../../contract/cluster/notifications.ts';
 import { printable } from '../../contract/printable.ts';
+import { firstOf } from '../../util/words.ts';
 
 /** A notification, independent of the channel that it is sent on. */
 export interface Message {
@@ -210,3 +211,13 @@ export const webhookOf = (
   at: Math.floor(at),
   ...(record === undefined ? {} : { failover: summaryOf(record) }),
 });
+
+/** Adds the VMs that are missing to a message about their hosts. */
+export function withMissingVms(message: Message, vms: readonly { name: string; host: string }[]): Message {
+  if (vms.length === 0) return message;
+  const names = firstOf(
+    vms.map(({ name, host }) => `${name} (${host})`),
+    100,
+  );
+  return { ...message, lines: [...message.lines, `Not seen running: ${names}.`] };
+}

@@ -81,7 +81,7 @@ export interface VmSpec {
   nvramPath?: string;
   /** What is wrong with its data: it was started directly from a restore point that was damaged. */
   damage?: string | undefined;
-  /** Tells this copy from others with its UUID. Absent unless a restore or an import has made it. */
+  /** Tells this copy from others with its UUID. Absent unless a restore, an import or a choice has set it. */
   copyMark?: string | undefined;
 }
 
@@ -374,6 +374,8 @@ export interface Hypervisor {
    * while the hypervisor is busy with a disk.
    */
   pull(uuid: string, options: PullOptions): Promise<void>;
+  /** Sets `copyMark` (see `VmSpec`), also while the VM runs. */
+  setCopyMark(uuid: string, mark: string): Promise<void>;
   /** Notes `damage` (see `VmSpec`) in the definition of a VM, with which it goes to other hosts. */
   noteDamage(uuid: string, damage: string): Promise<void>;
   watch(listener: (event: HypervisorEvent) => void): Watch;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import pMap from 'p-map';
 import { z } from 'zod';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { isAlone } from '../../contract/host-api/manifest.ts';
 import { NewerError, readStored } from '../../contract/stored/stored.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { isActive } from '../../contract/vm/vm.ts';
@@ -146,7 +147,10 @@ export async function leaveAutostartToHypervisor(
     throw new MinimeError({ kind: 'not-found', message: `There is no VM ${nameOrUuid} on this host.` });
   const path = join(keptFolder(host), vm.uuid);
   if (!isLeft) return await rm(path, { force: true });
-  if (judgePortability(vm, await new PortabilityReader(host).view()).protected) {
+  if (
+    !isAlone(await host.config()) &&
+    judgePortability(vm, await new PortabilityReader(host).view()).protected
+  ) {
     throw new MinimeError({
       kind: 'conflict',
       message: `The autostart of ${vm.name} stays with Minime, because it can fail over.`,
@@ -172,4 +176,17 @@ export async function forgetAutostart(host: Host, vm: string): Promise<boolean> 
     return new Map(kept);
   });
   return found;
+}
+
+/** An admin's `forgetAutostart`, which also ends one that was left to the hypervisor. */
+export async function endAutostart(host: Host, nameOrUuid: string): Promise<boolean> {
+  const kept = await keptAutostart(host);
+  const vm = (kept.length === 0 ? [] : await host.hypervisor.vms()).find(
+    ({ uuid, name }) => kept.includes(uuid) && (uuid === nameOrUuid || name === nameOrUuid),
+  );
+  if (vm !== undefined) {
+    await host.hypervisor.setAutostart(vm.uuid, false);
+    await leaveAutostartToHypervisor(host, vm.uuid, false);
+  }
+  return (await forgetAutostart(host, nameOrUuid)) || vm !== undefined;
 }

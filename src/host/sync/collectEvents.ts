@@ -1,8 +1,9 @@
 import type { ClusterEvent } from '../../contract/cluster/events.ts';
+import { missingVms } from '../copies/vmLists.ts';
 import { contextMs, digest, settleMs } from '../history/digest.ts';
 import { changeJournal, newEventId } from '../history/journal.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { fencingFailedMessage } from '../notify/message.ts';
+import { fencingFailedMessage, withMissingVms } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 
 /** Events that are older when this host first looks for them are ignored. */
@@ -39,7 +40,11 @@ export async function collectEvents(host: Host): Promise<void> {
       return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });
     if (notifies)
-      for (const event of failed) notifyInBackground(host, fencingFailedMessage(event.host ?? ''));
+      for (const event of failed)
+        notifyInBackground(
+          host,
+          withMissingVms(fencingFailedMessage(event.host ?? ''), await missingVms(host)),
+        );
   } catch (error) {
     host.log.warn({ error }, 'cannot save Pacemaker events to the history');
   }

@@ -113,6 +113,10 @@ export class FakeHypervisor {
     migrate: () =>
       Promise.reject(new MinimeError({ kind: 'unsupported', message: 'A fake host moves nothing.' })),
     pull: (uuid) => this.pull(uuid),
+    setCopyMark: async (uuid, copyMark) => {
+      const vm = this.vms.get(uuid);
+      if (vm !== undefined) vm.spec = { ...vm.spec, copyMark };
+    },
     noteDamage: async (uuid, damage) => {
       const vm = this.vms.get(uuid);
       if (vm !== undefined) vm.spec = { ...vm.spec, damage };

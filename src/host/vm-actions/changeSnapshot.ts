@@ -38,13 +38,19 @@ export async function changeSnapshot(
   await mustHaveNoOrder(host, vm);
   if (change.what === 'revert' && ifOff !== undefined) await mustBeStartable(host, vm, { thorough: true });
   try {
-    await host.hypervisor.snapshots.change(uuid, change);
+    await host.hypervisor.snapshots.change(uuid, change).finally(() => keepMark(host, vm));
   } catch (error) {
     await startAgain(host, vm);
     throw error;
   }
   const text = `${doneWords[change.what](vm.name, change.name)} on ${self}.`;
   await noteEvent(host, { kind: 'vm-power', severity: 'info', host: self, text, by });
+}
+
+/** A snapshot has the mark of its time. To return to it makes no other copy of the VM. */
+async function keepMark(host: Host, { uuid, spec: { copyMark } }: VmRecord): Promise<void> {
+  if (copyMark !== undefined && (await vmOf(host, uuid))?.spec.copyMark !== copyMark)
+    await host.hypervisor.setCopyMark(uuid, copyMark);
 }
 
 /** The hypervisor stops a VM before it reverts to a snapshot, and may find out only then that it cannot. */

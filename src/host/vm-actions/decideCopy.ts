@@ -1,10 +1,12 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { hostPaths } from '../../contract/hostPaths.ts';
 import type { CopyDecision, CopyEntry, CopyPreview, NamedCopy, Sighting } from '../../contract/vm/copies.ts';
 import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { type Located, locateCopies } from '../copies/locate.ts';
 import { readEntry } from '../copies/majority.ts';
 import { withOrder } from '../copies/order.ts';
 import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
+import { saveDefinition, savedFolder } from '../copies/saveDefinition.ts';
 import { utcTime } from '../copies/words.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -61,8 +63,16 @@ export async function decideCopy(
   await check();
   await withOrder(host, { uuid, name }, 'choice', async (order) => {
     if (what === 'choose') {
-      const make = async (): Promise<void> => void (await mustBeAlone(host, copy, (await check()).found));
-      return await order.switchTo({ to: { id: copy.id, host: copy.host }, make });
+      // All definitions without a mark have one ID, so others would become the VM with this one.
+      const needsMark = copy.id === kvmCopyId(undefined);
+      const make = async (): Promise<void> => {
+        await mustBeAlone(host, copy, (await check()).found);
+        if (needsMark) await host.hypervisor.setCopyMark(uuid, order.mark);
+      };
+      return await order.switchTo({
+        to: { id: needsMark ? kvmCopyId(order.mark) : copy.id, host: copy.host },
+        make,
+      });
     }
     const { entry, own } = await check();
     mustBeDiscardable(entry, copy, own);
@@ -129,7 +139,7 @@ async function filesText(host: Host, { id, uuid }: NamedCopy): Promise<string> {
   const paths = disks.flatMap(({ device, source }) =>
     device === 'disk' && source !== undefined && 'path' in source ? source.path : [],
   );
-  return `Its definition is removed. Its disks stay${paths.length === 0 ? '' : `: ${paths.join(', ')}`}. Delete none that the VM still uses.`;
+  return `Its definition, with any UEFI variables and TPM state, is saved in ${hostPaths.state}/${savedFolder}. Its disks stay${paths.length === 0 ? '' : `: ${paths.join(', ')}`}. Delete none that the VM still uses.`;
 }
 
 async function discard(host: Host, copy: NamedCopy): Promise<void> {
@@ -138,7 +148,9 @@ async function discard(host: Host, copy: NamedCopy): Promise<void> {
     // A failover may just have brought the VM here.
     const drop = async (): Promise<void> => {
       const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === copy.uuid);
-      if (vm !== undefined && kvmCopyId(vm.spec.copyMark) === copy.id) await dropCopy(host, copy.uuid);
+      if (vm === undefined || kvmCopyId(vm.spec.copyMark) !== copy.id) return;
+      await saveDefinition(host, vm);
+      await dropCopy(host, copy.uuid);
     };
     return await host.exclusively(`start-${copy.uuid}`, () => host.exclusively('sync', drop));
   }

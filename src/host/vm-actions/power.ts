@@ -1,6 +1,7 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { isOff, isStuck, pauseRemedy, pauseText } from '../../contract/vm/vm.ts';
 import { isDone, type PowerAction, type VmResult } from '../../contract/vm/vmPower.ts';
+import { resumeOnKvm } from '../copies/gate.ts';
 import { dropStartWish } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -157,7 +158,7 @@ const proofMs = 1500;
 
 /** Resumes paused VMs, and checks that they keep running. */
 async function resume(host: Host, vms: readonly VmRecord[]): Promise<Problems> {
-  const problems = await each(vms, atOnce, ({ uuid }) => host.hypervisor.resume(uuid));
+  const problems = await each(vms, atOnce, ({ uuid }) => resumeOnKvm(host, uuid));
   const resumed = vms.filter(({ uuid }) => !problems.has(uuid));
   if (resumed.length === 0) return problems;
   await host.clock.sleep(proofMs);

@@ -6,6 +6,7 @@ import { isActive } from '../../contract/vm/vm.ts';
 import { withTimeout } from '../../util/time.ts';
 import { copyIdOf } from '../copies/entry.ts';
 import { mustBeTheVm } from '../copies/gate.ts';
+import { saveOutdatedHere } from '../copies/saveDefinition.ts';
 import type { Host } from '../host.ts';
 import { nodeNameOf } from '../host.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../ports/hypervisor.ts';
@@ -102,11 +103,17 @@ async function startAlone(
         await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
       else {
         // Its definition must not replace that of the copy which is the VM.
-        await mustBeTheVm(
+        const entry = await mustBeTheVm(
           host,
           definition,
           { id: copyIdOf(content), host: await nodeNameOf(host) },
           'started',
+        );
+        await saveOutdatedHere(host, entry).catch((error: unknown) =>
+          host.log.error(
+            { error, vm: name },
+            'cannot save the definition of an outdated copy; the VM replaces it',
+          ),
         );
         const current = await currentContent(host, uuid, content);
         isOnlyCopy = current !== content;

@@ -68,7 +68,13 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
     const { reached, state, live, silent, copiedAt } = watch;
     const { name } = reached.known;
     problems.push(...hostProblems(watch, now));
-    const view = { name, silent, copiedAt, probing: probing === name || undefined };
+    const view = {
+      name,
+      silent,
+      copiedAt,
+      unasked: (live === undefined && silent === undefined) || undefined,
+      probing: probing === name || undefined,
+    };
     if (state === undefined) return view;
     const vms = state.vms
       .filter((vm) => !isProbeVm(vm))

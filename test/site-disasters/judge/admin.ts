@@ -104,6 +104,14 @@ export class Admin {
     ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
   }
 
+  /** True if no host has quorum, and a mail has said so. */
+  get knowsOfNoQuorum(): boolean {
+    return (
+      this.keeper === undefined &&
+      this.#scene.site.mails.some((subject) => /has no quorum|engine of \w+ does not run/.test(subject))
+    );
+  }
+
   async #read<T>(host: string, read: (readers: SectionReaders) => Promise<T>): Promise<T | undefined> {
     const { site } = this.#scene;
     const { boot } = site.cluster.host(host);

@@ -111,15 +111,18 @@ export class Judge {
     const how = isEsxi(last.host) ? 'esxi' : 'kvm';
     if (isRepaired && !vm.goodCopies.some(({ definedOn }) => definedOn.length > 0))
       return { rule: 'good-copy-removed', how, text: `No host has ${name} with its newest data.` };
-    if (!vm.isWanted || this.#isAccountedFor(vm)) return undefined;
+    if (!vm.isWanted || this.#isAccountedFor(vm, isRepaired)) return undefined;
     const text = `${name} last ran on ${last.host}, and no mail or problem names it.`;
     return { rule: 'down-in-silence', how: `${how}, ${isRepaired ? 'after' : 'before'} the repairs`, text };
   }
 
-  #isAccountedFor({ name, last }: VmWatch): boolean {
+  #isAccountedFor({ name, last }: VmWatch, isRepaired: boolean): boolean {
     const message = this.admin.messageAbout(name, last.at);
     if (message !== undefined) this.scene.note(`${name} is down, and named by ${message.split('\n')[0]}`);
     else if (this.scene.online.length === 0) this.verdict.excused.add('nobody-to-report');
+    else if (!isEsxi(last.host) && !this.scene.members.includes(last.host))
+      this.verdict.excused.add('unprotected');
+    else if (!isRepaired && this.admin.knowsOfNoQuorum) this.verdict.excused.add('named-as-a-group');
     else return false;
     return true;
   }

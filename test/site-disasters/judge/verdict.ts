@@ -19,6 +19,8 @@ export const excuses = {
   'in-memory-only': 0.002,
   /** A VM went down where Minime was told not to restart it: on an unprotected ESXi host, or outside a cluster. */
   unprotected: 0.21,
+  /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */
+  'named-as-a-group': 0.005,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */
   'nobody-to-report': 0.01,
 };

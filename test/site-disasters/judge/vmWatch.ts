@@ -46,6 +46,8 @@ export class VmWatch {
   #former: number | undefined;
   /** Until when each earlier state was the VM's, in Unix milliseconds. */
   readonly #validUntil = new Map<number, number>();
+  /** For each state, the one that the guest had before it. */
+  readonly #writtenAfter = new Map<number, number>();
   readonly #points = new Set<string>();
 
   constructor(name: string, scene: Scene, verdict: Verdict) {
@@ -85,6 +87,7 @@ export class VmWatch {
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
     if (written[0] === undefined) return;
     this.last = { host, at: this.#scene.now };
+    this.#writtenAfter.set(written[0], this.#state);
     this.#become(written[0]);
   }
 
@@ -156,7 +159,9 @@ export class VmWatch {
   #mayStart(copy: Copy | Start): boolean {
     if (this.isCurrent(copy) || stateOf(copy) === this.#former || this.#consentTo(copy)) return true;
     if (!this.mayGoToKvm || copy.platform !== 'kvm' || !isEsxi(this.last.host)) return false;
-    return stateOf(copy) === stateOf(this.points.at(-1) ?? { data: [] });
+    const own = new Set([0]);
+    for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
+    return stateOf(copy) === this.points.map(stateOf).findLast((state) => own.has(state));
   }
 
   #consentTo(copy: Copy | Start): Consent | undefined {

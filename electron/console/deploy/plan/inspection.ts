@@ -26,6 +26,8 @@ export interface Inspection {
   devices: BlockDevice[];
   dispatch: DispatchFacts;
   watchdogs: Watchdogs;
+  /** Names of the VMs that libvirt starts at a boot. Absent on a member of the cluster. */
+  autostart?: string[] | undefined;
   /** The live CIB. Null while Pacemaker is not running. */
   cib: XmlElement | null;
 }
@@ -54,9 +56,14 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
     devices,
     dispatch,
     watchdogs,
+    autostart: existing.pacemakerRunning ? undefined : await autostartOf(probe),
     cib: existing.pacemakerRunning ? await liveCib(probe) : null,
   };
 }
+
+/** libvirt has a link there for each, and no such folder before the first. */
+const autostartOf = async (probe: Probe): Promise<string[]> =>
+  (await probe.exec('ls', '/etc/libvirt/qemu/autostart')).stdout.match(/^.+(?=\.xml$)/gm) ?? [];
 
 /** Null while Pacemaker does not answer. */
 export async function liveCib(probe: Probe): Promise<XmlElement | null> {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';
 import { warningsFor } from './warnings.ts';
 
@@ -10,4 +11,11 @@ it.each([
     { severity: 'error', cause: expect.stringContaining('run programs as root on every host') },
   ]);
   expect(warningsFor({ spec: specOf(2), hosts: [] })).toEqual([]);
+});
+
+it('names the VMs whose autostart the cluster takes over', () => {
+  const { spec, hosts } = deployedCluster(specOf(2)).design;
+  expect(
+    warningsFor({ spec, hosts: hosts.slice(1).map((host) => ({ ...host, autostart: ['router'] })) }),
+  ).toMatchObject([{ host: 'n2', title: 'Minime takes over the autostart of router.' }]);
 });

@@ -1,5 +1,6 @@
 import { choiceWarnings } from '../../../../src/contract/deployment/choiceWarnings.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
+import { firstOf } from '../../../../src/util/words.ts';
 import type { Design } from './design.ts';
 import type { Inspection } from './inspection.ts';
 
@@ -7,7 +8,11 @@ import type { Inspection } from './inspection.ts';
  * What the admin should know before confirming. Findings with severity `error` must be accepted separately.
  */
 export function warningsFor({ spec, hosts }: Pick<Design, 'spec' | 'hosts'>): Finding[] {
-  return [...choiceWarnings(spec), ...hosts.filter(({ release }) => !release.tested).map(untestedRelease)];
+  return [
+    ...choiceWarnings(spec),
+    ...hosts.filter(({ release }) => !release.tested).map(untestedRelease),
+    ...hosts.flatMap(autostartTakenOver),
+  ];
 }
 
 export const untestedRelease = ({ node, release }: Pick<Inspection, 'node' | 'release'>): Finding => ({
@@ -19,3 +24,17 @@ export const untestedRelease = ({ node, release }: Pick<Inspection, 'node' | 're
     'Package names, paths and security rules may differ from those of Debian 12 and 13, which are tested.',
   remedy: 'Try it on test machines first. It ends with a trial start, which shows whether VMs run there.',
 });
+
+function autostartTakenOver({ node, autostart = [] }: Inspection): Finding[] {
+  if (autostart.length === 0) return [];
+  return [
+    {
+      id: 'autostart-taken-over',
+      severity: 'warning',
+      host: node.name,
+      title: `Minime takes over the autostart of ${firstOf(autostart, 10)}.`,
+      cause: `After a boot, ${node.name} starts VMs only once it has quorum and its quorum disk.`,
+      remedy: `If the cluster needs one for that, as its router or storage server, run "vmcl autostart keep NAME" on ${node.name} before its next boot.`,
+    },
+  ];
+}

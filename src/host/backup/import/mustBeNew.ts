@@ -5,6 +5,7 @@ import { locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { withOrder } from '../../copies/order.ts';
 import { mustAllBeOff } from '../../copies/replaceable.ts';
+import { lastSeenVms } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import { nodeNameOf } from '../../host.ts';
 import { withCopyMark } from '../../linux/libvirt/definitions/copyMark.ts';
@@ -20,7 +21,7 @@ const sameUuid = (uuid: string, where: string): MinimeError =>
 
 /**
  * Rejects with `conflict` if this host has that name or UUID, another Linux host that answers has that UUID, or the VM runs on
- * VMware. Most imports are of VMs that the cluster never had, so a silent host is no obstacle. Resolves with what becomes of
+ * VMware. Most imports are of VMs that the cluster never had, so a silent host is an obstacle only if it last had the VM. Resolves with what becomes of
  * other copies.
  */
 export async function mustBeNew(host: Host, vm: NamedVm): Promise<Finding[]> {
@@ -30,11 +31,20 @@ export async function mustBeNew(host: Host, vm: NamedVm): Promise<Finding[]> {
   if (twin !== undefined) throw sameUuid(uuid, `${twin.name} on this host`);
   if (here.some((each) => each.name === name)) throw restoreConflict(`There is a VM ${name} already.`);
   const found = await locateCopies(host, uuid);
+  const seen = (await lastSeenVms(host)).get(uuid);
+  const isUnseen =
+    seen !== undefined && [...found.off, ...found.silent.map((each) => each.host)].includes(seen.host);
   const onKvm = found.copies.find(({ id }) => vmxOfCopy(id) === undefined);
   if (onKvm !== undefined) throw sameUuid(uuid, `on ${onKvm.host}`);
   const remedy = 'Shut it down there, or import it as a copy (vmcl: --as-copy).';
-  mustAllBeOff(vm, await nodeNameOf(host), { ...found, silent: [] }, 'it is not imported', remedy);
-  return found.copies.map((copy) => ({
+  mustAllBeOff(
+    vm,
+    await nodeNameOf(host),
+    { ...found, silent: found.silent.filter((each) => each.host === seen?.host) },
+    'it is not imported',
+    remedy,
+  );
+  return [...found.copies, ...(isUnseen ? [seen] : [])].map((copy) => ({
     id: 'copy-outdated',
     severity: 'warning',
     title: `${copy.host} has this VM too. That copy becomes outdated, even if its data is newer.`,

@@ -17,6 +17,7 @@ import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
 import { CachedValue } from '../../util/cachedValue.ts';
 import { parseCapabilities } from './capabilities.ts';
+import { setCopyMark } from './definitions/copyMark.ts';
 import { noteDamage } from './definitions/damageNote.ts';
 import { hasDefinitionFile } from './definitions/definitions.ts';
 import { parseDomain } from './definitions/domainXml.ts';
@@ -264,6 +265,11 @@ export class LibvirtHypervisor implements Hypervisor {
 
   async pull(uuid: string, options: PullOptions): Promise<void> {
     await pullDisks({ virsh: this.#virsh, clock: systemClock }, uuid, options);
+    this.#known.forget(uuid);
+  }
+
+  async setCopyMark(uuid: string, mark: string): Promise<void> {
+    await this.#changing(setCopyMark(this.#virsh, uuid, mark));
     this.#known.forget(uuid);
   }
 

@@ -56,5 +56,5 @@ export async function makeTheVm(host: Host, move: KvmMove, to: Copy, signal: Abo
     signal.throwIfAborted();
   };
   const cause = isKvmCopy(to) ? 'return to KVM' : 'return to VMware';
-  await withOrder(host, move, cause, (order) => order.switchTo({ to, make }));
+  await withOrder(host, move, cause, (order) => order.switchTo({ to, point: move.point, make }));
 }

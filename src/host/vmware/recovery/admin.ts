@@ -3,12 +3,12 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallParams, HostCallResult } from '../../../contract/host-api/hostProtocol.ts';
 import type { Board } from '../../../contract/vmware/board.ts';
 import type { KnownVmwareHost } from '../../../contract/vmware/vmwareSettings.ts';
-
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { forgetAutostart, hasAutostart } from '../hosts/autostart.ts';
 import { keptVms } from '../hosts/keptVms.ts';
 import { withHost } from '../hosts/reach.ts';
 import { dropRestarts } from '../hosts/restarts.ts';
@@ -134,6 +134,18 @@ export async function keepAutostart(
     keptAutostart: [...keptAutostart.filter((each) => each !== uuid), ...(keep ? [uuid] : [])],
   }));
   await note(host, by, `The autostart of ${name} is ${keep ? 'left to ESXi' : 'no longer left to ESXi'}.`);
+}
+
+/** VMware's client shows a held autostart as off, so it cannot end it. */
+export async function endHeldAutostart(
+  host: Host,
+  { vmx, name }: { vmx: string; name: string },
+  by: string | undefined,
+): Promise<void> {
+  if (!(await hasAutostart(host, { vmx, autostart: false })))
+    throw refuse(`Minime holds no autostart of ${name}.`, 'If it has one, switch that off in VMware.');
+  await forgetAutostart(host, vmx);
+  await note(host, by, `${name} no longer starts with its host.`);
 }
 
 export async function confirmOff(

@@ -57,6 +57,7 @@ export class Autostarts {
   ): Finding[] {
     this.#record(observation);
     this.#handOn(observation, held);
+    this.#forgetDeleted(observation, held);
     const due = new Set<string>();
     const byVmx = new Map(held.map((each) => [each.vmx, each]));
     // ESXi numbers its list without gaps, so the first must come back first.
@@ -172,6 +173,17 @@ export class Autostarts {
         },
       );
     }
+  }
+
+  /** A new VM in the folder of a deleted one has the same `.vmx`. */
+  #forgetDeleted({ statuses }: Observation, held: readonly HeldAutostart[]): void {
+    const uuids = new Map(held.map(({ vmx, uuid }) => [vmx, uuid]));
+    for (const { live } of statuses.values())
+      for (const { vmx, uuid, valid } of live?.vms ?? [])
+        if (valid && uuid !== '' && (uuids.get(vmx) || uuid) !== uuid)
+          this.#steps.run({ key: vmx, what: `forget the autostart of ${vmx}`, pauseMs: 20_000 }, () =>
+            forgetAutostart(this.#host, vmx),
+          );
   }
 
   /** Only the last state of a dead host has the entries of the VMs that have failed over from it. */

@@ -38,7 +38,7 @@ export class KvmOutlook {
     else if (read.vms === last.vms && read.at - last.at < (isAwaited ? 20_000 : 2 * minuteMs)) return;
     this.#read = read;
     const timesIn = async (repository: string): Promise<[string, number][]> =>
-      [...(await lastPoints(host, repository))].flatMap(([uuid, { at }]) =>
+      [...(await lastPoints(host, repository, Object.keys(toKvm)))].flatMap(([uuid, { at }]) =>
         toKvm[uuid]?.repository === repository ? [[uuid, at]] : [],
       );
     Promise.all([...new Set(Object.values(toKvm).map(({ repository }) => repository))].map(timesIn)).then(

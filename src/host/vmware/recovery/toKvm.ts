@@ -1,7 +1,10 @@
+import type { PointSummary } from '../../../contract/backups/backup.ts';
 import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
 import { hasAutostart } from '../hosts/autostart.ts';
@@ -10,19 +13,31 @@ import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Observation } from './observation.ts';
 import type { PendingVm } from './state.ts';
 
-/** By UUID: the last restore point, if it has every disk. */
+/** For each of these UUIDs: the last restore point of the copy that is the VM, if it has every disk. */
 export async function lastPoints(
   host: Host,
   repository: string,
+  uuids: readonly string[],
 ): Promise<Map<string, { name: string; at: number }>> {
   const found = (await readBackupSettings(host)).settings.repositories.find(
     ({ name }) => name === repository,
   );
   if (found === undefined) return new Map();
   const { vms } = await host.backupWork.do('survey', { folder: found.folder }, {});
-  return new Map(
-    vms.flatMap(({ uuid, last }) => (last === undefined || last.leftOut?.some(isGap) ? [] : [[uuid, last]])),
-  );
+  const record = await knownCopies(host);
+  const usable = new Map<string, PointSummary>();
+  for (const { uuid, last } of vms.filter((vm) => uuids.includes(vm.uuid))) {
+    const { at = 0, point: origin } = record.get(uuid)?.current ?? {};
+    // An earlier one may have the very data that a restore or a way back has discarded.
+    const point =
+      last === undefined || last.at >= at
+        ? last
+        : (await host.backupWork.do('points', { folder: found.folder, vm: uuid }, {})).points.find(
+            ({ name }) => name === origin,
+          );
+    if (point !== undefined && point.leftOut?.some(isGap) !== true) usable.set(uuid, point);
+  }
+  return usable;
 }
 
 /** Enters the VM in the list of moves, from which a Linux host starts it. Resolves with a sentence about its loss. */
@@ -37,10 +52,13 @@ export async function handToKvm(
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
   const { uuid, name, from, vmx } = vm;
-  const [points, linux] = await Promise.all([lastPoints(host, target.repository), surveyLinux(host)]);
+  const [points, linux] = await Promise.all([lastPoints(host, target.repository, [uuid]), surveyLinux(host)]);
   const holder = linux.find(
     ({ survey }) =>
-      survey?.defined?.includes(uuid) === true || survey?.running.some((each) => each.uuid === uuid),
+      (survey?.defined?.includes(uuid) === true &&
+        (survey.copyMarks === undefined ||
+          standingOf(observation.copies.get(uuid), kvmCopyId(survey.copyMarks[uuid])) !== 'outdated')) ||
+      survey?.running.some((each) => each.uuid === uuid),
   );
   const point = points.get(uuid);
   if (holder !== undefined)
@@ -52,8 +70,8 @@ export async function handToKvm(
   if (point === undefined)
     throw new MinimeError({
       kind: 'not-found',
-      message: `${target.repository} has no whole restore point of it to start on KVM.`,
-      remedy: `Bring ${from} back.`,
+      message: `${target.repository} has no whole restore point of its present copy to start on KVM.`,
+      remedy: `Bring ${from} back, or choose a restore point yourself.`,
     });
   const place = placeOnKvm(linux, observation, [vm], arriving).get(uuid) ?? { whyNot: '' };
   if ('whyNot' in place)

@@ -3,6 +3,7 @@ import type { BackupWorkResult, WorkProgress } from '../../../../contract/backup
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { disksFromPoints, pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { resumeOnKvm } from '../../../copies/gate.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import type { VmRecord } from '../../../ports/hypervisor.ts';
 import { openRepository, type Storage } from '../../targets/openRepository.ts';
@@ -121,11 +122,12 @@ async function pointsUsedBy(
  * Resumes a VM that was paused because it could not read a disk: its host may have stopped serving it for a
  * moment.
  */
-async function resumeAfterError({ hypervisor, clock }: Host, vm: string, signal: AbortSignal): Promise<void> {
+async function resumeAfterError(host: Host, vm: string, signal: AbortSignal): Promise<void> {
+  const { hypervisor, clock } = host;
   for (let tries = 0; tries < resumeTries; tries++) {
     const record = (await hypervisor.vms()).find(({ uuid }) => uuid === vm);
     if (record?.pause?.reason !== 'io-error') return;
-    await hypervisor.resume(vm);
+    await resumeOnKvm(host, vm);
     await clock.sleep(resumeMs, signal);
   }
 }

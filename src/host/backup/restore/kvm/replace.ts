@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { kvmCopyId } from '../../../copies/entry.ts';
+import { isOutdatedOnKvm, kvmCopyId } from '../../../copies/entry.ts';
 import { autostartOnKvm } from '../../../copies/gate.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
-import { lastSeenVms } from '../../../copies/vmLists.ts';
+import { knownCopies } from '../../../copies/store.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
 import { withCopyMark } from '../../../linux/libvirt/definitions/copyMark.ts';
 import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
@@ -73,11 +73,19 @@ export async function planReplacement(
     isMove: cause !== 'restore',
   } as const;
   // A move is rehearsed while the VM still runs on VMware, and has checked the hosts before it shuts the VM down.
-  const others = replacing.isMove ? [] : (await mustBeReplaceable(host, vm, replacing)).notes;
+  const { notes: others = [], hadAutostart = false } = replacing.isMove
+    ? {}
+    : await mustBeReplaceable(host, vm, replacing);
   const partly = options.disks !== undefined;
   const isArriving = present === undefined && isOfVmware(source.point);
   if (isArriving && all.some(({ name }) => name === vm.name)) throw nameInUse(vm.name);
   if (partly && present === undefined) throw gone(vm.name);
+  const isOutdated = present !== undefined && isOutdatedOnKvm(await knownCopies(host), present);
+  if (partly && isOutdated) throw onlyOutdated(vm.name);
+  if (isOutdated)
+    others.push(
+      'It replaces the outdated copy on this host. Any disk that the restore point lacks is taken from that copy.',
+    );
   const wanted: DiskFile[] = [];
   for (const disk of wantedDisks(source, options)) {
     const folder = into ?? (await folderOf(source, present, disk.target));
@@ -130,9 +138,10 @@ export async function planReplacement(
     replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
     notes: [...others, ...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
   };
-  const held = isArriving && cause === 'restore' ? await heldAutostartOf(host, vm.uuid) : undefined;
+  const held =
+    isOfVmware(source.point) && cause === 'restore' ? await heldAutostartOf(host, vm.uuid) : undefined;
   const hasAutostart =
-    present?.autostart ?? (held !== undefined || (await lastSeenVms(host)).get(vm.uuid)?.autostart === true);
+    present === undefined || isOutdated ? held !== undefined || hadAutostart : present.autostart;
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
     await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
@@ -163,7 +172,13 @@ export async function planReplacement(
     const to = { id: kvmCopyId(order.mark), host: await nodeNameOf(host) };
     let toStart = options.start === true;
     const switchOver = (): Promise<void> =>
-      order.switchTo({ to, overwrites: present && kvmCopyId(present.spec.copyMark), toStart, make });
+      order.switchTo({
+        to,
+        point: source.point.manifest.name,
+        overwrites: present && kvmCopyId(present.spec.copyMark),
+        toStart,
+        make,
+      });
     const user = { ...vm, cluster: await clusterHosts(host) };
     const disks = { files, vm: user, xml: planned.xml, onProgress: options.onProgress };
     await useRestored(host, source, disks, async () => {
@@ -258,4 +273,11 @@ const hasReturned = (name: string): MinimeError =>
     kind: 'conflict',
     message: `${name} was not restored, because it has come to this host since that was ordered.`,
     remedy: 'Nothing was changed. If its present data is to be replaced, roll it back.',
+  });
+
+const onlyOutdated = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `Single disks of ${name} are not set back on this host: its copy here is outdated, and so would its other disks be.`,
+    remedy: 'Do it on the host that has the VM, or restore the whole VM.',
   });

@@ -127,10 +127,14 @@ export async function restoreToVmware(
       inNewFolder(reached, datastore, async (partial) => {
         await whileKeeper(host, source.signal, (signal) => fill(partial, signal));
         const make = (): Promise<void> => publish(partial);
-        await (order?.switchTo({ to: { id: vmwareCopyId(made.vmx), host: known.name }, make }) ?? make());
+        await (order?.switchTo({
+          to: { id: vmwareCopyId(made.vmx), host: known.name },
+          point: manifest.name,
+          make,
+        }) ?? make());
       });
     await (copy === undefined ? withOrder(host, vm, 'restore', create) : create());
-    const held = await heldAutostartOf(host, vm.uuid);
+    const held = (await heldAutostartOf(host, vm.uuid)) ?? (others?.hadAutostart === true ? made : undefined);
     if (held !== undefined) await holdAutostart(host, { ...held, vmx: made.vmx });
     await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));
     return result;

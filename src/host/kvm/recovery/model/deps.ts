@@ -34,7 +34,7 @@ export interface FailoverWorld {
    */
   noteDisk(disk: HomeDisk): Promise<void>;
   /** VMs that should run and are not seen running, for messages. Never rejects. */
-  missingVms(): Promise<{ name: string; host: string }[]>;
+  missingVms(): Promise<{ uuid: string; name: string; host: string }[]>;
   /** The policy as far as it is known, and its problems. Never rejects. */
   policy(): Promise<{ policy: Policy; problems: Finding[] }>;
   /**

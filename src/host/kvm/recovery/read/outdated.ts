@@ -1,34 +1,42 @@
+import type { CopyEntry } from '../../../../contract/vm/copies.ts';
 import { type CopyRecord, kvmCopyId, standingOf } from '../../../copies/entry.ts';
 import { knownCopies } from '../../../copies/store.ts';
+import { lastSeenVms } from '../../../copies/vmLists.ts';
 import type { Host } from '../../../host.ts';
 import type { HomeDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
 /**
  * A quorum disk without its outdated copies: their VMs are elsewhere now, and nobody wants these to run. But if the VM was
- * rolled back on this very host, the disk has missed that. The VM is then wanted, and lacks a definition.
+ * restored or chosen on this very host, the disk has missed that. The VM is then wanted, and lacks a definition.
  */
 export function withoutOutdated(host: Host, disk: HomeDisk): HomeDisk {
   const isOutdated = (record: CopyRecord, definition: HomeDefinition): boolean =>
     definition.state === 'good' &&
     standingOf(record.get(definition.uuid), kvmCopyId(definition.copyMark)) === 'outdated';
-  const wasMissed = (record: CopyRecord, { uuid }: HomeDefinition): boolean => {
-    const current = record.get(uuid)?.current;
-    return current?.copy.host === disk.home && current.overwrote !== undefined;
+  const missed = async (record: CopyRecord): Promise<Set<string>> => {
+    if (record.size === 0) return new Set();
+    const seen = await lastSeenVms(host);
+    const isAtHome = ({ uuid, current }: CopyEntry): boolean =>
+      seen.get(uuid)?.host === disk.home ||
+      (current?.copy.host === disk.home && current.overwrote !== undefined);
+    return new Set([...record.values()].filter(isAtHome).map(({ uuid }) => uuid));
   };
   const cause = `It is from before the last restore, which ${disk.home} could not save. Bring ${disk.home} back, or restore the VM again.`;
   return {
     ...disk,
     definitions: async () => {
       const record = await knownCopies(host);
+      const atHome = await missed(record);
       return (await disk.definitions()).flatMap((each): HomeDefinition[] => {
         if (!isOutdated(record, each)) return [each];
-        return wasMissed(record, each) ? [{ state: 'unreadable', uuid: each.uuid, cause }] : [];
+        return atHome.has(each.uuid) ? [{ state: 'unreadable', uuid: each.uuid, cause }] : [];
       });
     },
     runRecord: async () => {
       const [found, record] = await Promise.all([disk.runRecord(), knownCopies(host)]);
       if (!('value' in found) || !found.value.vms.some(({ uuid }) => record.has(uuid))) return found;
+      const atHome = await missed(record);
       const gone = (await disk.definitions()).filter(
-        (each) => isOutdated(record, each) && !wasMissed(record, each),
+        (each) => isOutdated(record, each) && !atHome.has(each.uuid),
       );
       const vms = found.value.vms.filter((vm) => !gone.some(({ uuid }) => uuid === vm.uuid));
       return { ...found, value: { ...found.value, vms } };

@@ -1,6 +1,5 @@
 import type { Finding } from '../../../../contract/finding.ts';
-import { firstOf } from '../../../../util/words.ts';
-import { waitsMessage } from '../../../notify/message.ts';
+import { waitsMessage, withMissingVms } from '../../../notify/message.ts';
 import { raiseAlarm } from '../../../recovery/alarm.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
@@ -51,9 +50,8 @@ export class WaitNotifier {
   async #notify({ id, title, cause, remedy, host }: Finding, wait: Wait, now: number): Promise<void> {
     // Without its engine, this host cannot tell whether any other looks after VMs.
     const isOfAll = host === undefined || id === 'engine-not-running';
-    const missing = (await this.#world.missingVms())
-      .filter((vm) => isOfAll || vm.host === host)
-      .map((vm) => `${vm.name} (${vm.host})`);
+    const vms = (await this.#world.missingVms()).filter((vm) => isOfAll || vm.host === host);
+    const missing = vms.map(({ uuid }) => uuid);
     const { named } = wait;
     if (named !== undefined) {
       for (const name of named) if (!missing.includes(name)) named.delete(name);
@@ -62,9 +60,7 @@ export class WaitNotifier {
     }
     wait.named = new Set(missing);
     wait.newsSince = undefined;
-    const message = waitsMessage(title, cause, remedy);
-    const names = missing.length === 0 ? [] : [`Not seen running: ${firstOf(missing, 100)}.`];
-    this.#world.notify({ ...message, lines: [...message.lines, ...names] });
+    this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms));
     if (host !== undefined) void raiseAlarm(this.#world, host);
   }
 }

@@ -8,6 +8,7 @@ import {
   writeXml,
   type XmlElement,
 } from '../../../../util/xml.ts';
+import type { Virsh } from '../virsh.ts';
 
 /** libvirt keeps one element for each address in the metadata of a VM, so this is not that of the damage note. */
 const address = 'urn:minime:copy';
@@ -31,4 +32,20 @@ export function withCopyMark(xml: string, mark: string): string {
   const own = element(`${prefix}:mark`, { [`xmlns:${prefix}`]: address }, mark);
   const others = metadata.children.filter((one) => !isMark(one));
   return writeXml(withChildren(domain, { ...metadata, children: [...others, own] }));
+}
+
+/** A running VM gets it too, since its snapshots are made from that description. */
+export async function setCopyMark(virsh: Virsh, uuid: string, mark: string): Promise<void> {
+  const live = (await virsh.list([])).has(uuid) ? ['--live'] : [];
+  await virsh.run([
+    'metadata',
+    uuid,
+    address,
+    '--config',
+    ...live,
+    '--key',
+    prefix,
+    '--set',
+    writeXml(element('mark', {}, mark)),
+  ]);
 }
