@@ -168,6 +168,41 @@ describe('the backup keeper', () => {
     expect((await shown()).vms).toMatchObject([{ points: 1 }]);
   });
 
+  /** Leaves the VM to another host, which backs it up after `awayMs`. Returns what brings it back. */
+  async function backedUpElsewhere(awayMs: number): Promise<() => void> {
+    await look();
+    fake.vms.delete(uuid);
+    pass(awayMs);
+    points.push(fake.now);
+    await look();
+    pass(1000);
+    return () => fake.define(uuid, 'web');
+  }
+
+  it('shows the last restore point of a VM that is back, even if no backup is due', async () => {
+    const bringBack = await backedUpElsewhere(1000);
+    bringBack();
+    await keeper.look();
+    expect((await shown()).vms).toMatchObject([{ points: 2, last: { at: points[1] } }]);
+  });
+
+  it('does not call a restored VM late because of what it knew before the VM left', async () => {
+    const bringBack = await backedUpElsewhere(5 * 24 * hour);
+    const work = fake.backupWork;
+    const vm = { uuid, name: 'web' };
+    fake.backupWork = async (name, params) => {
+      if (name !== 'restore') return await work(name, params);
+      bringBack();
+      return { vm, disks: [], replaced: [], started: true };
+    };
+    const to = { kind: 'in-place', start: 'no' } as const;
+    await askForBackup(fake.host, { kind: 'restore', vm, repository: 'Main', point: pointName, to }, 'anna');
+    await keeper.takeRequests();
+    await expect.poll(async () => (await shown()).vms).toHaveLength(1);
+    expect((await shown()).vms).toMatchObject([{ points: 2, late: false }]);
+    expect(fake.mails).toEqual([]);
+  });
+
   it('makes no backup that an admin has taken out of the job while it waited', async () => {
     const db = '11111111-2222-4333-8444-555555555555';
     fake.define(db, 'db');

@@ -79,21 +79,13 @@ export class BackupKeeper {
     if (!(await this.#readSettings())) return;
     await this.#takeRequests();
     await this.#lookAtRestores();
-    const learn = this.#repositories.look.bind(this.#repositories);
-    const onSurvey: Parameters<typeof learn>[1] = (name, survey, since) =>
-      this.#memory.learn(
-        name,
-        survey,
-        this.#vms.map(({ uuid }) => uuid),
-        since,
-      );
     const { repositories } = this.#settings;
-    await learn(repositories, onSurvey);
+    await this.#survey(repositories);
     const doubtful = repositories.filter(({ name }) =>
       this.#due().some(({ job }) => job.repository === name),
     );
     // Another host may have made the backup meanwhile, above all if the VM has just come from there.
-    await learn(doubtful, onSurvey, this.#vmsAt);
+    await this.#survey(doubtful, this.#vmsAt);
     if (this.#stopped) return;
     for (const due of this.#due()) {
       const task = taskOf(due);
@@ -131,6 +123,9 @@ export class BackupKeeper {
   async #lookAtRestores(): Promise<void> {
     const at = this.#host.clock.elapsed();
     const vms = await ownVms(this.#host);
+    const before = new Set(this.#vms.map(({ uuid }) => uuid));
+    // What we remember of a VM that has arrived ends when it left, and other hosts have backed it up since.
+    if (vms.some(({ uuid }) => !before.has(uuid))) this.#repositories.expire(at);
     this.#vms = vms;
     this.#vmsAt = at;
     const { repositories } = this.#settings;
@@ -144,6 +139,15 @@ export class BackupKeeper {
       if (this.#tasks.has(task)) continue;
       this.#begin(task, this.#works.finishRestore(open, this.#restores));
     }
+  }
+
+  #survey(repositories: BackupSettings['repositories'], newerThan?: number): Promise<void> {
+    const uuids = (): string[] => this.#vms.map(({ uuid }) => uuid);
+    return this.#repositories.look(
+      repositories,
+      (name, survey, since) => this.#memory.learn(name, survey, uuids(), since),
+      newerThan,
+    );
   }
 
   #begin(task: Parameters<Tasks['add']>[0], work: TaskWork): void {
@@ -219,8 +223,12 @@ export class BackupKeeper {
           : { kind: request.kind, repository: request.repository };
       const ended = this.#tasks.add({ ...task, vm, by }, this.#works.of(request), id);
       void ended.then(async () => {
-        // If libvirt does not answer, the next `look` does it.
-        if (kind === 'restore' && !this.#stopped) await this.#lookAtRestores().catch(() => undefined);
+        if (kind === 'restore' && !this.#stopped) {
+          // If libvirt does not answer, the next `look` does it.
+          await this.#lookAtRestores().catch(() => undefined);
+          await this.#survey(this.#settings.repositories);
+          if (this.#stopped) return;
+        }
         await this.#afterBackup();
       });
     }

@@ -35,6 +35,7 @@ export interface UsersOfPoints {
 export class Repositories {
   readonly #host: Host;
   readonly #looks = new Map<string, Look>();
+  #expiredAt = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host) {
     this.#host = host;
@@ -47,7 +48,7 @@ export class Repositories {
   async look(
     repositories: BackupSettings['repositories'],
     onSurvey: (name: string, survey: RepositorySurvey, since: number) => Promise<void>,
-    newerThan = this.#host.clock.elapsed() - surveyValidMs,
+    newerThan = Math.max(this.#expiredAt, this.#host.clock.elapsed() - surveyValidMs),
   ): Promise<void> {
     const now = this.#host.clock.elapsed();
     const old = repositories.filter(({ name, folder }) => {
@@ -69,6 +70,11 @@ export class Repositories {
         }
       }),
     );
+  }
+
+  /** The next `look` repeats those that began before `at`, by `clock.elapsed`. */
+  expire(at: number): void {
+    this.#expiredAt = at;
   }
 
   /** The VMs that ran from restore points in this repository when we last looked. */
