@@ -15,6 +15,7 @@ import { CLUSTER_ID } from '../testing/fixtures/cluster.ts';
 import { backedUpHostDown, copyPreview, outdatedCopies } from '../testing/fixtures/copies.ts';
 import { failedOver } from '../testing/fixtures/failovers.ts';
 import { connection, vm } from '../testing/fixtures/hosts.ts';
+import { vmware } from '../testing/fixtures/vmware.ts';
 import { type Handlers, ScriptedBridge } from '../testing/scriptedBridge.ts';
 import { App } from './App.tsx';
 
@@ -89,6 +90,18 @@ it('makes a copy the VM only after a preview, with its generation', async () => 
   expect(asked('copies.decide')).toMatchObject([
     { node: 'kvm1', what: 'choose', generation: 'g1', copy: { id: 'kvm:', uuid: 'uuid-web-1' } },
   ]);
+});
+
+it.each(['overview', 'hosts', 'vmware'])('counts no outdated copy as a VM of its host: %s', async (place) => {
+  const counts = async (snapshot: Snapshot) => {
+    await open(place, {}, snapshot);
+    const cells = [...document.querySelectorAll('td[data-label*="VMs"]')].map((cell) => cell.textContent);
+    cleanup();
+    return cells;
+  };
+  const without = await counts(vmware());
+  expect(without).not.toEqual([]);
+  expect(await counts(outdatedCopies())).toEqual(without);
 });
 
 it('shuts an outdated copy down while the VM runs', async () => {

@@ -1,6 +1,5 @@
 import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { isRunning } from '../../../contract/vm/vm.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
@@ -9,6 +8,7 @@ import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster, ClusterHost } from '../../store/selectors/clusters.ts';
+import { runningCount } from '../../store/selectors/vmCounts.ts';
 import { hostStatus, isDown } from '../host-connection/hostStatus.ts';
 import { HostCpu, HostMemory } from '../hosts/HostLoad.tsx';
 import { MaintenanceLabel } from '../hosts/MaintenanceLabel.tsx';
@@ -83,5 +83,5 @@ function HostRow({ row, clusterKey }: { row: ClusterHost; clusterKey: string }) 
 
 function RunningVms({ hostId }: { hostId: string }) {
   const vms = useConsole((state) => state.sections.vms[hostId]?.vms);
-  return <>{vms === undefined ? '' : vms.filter((vm) => isRunning(vm.state)).length}</>;
+  return <>{vms === undefined ? '' : runningCount(vms)}</>;
 }

@@ -1,7 +1,6 @@
 import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
-import { isRunning } from '../../../../contract/vm/vm.ts';
 import { HostName } from '../../../components/HostName.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -9,6 +8,7 @@ import { Age } from '../../../components/time/Age.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { Cluster, ClusterHost } from '../../../store/selectors/clusters.ts';
+import { countedVms, runningCount } from '../../../store/selectors/vmCounts.ts';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';
 import { hostStatus, isDown } from '../../host-connection/hostStatus.ts';
 import { HostMenu } from '../actions/HostMenu.tsx';
@@ -144,8 +144,7 @@ function VmCount({ hostId, isDown: isOff }: { hostId: string; isDown: boolean })
   if (vms === undefined) return <span className="mm-dim">{words.unknown}</span>;
   return (
     <>
-      {isOff ? 0 : vms.filter((vm) => isRunning(vm.state)).length}{' '}
-      <span className="mm-dim">{words.ofAll(vms.length)}</span>
+      {isOff ? 0 : runningCount(vms)} <span className="mm-dim">{words.ofAll(countedVms(vms).length)}</span>
     </>
   );
 }

@@ -1,5 +1,5 @@
-import { isRunning } from '../../../../contract/vm/vm.ts';
 import type { ClusterHost } from '../../../store/selectors/clusters.ts';
+import { runningCount } from '../../../store/selectors/vmCounts.ts';
 import type { HostSections } from '../../../store/state.ts';
 import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
@@ -9,7 +9,8 @@ export const hostLines = (rows: readonly ClusterHost[], { load, vms, system }: H
   texts.list.exported,
   ...rows.map(({ name, host, member }) => {
     const id = host?.id ?? '';
-    const running = vms[id]?.vms.filter(({ state }) => isRunning(state)).length;
+    const listed = vms[id]?.vms;
+    const running = listed && runningCount(listed);
     return [
       ...[name, host?.address ?? '', hostStatus(host, member).word, String(load[id]?.cpuPercent ?? '')],
       ...[String(load[id]?.memoryFree ?? ''), String(load[id]?.memoryTotal ?? ''), String(running ?? '')],

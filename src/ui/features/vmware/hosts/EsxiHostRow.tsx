@@ -7,6 +7,7 @@ import { Meter } from '../../../components/Meter.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
+import { countedVms } from '../../../store/selectors/vmCounts.ts';
 import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { board, ofHost, stop } from '../texts/failover.ts';
 import { probe as probeWords, hosts as words } from '../texts/hosts.ts';
@@ -29,6 +30,7 @@ const percent = (part: number, whole: number): number => (whole === 0 ? 0 : (100
 export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) {
   const { name, known, state, live, staleSince, copiedAt } = host;
   const isWorkstation = known.workstation !== undefined;
+  const vms = countedVms(state?.vms ?? []);
   const status = esxiStatus(host);
   const probe = probeStatus(host);
   const failover = failoverStatus(host);
@@ -77,10 +79,7 @@ export function EsxiHostRow({ host, href, isEmbedded, open }: EsxiHostRowProps) 
       </Td>
       <Td dataLabel={columns.vms} modifier="nowrap">
         {state && live
-          ? words.running(
-              state.vms.filter(({ valid, power }) => valid && power === 'on').length,
-              state.vms.length,
-            )
+          ? words.running(vms.filter(({ valid, power }) => valid && power === 'on').length, vms.length)
           : '–'}
       </Td>
       {href !== undefined ? null : (

@@ -2,6 +2,7 @@ import { Checkbox, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { countedVms } from '../../../store/selectors/vmCounts.ts';
 import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { remove, removeWorkstation } from '../texts/hosts.ts';
 
@@ -39,7 +40,7 @@ export function RemoveEsxiDialog({
           <ListItem key={step}>{step}</ListItem>
         ))}
       </List>
-      {state === undefined ? null : <p>{words.stays(state.vms.length)}</p>}
+      {state === undefined ? null : <p>{words.stays(countedVms(state.vms).length)}</p>}
       {live && !hasFailed && !force ? null : (
         <Checkbox
           id={id}
