@@ -73,6 +73,18 @@ describe('the words of an incident', () => {
     expect(last([17_000, 41_000].map((since) => ({ ...vm('away'), since })))).toBe('Handled in 40 s');
   });
 
+  it('say that a host ran no VMs only if its record has none', () => {
+    const facts = (vms: object[]) =>
+      incidentFacts(incident({ failover: { details: { vms } } as Incident['failover'] }), 0);
+    expect(facts([])).toMatchObject([{ text: 'It ran no VMs' }]);
+    expect(facts([{ name: 'web' }])).toEqual([]);
+  });
+
+  it('do not ask why a host failed in a drill', () => {
+    const failover = { drill: true } as Incident['failover'];
+    expect(nextWords(incident({ failover }), plain)).toMatch(/^Next: switch n3 on/);
+  });
+
   it('give a long duration in minutes', () => {
     expect([39_200, 178_000].map(tookText)).toEqual(['39 s', '2 min 58 s']);
   });

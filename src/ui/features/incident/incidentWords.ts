@@ -69,7 +69,9 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   }
   if (stage === 'over' && wanted > 0)
     facts.push({ tone: running === wanted ? 'ok' : 'warning', text: words.runningAgain(running, wanted) });
-  if (stage === 'over' && wanted === 0) facts.push({ tone: 'off', text: words.noVms });
+  // The record also has the VMs that were left off, or belong to a later incident by now.
+  const ranNone = wanted === 0 && (failover?.details?.vms.length ?? 0) === 0;
+  if (stage === 'over' && ranNone) facts.push({ tone: 'off', text: words.noVms });
   if (down > 0) facts.push({ tone: 'error', text: words.down(down) });
   if (began === undefined || times?.ended === undefined) return facts;
   // The failover ends when nothing more can be started now. For the admin, it lasts until the last VM is up.
@@ -121,7 +123,8 @@ export function nextWords(
       const moved = stateCount(incident, 'away') > 0;
       const ofKvm = movesHomeAutomatically ? words.homeAutomatically : words.homeByYou;
       const home = moved ? [failover?.ofVmware ? words.stay : ofKvm] : [];
-      if (absent.length > 0) return [words.findOut(listed(absent), absent.length), ...home].join(' ');
+      const next = failover?.drill === true ? words.afterDrill : words.findOut;
+      if (absent.length > 0) return [next(listed(absent), absent.length), ...home].join(' ');
       return moved ? [words.back(listed(hosts), hosts.length), ...home].join(' ') : '';
     }
   }

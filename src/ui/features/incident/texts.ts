@@ -80,6 +80,7 @@ const next = {
   gone: 'If VMs ran there, they restart elsewhere within seconds, unless the policy leaves them down.',
   notBegun: 'The failover of its VMs has not begun. The other problems may say why.',
   noQuorum: 'This part of the cluster has no quorum, so nothing restarts. Bring hosts back.',
+  afterDrill: (who: string) => `Next: switch ${who} on, unless it is already booting.`,
   findOut: (who: string, hosts: number) =>
     `Next: find out why ${who} failed, then start ${hosts === 1 ? 'it' : 'them'}.`,
   back: (who: string, hosts: number) => `${who} ${hosts === 1 ? 'is' : 'are'} back.`,
