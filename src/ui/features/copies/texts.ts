@@ -26,7 +26,7 @@ export const texts = {
     'shut-down': 'Its guest is asked to shut down. If it keeps running, force it off.',
     'force-off': 'What its guest has not written to its disks is lost.',
   },
-  onlyThis: (name: string) => `No other copy of ${name} is stopped.`,
+  onlyThis: (name: string) => `This does not affect any other copy of ${name}.`,
   wasTheVm: 'This copy was the VM until',
   checking: 'Asking the hosts what this would lose',
   checkAgain: 'Check again',

@@ -111,7 +111,7 @@ function Preview({ vmware: { hosts, vms }, chosen }: { vmware: ClusterVmware; ch
                 </Td>
                 <Td dataLabel={columns.places} modifier="breakWord">
                   <Status tone={on.length === 0 ? 'warning' : 'ok'}>
-                    {on.length === 0 ? places.nowhere : places.on(on)}
+                    {on.length === 0 ? words.noHost : places.on(on)}
                   </Status>
                   {reasons.map((reason) => (
                     <div key={reason} className="mm-because">

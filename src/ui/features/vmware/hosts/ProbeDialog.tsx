@@ -1,6 +1,12 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { lockProofText, offers, type ProbeReport, probeSteps } from '../../../../contract/vmware/probe.ts';
+import {
+  type LockProof,
+  lockProofText,
+  offers,
+  type ProbeReport,
+  probeSteps,
+} from '../../../../contract/vmware/probe.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatDuration } from '../../../components/format.ts';
@@ -64,6 +70,18 @@ export function ProbeDialog({
   );
 }
 
+function Locks({ proof }: { proof: LockProof }) {
+  // The answer to a reload reads like a fault even if all is well. It stays in the saved report.
+  const tried = proof.tried && { ...proof.tried, reload: undefined };
+  const { verdict, details } = lockProofText({ ...proof, tried });
+  return (
+    <div>
+      <Status tone={proof.proved ? 'ok' : 'refused'}>{verdict}</Status>
+      <div className="mm-because">{details}</div>
+    </div>
+  );
+}
+
 function Report({ report }: { report: ProbeReport }) {
   const { at, product, build, datastore, steps, locks = [] } = report;
   return (
@@ -76,10 +94,7 @@ function Report({ report }: { report: ProbeReport }) {
         ))}
       </div>
       {locks.map((proof) => (
-        <div key={proof.datastore}>
-          <Status tone={proof.proved ? 'ok' : 'refused'}>{lockProofText(proof).verdict}</Status>
-          <div className="mm-because">{lockProofText(proof).details}</div>
-        </div>
+        <Locks key={proof.datastore} proof={proof} />
       ))}
       <Table aria-label={columns.step} variant="compact">
         <Thead>

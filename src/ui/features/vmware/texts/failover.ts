@@ -17,9 +17,10 @@ export const protect = {
   preview: 'Where each VM can start',
   columns: { vm: 'VM', host: 'Host', places: 'Can start on' },
   verdict: (can: number, all: number) => `${can} of ${count(all, 'VM')} can start on another VMware host`,
+  noHost: 'No other VMware host',
   more: (vms: number) =>
     `${count(vms, 'more VM is', 'more VMs are')} not shown. Those that can start nowhere come first.`,
-  room: 'This compares datastores and their locks, port groups and hardware versions. Priorities shows whether there is room.',
+  room: 'This compares datastores and their locks, port groups and hardware versions. Priorities shows whether there is room. Only a real fire drill proves a failover.',
 };
 
 export const places = {

@@ -68,7 +68,7 @@ export const decide = {
     title: (vm: string, host: string) => `Take ${vm} back to ${host}?`,
     action: 'Go back',
     meaning: (vm: string) =>
-      `${vm} is shut down, and starts from its old files on VMware. Only then is it removed from KVM. If the old files do not start, it starts on KVM again.`,
+      `${vm} is shut down, by force if necessary, and starts from its old files on VMware. Only then is it removed from KVM. If the old files do not start, it starts on KVM again.`,
     loss: (moment: string, span: string) => `It loses all that it has written since ${moment} (${span}).`,
   },
   forget: {
