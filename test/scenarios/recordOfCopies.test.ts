@@ -10,6 +10,7 @@ import { leaveAutostartToHypervisor, rememberedAutostart } from '../../src/host/
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
 import { withHost } from '../../src/host/vmware/hosts/reach.ts';
 import { protect } from '../../src/host/vmware/recovery/admin.ts';
+import { vmcl } from './run/admin.ts';
 import { beginRestore, boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 const web = { uuid, name: 'web' };
@@ -68,7 +69,7 @@ test('an admin sees an outdated copy, makes it the VM, and removes the other', (
     await power(site, 'n3', 'start');
     expect(running(site)).toEqual([{ host: 'n3', data: [1, 2] }]);
     await expect(site.order('n3', 'copies.decide', { ...choice, what: 'discard' })).rejects.toThrow(
-      'is the VM',
+      'does not report this copy',
     );
     await site.wait(30);
     await site.order('n1', 'copies.decide', { copy: await onlyCopy(site), what: 'discard', by: 'admin' });
@@ -183,7 +184,7 @@ test('of two hosts that each restored the VM alone, neither starts it until an a
     expect(found.map(({ id, host }) => `${id} ${host}`)).toEqual(['copy-disputed n1', 'copy-disputed n2']);
     for (const host of site.members) await power(site, host, 'start');
     expect(running(site)).toEqual([]);
-    await site.order('n2', 'copies.decide', { copy: found[1]?.copy ?? expect.unreachable(), what: 'choose' });
+    expect(await vmcl(site, 'n2', 'copies choose web --host n2 --yes')).toMatch(/^0/);
     for (const host of site.members) await power(site, host, 'start');
     expect(site.runsOn('web')).toEqual(['n2']);
   }));

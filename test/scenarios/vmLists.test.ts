@@ -9,6 +9,9 @@ import { boot, expectDone, kill, power, restore, running, uuid, withWeb } from '
 const namingWeb = ({ letters }: VmwareSite) =>
   letters.filter(({ text }) => text.includes('Not seen running: web (n3).')).map(({ subject }) => subject);
 
+const crash = ({ cluster }: VmwareSite) =>
+  cluster.powerOf(cluster.host('n3').boot ?? expect.unreachable()).crash(uuid);
+
 async function startUnrecorded(site: VmwareSite) {
   await power(site, 'n3', 'shut-down');
   await site.wait(20);
@@ -64,7 +67,7 @@ test.each([
 ])('a VM that crashes while %s is named', (_, fault) =>
   withWeb({}, async (site) => {
     fault(site);
-    site.cluster.powerOf(site.cluster.host('n3').boot ?? expect.unreachable()).crash(uuid);
+    crash(site);
     await site.wait(420);
     expect(namingWeb(site)).toEqual([expect.stringContaining('n3 cannot restart its VMs')]);
   }),

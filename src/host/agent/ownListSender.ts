@@ -1,15 +1,14 @@
 import { coalesce } from '../../util/queue.ts';
-import { poll } from '../copies/poll.ts';
-import { readVmList, vmListsFolder } from '../copies/vmLists.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import { vmListsFolder } from '../copies/vmLists.ts';
+import type { Host } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
+import { sendOwnList } from '../sync/ownList.ts';
 import { mkdir, watchFolder } from '../util/files.ts';
 
 /** Sends this host's list of VMs to each member that does not have it as it is now. */
 export class OwnListSender {
   readonly #host: Host;
-  /** By member: the list that it has, as JSON. */
-  readonly #sent = new Map<string, string>();
+  #sent = new Map<string, string>();
   /** Those that do not answer get it at the next call. Never rejects. */
   readonly send = coalesce(() =>
     this.#send().catch((error: unknown) =>
@@ -40,15 +39,6 @@ export class OwnListSender {
   }
 
   async #send(): Promise<void> {
-    const host = this.#host;
-    const self = await nodeNameOf(host);
-    const vms = await readVmList(host, self);
-    const text = JSON.stringify(vms);
-    const { answers } = await poll(host, 'members', async (other) => {
-      if (other !== self && this.#sent.get(other) !== text)
-        await host.peers.call(other, 'host.vms', { vms }, { timeoutMs: 5000 });
-    });
-    this.#sent.clear();
-    for (const other of answers.keys()) this.#sent.set(other, text);
+    this.#sent = await sendOwnList(this.#host, this.#sent);
   }
 }

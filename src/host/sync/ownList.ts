@@ -108,3 +108,19 @@ export async function unsavedOwnVms(host: Host): Promise<string[]> {
   const elsewhere = [...others.answers.values()].flat();
   return unsaved.filter((uuid) => !elsewhere.includes(uuid));
 }
+
+/** Sends the list to the members. `sent` and the result: by member, the list that it has, as JSON. */
+export async function sendOwnList(
+  host: Host,
+  sent?: ReadonlyMap<string, string>,
+): Promise<Map<string, string>> {
+  const self = await nodeNameOf(host);
+  const vms = await readVmList(host, self);
+  const text = JSON.stringify(vms);
+  const { answers } = await poll(host, 'members', async (other) => {
+    if (other !== self && sent?.get(other) !== text)
+      await host.peers.call(other, 'host.vms', { vms }, { timeoutMs: 5000 });
+    return text;
+  });
+  return answers;
+}

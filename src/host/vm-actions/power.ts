@@ -10,7 +10,7 @@ import type { VmRecord } from '../ports/hypervisor.ts';
 import { movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
-import { noteOwnVms, type Synced } from '../sync/ownList.ts';
+import { noteOwnVms, type Synced, sendOwnList } from '../sync/ownList.ts';
 import { notePaused } from '../sync/paused.ts';
 import { leaveOff } from '../sync/run-record/changeWanted.ts';
 import { noteRunning } from '../sync/run-record/noteRunning.ts';
@@ -110,6 +110,9 @@ async function keepRunning(host: Host): Promise<void> {
   } catch (error) {
     host.log.warn({ error }, 'cannot record that VMs are to run; the next sync does');
   }
+  await sendOwnList(host).catch((error: unknown) =>
+    host.log.info({ error }, 'cannot send the list of VMs; the agent does'),
+  );
 }
 
 /**

@@ -91,7 +91,7 @@ export const faults: Actions = {
       const { site } = judge.scene;
       const vm = judge.vm(name);
       judge.guestsEnd(host, [vm]);
-      judge.scene.disturb(vm.name);
+      judge.scene.disturb(`a guest of ${host}`);
       if (isEsxi(host)) site.esxi.crashVm(vm.name, host);
       else withBoot(site, host, (boot) => site.cluster.powerOf(boot).crash(vm.uuid));
     },

@@ -60,7 +60,10 @@ export class Judge {
         : /^(split|stop-engine)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
-    if (!hasReason && !suspects.some((each) => scene.wasDisturbed(each)))
+    const isNeeded = hasReason || suspects.some((each) => scene.wasDisturbed(each));
+    const hasLostLock = scene.troubles.has(`unplug ${host}`) && scene.wasDisturbed(`a guest of ${host}`);
+    if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
+    else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
     scene.disturb(host);
   }

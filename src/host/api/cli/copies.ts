@@ -2,9 +2,12 @@ import type { Command } from 'commander';
 import { MinimeError } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
 import type { CopyDecision, CopyEntry, NamedCopy } from '../../../contract/vm/copies.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
 import { unreadableFinding } from '../../copies/findings.ts';
+import { vmwareSightings } from '../../copies/locate.ts';
 import { catchUp } from '../../copies/majority.ts';
 import { entryPath, ownRecord } from '../../copies/store.ts';
+import { lastSeenVms } from '../../copies/vmLists.ts';
 import { allTold } from '../../history/note.ts';
 import { configOf, type Host } from '../../host.ts';
 import { decideCopy, previewCopyDecision } from '../../vm-actions/decideCopy.ts';
@@ -64,7 +67,24 @@ async function readRecord(host: Host): Promise<{ entries: CopyEntry[]; problems:
   const { entries, unreadable } = await ownRecord(host);
   for (const [uuid, error] of unreadable)
     problems.push(unreadableFinding(nodeName, await entryPath(host, uuid), error).title);
-  return { entries: [...entries.values()].filter(({ current }) => current !== undefined), problems };
+  // An entry has the name of its last order.
+  const seen = [
+    ...(await host.hypervisor.vms().catch(() => [])).map((vm) => ({
+      ...vm,
+      id: kvmCopyId(vm.spec.copyMark),
+    })),
+    ...(await vmwareSightings(host)),
+    ...[...(await lastSeenVms(host)).values()].map((vm) => ({ ...vm, id: vm.copyId })),
+  ];
+  const renamed = (entry: CopyEntry): CopyEntry => ({
+    ...entry,
+    name:
+      seen.find(({ uuid, id }) => uuid === entry.uuid && id === entry.current?.copy.id)?.name ?? entry.name,
+  });
+  return {
+    entries: [...entries.values()].filter(({ current }) => current !== undefined).map(renamed),
+    problems,
+  };
 }
 
 async function decide(

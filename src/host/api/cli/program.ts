@@ -8,7 +8,7 @@ import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import {
-  forgetAutostart,
+  endAutostart,
   giveBackAutostart,
   leaveAutostartToHypervisor,
   rememberedAutostart,
@@ -184,7 +184,7 @@ export function vmclProgram(
     .command('forget <vm>')
     .description('do not start this VM (name or uuid) any more')
     .action(async (vm: string) => {
-      finish((await forgetAutostart(host, vm)) ? exitCodes.done : exitCodes.notFound);
+      finish((await endAutostart(host, vm)) ? exitCodes.done : exitCodes.notFound);
     });
   autostart
     .command('keep <vm>')

@@ -22,6 +22,7 @@ import {
   chooseKvm,
   confirmOff,
   decideDown,
+  endHeldAutostart,
   keepAutostart,
   planStop,
   protect,
@@ -204,6 +205,15 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
       give(async (by) => {
         await mustKeepVmware(host);
         await keepAutostart(host, oneOf(await keptVms(host), vm), !off, by);
+      }),
+    );
+  vmware
+    .command('forget-autostart <vm>')
+    .description('do not start a VM with its host any more, whose autostart Minime has taken over')
+    .action((vm: string) =>
+      give(async (by) => {
+        await mustKeepVmware(host);
+        await endHeldAutostart(host, oneOf(await keptVms(host), vm), by);
       }),
     );
   vmware
