@@ -333,9 +333,9 @@ export const backupWork = {
       obstacles: z.array(z.string()).optional(),
     }),
   },
-  /** The notes of that restore. Changes nothing. */
+  /** The notes of that restore. Changes nothing. `ofMove`: a move to KVM asks, while the VM still runs on VMware. */
   'preview-restore': {
-    params: ofPoint.extend({ to: restoreTargetSchema }),
+    params: ofPoint.extend({ to: restoreTargetSchema, ofMove: z.boolean().optional() }),
     result: z.object({ notes: z.array(z.string()) }),
   },
   /** Makes a VM from files of VMware, and leaves it off. `newUuid`: for one that does not keep its own. */

@@ -3,7 +3,7 @@ import { serialCableSchema } from '../cluster/heartbeats.ts';
 import { findingSchema } from '../finding.ts';
 
 /** A node name that Corosync and Pacemaker accept: a single host name label. */
-const nodeNameSchema = z
+export const nodeNameSchema = z
   .string()
   .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/i, 'Use letters, digits and hyphens, at most 63.');
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backup.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
+import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { sightingSchema } from '../vm/copies.ts';
@@ -233,8 +234,11 @@ export const dispatchCalls = {
   'copies.find': { params: uuid, result: z.object({ copies: z.array(sightingSchema).max(1000) }) },
   /** Whether a process of this host carries out an order for this VM. */
   'copies.working': { params: uuid, result: z.object({ working: z.boolean() }) },
-  /** The VMs of the calling host, whenever they have changed. */
-  'host.vms': { params: vmListSchema, result: z.object({}) },
+  /** The VMs of the calling host, whenever they have changed. `absent`: its lists of hosts that are no members now. */
+  'host.vms': {
+    params: vmListSchema.extend({ absent: z.array(vmListSchema.extend({ host: nodeNameSchema })).max(1000) }),
+    result: z.object({}),
+  },
   /** The state of the keeper of VMware hosts, or this host's copy of it. No `signed` if its version is `known`. */
   'vmware.keeperState': {
     params: z.object({ known: z.string().max(64) }),

@@ -173,7 +173,7 @@ export function decisionsFor({ phase, stuck, back }: KvmMove): MoveDecision[] {
 /** Whether the old files of a VM that is on KVM can be deleted. */
 export const oldFilesText = ({ comparison, failover }: KvmMove): string =>
   failover === true
-    ? 'Its old files may hold what it wrote after its last backup.'
+    ? 'Keep its old files until you have checked its data.'
     : {
         pending: 'Keep its old files: they have not been compared yet.',
         same: 'Its old files match what was moved. You need them only to go back.',

@@ -142,7 +142,7 @@ export class Agent {
       ...(await this.#ownList.watch()),
     ];
     this.#questions = host.engine.watch((what) => {
-      if (what === 'state') void this.#answer();
+      if (what === 'state') void Promise.all([this.#answer(), this.#ownList.send()]);
     });
     await forgetAnnounced(host);
     // The quorum disk may have moved since the previous agent was the keeper.

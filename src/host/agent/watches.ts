@@ -53,7 +53,7 @@ export function beginWatches(
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
-    every(10_000, 'check the keeper of the VMware hosts', () => standby.poll()),
+    every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
   ];

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
 import { type ListedVm, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
-import { clusterHosts, configOf, type Host } from '../host.ts';
+import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { mkdir } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
@@ -28,6 +29,20 @@ export async function saveVmList(host: Host, of: string, vms: ListedVm[]): Promi
   await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms });
 }
 
+export const listedHosts = async (host: Host): Promise<string[]> =>
+  (await namesIn(await vmListsFolder(host))).flatMap((name) => /^(.+)\.json$/.exec(name)?.[1] ?? []).sort();
+
+/** A list that another host passes on never replaces one that this host has. */
+export async function receiveVmLists(
+  host: Host,
+  sender: string,
+  { vms, absent }: DispatchCallParams<'host.vms'>,
+): Promise<void> {
+  await saveVmList(host, sender, vms);
+  const known = [await nodeNameOf(host), ...(await listedHosts(host))];
+  for (const list of absent) if (!known.includes(list.host)) await saveVmList(host, list.host, list.vms);
+}
+
 export interface LastSeenVm extends ListedVm {
   host: string;
   /** True if it has run on another host that still lists it, whose quorum disk then has it. */
@@ -40,8 +55,7 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
   try {
     if ((await host.config()) === undefined) return seen;
     const record = await knownCopies(host);
-    const files = (await namesIn(await vmListsFolder(host))).filter((name) => name.endsWith('.json'));
-    for (const of of files.map((name) => name.slice(0, -'.json'.length)).sort()) {
+    for (const of of await listedHosts(host)) {
       for (const vm of await readVmList(host, of)) {
         if (standingOf(record.get(vm.uuid), vm.copyId) === 'outdated') continue;
         const other = seen.get(vm.uuid);

@@ -4,13 +4,15 @@ import type { ListedVm } from '../../contract/host-api/vmList.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { kvmCopyId } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
-import { lastSeenVms, readVmList, saveVmList } from '../copies/vmLists.ts';
+import { lastSeenVms, listedHosts, readVmList, saveVmList } from '../copies/vmLists.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { nextSample } from '../load/usage.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
 import type { MovedVm } from '../quorum-disk/movedVms.ts';
 import { hasFlag } from '../run-files/flags.ts';
+import { readMoves } from '../run-files/moves.ts';
+import { onlineMembers } from '../survey/members.ts';
 import { rememberedAutostart } from './autostart.ts';
 import { splitMoved } from './moved.ts';
 import { wantedOf } from './run-record/running.ts';
@@ -37,12 +39,15 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
     const saved = new Set(recorded?.map(({ uuid }) => uuid));
     const isComplete = recorded !== undefined && (await hasFlag(host, 'rejoined'));
     const active = recorded === undefined ? await activeOf(host, vms) : [];
+    const migrations = (await readMoves(host))?.vms ?? [];
+    const isLeaving = (uuid: string): boolean =>
+      migrations.some((vm) => vm.uuid === uuid && vm.state === 'moving');
     const listed = vms.map(({ uuid, name, spec, state, off, autostart: isOwn }): ListedVm => {
       const old = before.get(uuid);
       const wasWanted = old?.wanted === true;
       const wanted = isComplete
         ? saved.has(uuid)
-        : isActive(state) || ((wasWanted || saved.has(uuid)) && off !== 'by-will');
+        : isActive(state) || ((wasWanted || saved.has(uuid)) && (off !== 'by-will' || isLeaving(uuid)));
       const entry = wasWanted ? old.unsaved : active.find((vm) => vm.uuid === uuid);
       return {
         uuid,
@@ -57,7 +62,10 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
     for (const old of before.values()) {
       if (!old.wanted || listed.some(({ uuid }) => uuid === old.uuid)) continue;
       const movedTo =
-        moved.find(({ uuid }) => uuid === old.uuid)?.to ?? (recorded === undefined ? old.movedTo : undefined);
+        moved.find(({ uuid }) => uuid === old.uuid)?.to ??
+        (recorded === undefined
+          ? (old.movedTo ?? migrations.find(({ uuid }) => uuid === old.uuid)?.to)
+          : undefined);
       if (
         movedTo !== undefined &&
         !(await readVmList(host, movedTo)).some(({ uuid, since }) => uuid === old.uuid && since > old.since)
@@ -119,8 +127,20 @@ export async function sendOwnList(
   const text = JSON.stringify(vms);
   const { answers } = await poll(host, 'members', async (other) => {
     if (other !== self && sent?.get(other) !== text)
-      await host.peers.call(other, 'host.vms', { vms }, { timeoutMs: 5000 });
+      await host.peers.call(
+        other,
+        'host.vms',
+        { vms, absent: sent === undefined || sent.has(other) ? [] : await listsOfAbsent(host) },
+        { timeoutMs: 5000 },
+      );
     return text;
   });
   return answers;
+}
+
+/** For a member that may be new: hosts that are down or have left send it none. */
+async function listsOfAbsent(host: Host): Promise<{ host: string; vms: ListedVm[] }[]> {
+  const members = await onlineMembers(host.engine).catch((): string[] => []);
+  const absent = (await listedHosts(host)).filter((name) => !members.includes(name));
+  return await Promise.all(absent.map(async (name) => ({ host: name, vms: await readVmList(host, name) })));
 }

@@ -155,3 +155,12 @@ export async function lastWantedVms(host: Host): Promise<string[]> {
   ];
   return [...new Set(all.map(({ name }) => name))].sort();
 }
+
+/** True if the failover of this keeper wants the VM to run, or has yet to find out why it is off. */
+export async function isWantedByFailover(host: Host, vmx: string): Promise<boolean> {
+  const disk = await actingDisk(host);
+  const { down = [], ended = [], hosts = [] } = (disk && (await readKeeperState(disk, [])).journal) ?? {};
+  return [...down, ...ended.map(({ vm }) => vm), ...hosts.flatMap(({ wanted }) => wanted)].some(
+    (vm) => vm.vmx === vmx,
+  );
+}

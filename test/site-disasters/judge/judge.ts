@@ -119,13 +119,18 @@ export class Judge {
     return { rule: 'down-in-silence', how: `${how}, ${isRepaired ? 'after' : 'before'} the repairs`, text };
   }
 
-  #isAccountedFor({ name, last }: VmWatch, isRepaired: boolean): boolean {
+  #isAccountedFor(
+    { name, last, unaskedAt = Number.NEGATIVE_INFINITY }: VmWatch,
+    isRepaired: boolean,
+  ): boolean {
     const message = this.admin.messageAbout(name, last.at);
     if (message !== undefined) this.scene.note(`${name} is down, and named by ${message.split('\n')[0]}`);
     else if (this.scene.online.length === 0) this.verdict.excused.add('nobody-to-report');
     else if (!isEsxi(last.host) && !this.scene.members.includes(last.host))
       this.verdict.excused.add('unprotected');
     else if (!isRepaired && this.admin.knowsOfNoQuorum) this.verdict.excused.add('named-as-a-group');
+    else if (isEsxi(last.host) && last.at - unaskedAt < 15_000)
+      this.verdict.excused.add('autostart-for-seconds');
     else return false;
     return true;
   }

@@ -19,6 +19,8 @@ export const excuses = {
   'in-memory-only': 0.002,
   /** A guest crashed on an unplugged ESXi host. Its lock ended as if that host had lost its storage, so it was fenced. */
   'crash-out-of-sight': 0.001,
+  /** ESXi's autostart has started a VM that an admin had shut down, and it ran for some seconds only. */
+  'autostart-for-seconds': 0.001,
   /** A VM went down where Minime was told not to restart it: on an unprotected ESXi host, or outside a cluster. */
   unprotected: 0.21,
   /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */

@@ -37,6 +37,8 @@ export class VmWatch {
   forkedAt: number | undefined;
   /** Where and when it was last seen running. */
   last = { host: '', at: 0 };
+  /** When an autostart last started it, if it was not to run until then. */
+  unaskedAt: number | undefined;
   /** By the admin. */
   readonly deletedPoints = new Set<string>();
   readonly #scene: Scene;
@@ -102,6 +104,7 @@ export class VmWatch {
     const before = this.#state;
     this.#become(stateOf(start));
     this.#former = before;
+    this.unaskedAt = !this.isWanted && this.#hasStartedByItself(start.host) ? this.#scene.now : undefined;
     this.isWanted = true;
     this.last = { host: start.host, at: this.#scene.now };
   }

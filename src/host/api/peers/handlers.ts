@@ -10,7 +10,7 @@ import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
 import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
-import { saveVmList } from '../../copies/vmLists.ts';
+import { receiveVmLists } from '../../copies/vmLists.ts';
 import { drillContents } from '../../drill/contents.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../history/store.ts';
@@ -53,8 +53,8 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     },
     survey: () => surveyHost(host),
     'host.fate': ({ host: other }) => fateSeenHere(host, other),
-    'host.vms': async ({ vms }) => {
-      await saveVmList(host, asker, vms);
+    'host.vms': async (lists) => {
+      await receiveVmLists(host, asker, lists);
       return {};
     },
     'vm.start': (params) => startVm(host, params),

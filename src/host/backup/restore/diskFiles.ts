@@ -96,7 +96,9 @@ export async function makeFiles<T extends { path: string }>(
     for (const file of files) {
       await withExplainedErrors(dirname(file.path), async () => {
         await removeLeftovers(file.path);
-        await make(file, file.partial);
+        await make(file, file.partial).catch((error: NodeJS.ErrnoException) => {
+          throw error.code === 'ENOENT' && error.path === file.partial ? overtaken(file.path) : error;
+        });
       });
     }
     await giveNames(files);
@@ -122,9 +124,7 @@ async function giveNames(files: readonly NewFile[]): Promise<void> {
     }
     for (const { path, partial } of files) {
       await rename(partial, path).catch((error: NodeJS.ErrnoException) => {
-        throw error.code === 'ENOENT'
-          ? restoreConflict(`Another restore to ${path} has begun.`)
-          : explainError(error, dirname(path));
+        throw error.code === 'ENOENT' ? overtaken(path) : explainError(error, dirname(path));
       });
     }
   } catch (error) {
@@ -139,6 +139,8 @@ export const restoreConflict = (message: string): MinimeError =>
     message,
     remedy: 'Nothing was changed. Choose another name or folder.',
   });
+
+const overtaken = (path: string): MinimeError => restoreConflict(`Another restore to ${path} has begun.`);
 
 export const fileExists = (path: string): MinimeError => restoreConflict(`There is a file ${path} already.`);
 

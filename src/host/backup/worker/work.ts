@@ -248,14 +248,15 @@ export function workers(platform: Platform): Workers {
         );
       return { ...result, started: true };
     },
-    'preview-restore': async ({ to, ...at }, options) => {
+    'preview-restore': async ({ to, ofMove, ...at }, options) => {
       const source = { ...(await sourceOf(at)), signal: options.signal };
       if (to.kind === 'vmware')
         return {
           notes: (await restoreToVmware(host, source, to, { ...options, preview: true })).notes ?? [],
         };
       return {
-        notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true })).notes,
+        notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true, ofMove }))
+          .notes,
       };
     },
     import: ({ newUuid, ...wanted }, options) => importVm(platform, wanted, { ...options, newUuid }),

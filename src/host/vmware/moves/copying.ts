@@ -137,7 +137,7 @@ async function notesOfRestore(
 ): Promise<string[]> {
   const params = { ...at, to: { kind: 'in-place', folder: move.folder, start: 'at-once' } as const };
   try {
-    return (await host.backupWork.do('preview-restore', params, { signal })).notes;
+    return (await host.backupWork.do('preview-restore', { ...params, ofMove: true }, { signal })).notes;
   } catch (error) {
     if (move.to === (await nodeNameOf(host))) throw error;
     return [];

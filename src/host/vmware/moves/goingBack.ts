@@ -81,8 +81,9 @@ async function register(step: Step, back: Back): Promise<void> {
   });
   if (error === undefined) return await next(step, { ...back, step: 'start' });
   // If the host of the copy on KVM has died meanwhile, only the old files are left.
-  const { copies } = await locateUnlessReplaced(step);
-  if (!copies.some(({ id }) => id === back.copy)) throw new MinimeError(error);
+  const found = await locateUnlessReplaced(step);
+  const hasLeft = (await leftWithHost(host, move, await readEntry(host, move), found)) !== undefined;
+  if (!hasLeft && !found.copies.some(({ id }) => id === back.copy)) throw new MinimeError(error);
   await unregister(step);
   await stayOnKvm(step, back, error);
 }

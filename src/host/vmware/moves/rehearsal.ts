@@ -31,7 +31,7 @@ export async function rehearseArrival(host: Host, move: KvmMove, signal: AbortSi
       point: move.rehearse ?? '',
       to,
     };
-    await host.backupWork.do('preview-restore', params, { signal });
+    await host.backupWork.do('preview-restore', { ...params, ofMove: true }, { signal });
   } catch (failure) {
     signal.throwIfAborted();
     const error = toErrorInfo(failure, { host: move.to });

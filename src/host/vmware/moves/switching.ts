@@ -7,6 +7,7 @@ import { hasAutostart, takeAutostart } from '../hosts/autostart.ts';
 import { ownSnapshots } from '../hosts/ownThings.ts';
 import { type Reached, stateOnce, vmIn, withHost } from '../hosts/reach.ts';
 import { recordRestart } from '../hosts/restarts.ts';
+import { isWantedByFailover } from '../keeperState.ts';
 import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
@@ -41,7 +42,10 @@ export async function switchOver(step: Step): Promise<void> {
         await mustBeSwitchable(host, move);
         const vm = await vmNow();
         if (vm.power === 'suspended') throw refuse(`${vm.name} is suspended.`, 'Resume it.');
-        was = { running: vm.power === 'on', autostart: await hasAutostart(host, vm) };
+        was = {
+          running: vm.power === 'on' || (await isWantedByFailover(host, vm.vmx)),
+          autostart: await hasAutostart(host, vm),
+        };
         await advance(host, move, { was, vmx: vm.vmx, rehearse: undefined });
         fallback = 'returning';
       }

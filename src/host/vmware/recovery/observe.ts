@@ -152,6 +152,17 @@ function noteRunning(
     else if (vm.power === 'off')
       failover.ended.push({ host: entry.name, vm: factsOf(was), at: observation.now });
   }
+  // No shutdown outlasts a boot.
+  if (hasBooted)
+    failover.stopping = failover.stopping.filter(
+      ({ uuid }) =>
+        !state.vms.some(
+          (vm) =>
+            vm.uuid === uuid &&
+            !isStale(failover, entry.name, vm.vmx) &&
+            !isOutdatedOnVmware(observation.copies, vm),
+        ),
+    );
   if (hasBooted) entry.startsAtBoot = state.maintenance ? undefined : [...failover.autostart];
   for (const vm of takeAutostarts(entry, state)) {
     // The shutdown of its host has left the mark of a clean shutdown.

@@ -46,6 +46,8 @@ export interface ReplacementOptions extends RestoreOptions {
   /** True if this host did not have the VM when the restore was ordered. One that has come since is not rolled back. */
   wasAbsent?: boolean | undefined;
   preview?: boolean | undefined;
+  /** True if the preview is the rehearsal of a move. */
+  ofMove?: boolean | undefined;
 }
 
 /**
@@ -210,12 +212,12 @@ const hasVm = async ({ hypervisor }: Host, uuid: string): Promise<boolean> =>
 async function causeOf(
   host: Host,
   { point }: Source,
-  { preview = false }: ReplacementOptions,
+  { preview = false, ofMove = false }: ReplacementOptions,
 ): Promise<'restore' | 'move' | 'failover'> {
+  if (preview) return ofMove ? 'move' : 'restore';
   if (!isOfVmware(point) || (await readVmwareSettings(host)).hosts.length === 0) return 'restore';
   const { vm, name } = point.manifest;
   const move = (await kvmMoves.read(host.engine)).moves.find(({ uuid }) => uuid === vm.uuid);
-  if (preview && (move?.phase === 'copying' || move?.rehearse === name)) return 'move';
   if (move?.phase !== 'starting' || move.point !== name || move.to !== (await nodeNameOf(host)))
     return 'restore';
   return move.failover === true ? 'failover' : 'move';
