@@ -7,7 +7,7 @@ import { exclusivelyOr } from '../util/exclusively.ts';
 import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
-import { hasOrder, orderLost } from './words.ts';
+import { hasOrder, orderLost, switchInDoubt } from './words.ts';
 /** Orders: the only work that makes another copy the VM. */
 
 export interface CopySwitch {
@@ -66,6 +66,8 @@ export async function withOrder<T>(
       void (await change((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
     const warn = (error: unknown): void =>
       host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
+    /** Set if its switch may or may not be recorded. The agent then treats the order as interrupted. */
+    let isInDoubt = false;
     const switchTo = async (copy: CopySwitch): Promise<void> => {
       const next = {
         id: own.id,
@@ -85,7 +87,12 @@ export async function withOrder<T>(
         throw error;
       }
       const wish = copy.toStart === true ? { startWishedAt: host.clock.now() } : {};
-      await change((entry, order) => settled({ ...entry, order: { ...order, ...wish } }, true));
+      await change((entry, order) => settled({ ...entry, order: { ...order, ...wish } }, true)).catch(
+        (error: unknown) => {
+          isInDoubt = true;
+          throw switchInDoubt(vm.name, own, toErrorInfo(error));
+        },
+      );
       host.log.info(
         { uuid: vm.uuid, copy: copy.to.id },
         `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,
@@ -99,7 +106,7 @@ export async function withOrder<T>(
       });
     } finally {
       await changeOrder(host, vm, own.id, (entry) =>
-        entry.order?.next === undefined ? { ...entry, order: undefined } : entry,
+        entry.order?.next === undefined && !isInDoubt ? { ...entry, order: undefined } : entry,
       ).catch(warn);
     }
   });

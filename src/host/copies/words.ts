@@ -1,4 +1,4 @@
-import { MinimeError } from '../../contract/errors.ts';
+import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
 import { headsOf, standingOf } from './entry.ts';
 /** Times are in UTC, since hosts and admins may be in any zone. */
@@ -48,4 +48,13 @@ export const mayRunThere = (
     message: `The VM ${name} may run on ${host}, which gives no answer, so ${consequence}.`,
     cause,
     remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
+  });
+
+export const switchInDoubt = (name: string, { cause }: CopyOrder, why: ErrorInfo): MinimeError =>
+  new MinimeError({
+    kind: why.kind,
+    message: `The ${cause} of ${name} was interrupted in its last step, so the new copy may be the VM.`,
+    cause: `${why.message} ${why.cause ?? ''}`.trim(),
+    remedy:
+      'Bring the other Linux hosts back. The Overview and "vmcl copies list" then show which copy counts.',
   });

@@ -23,7 +23,10 @@ import { type StoredState, storedStateSchema } from './recovery/state.ts';
  */
 const keeperStateSchema = z.object({
   journal: storedStateSchema.optional(),
-  lastStates: z.array(z.tuple([z.string(), vmwareStateSchema])),
+  /** Name of the host, its state, and `KeptFiles.uuids`. */
+  lastStates: z.array(
+    z.tuple([z.string(), vmwareStateSchema, z.array(z.tuple([z.string(), z.string()])).optional()]),
+  ),
 });
 type KeeperState = z.infer<typeof keeperStateSchema>;
 
@@ -50,8 +53,9 @@ export async function readKeeperState(disk: DiskKey, names: readonly string[]): 
   const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
   const lastStates: KeeperState['lastStates'] = [];
   for (const name of names) {
-    const state = await new KeptFiles(disk, name).lastState();
-    if (state !== undefined) lastStates.push([name, state]);
+    const files = new KeptFiles(disk, name);
+    const state = await files.lastState();
+    if (state !== undefined) lastStates.push([name, state, [...files.uuids]]);
   }
   return { journal: found.state === 'good' ? found.value : undefined, lastStates };
 }
@@ -94,7 +98,8 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
   const [disk, names] = await Promise.all([localCopy(host), hostNames(host)]);
   const { journal, lastStates } = copyIn(signed, disk.key, names);
   await makeFolder(disk.folder);
-  for (const [name, state] of lastStates) await new KeptFiles(disk, name).keepState(state);
+  for (const [name, state, uuids] of lastStates)
+    await new KeptFiles(disk, name).keepState(state, new Map(uuids));
   if (journal !== undefined) await writeSigned(disk, journalFile, 'vmware', storedStateSchema, journal);
   for (const name of await namesIn(disk.folder))
     if (name !== journalFile && !names.includes(name))
@@ -132,10 +137,10 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
     .sort((a, b) => stampOf(b) - stampOf(a) || b.lastStates.length - a.lastStates.length);
   if (newest === undefined) return undefined;
   const isNewer = stampOf(newest) > stampOf(own);
-  for (const [name, state] of newest.lastStates)
+  for (const [name, state, uuids] of newest.lastStates)
     if (isNewer || !own.lastStates.some(([kept]) => kept === name))
       await new KeptFiles(disk, name)
-        .keepState(state)
+        .keepState(state, new Map(uuids))
         .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
   return isNewer ? newest.journal : undefined;
 }

@@ -93,9 +93,9 @@ export class KeptFiles {
   }
 
   /** Writes only if more than the load has changed. */
-  async keepState(state: VmwareState): Promise<void> {
+  async keepState(state: VmwareState, uuids = this.uuids): Promise<void> {
     if (this.#state?.seen === state) return;
-    this.uuids = uuidsOf(state, this.uuids);
+    this.uuids = uuidsOf(state, uuids);
     const text = withoutLoad(state);
     if (this.#state?.text !== text)
       await this.#write(stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] });

@@ -120,8 +120,13 @@ export async function startOldVm({ host, move, signal }: Step): Promise<void> {
   await withHost(host, move.from, async (reached) => {
     const vm = await registered(reached, move);
     signal.throwIfAborted();
-    if (!isToRun(move)) return await dropRestarts(host, [move.uuid]);
+    if (!isToRun(move)) {
+      // Nothing would miss its registration after a power cut.
+      await reached.vmware.saveSettings();
+      return await dropRestarts(host, [move.uuid]);
+    }
     await recordRestart(reached, vm);
+    await updateRestart(host, move.uuid, { register: true });
     if (vm.power !== 'on') await restart(reached, vm);
     else if (move.offAt !== undefined) await updateRestart(host, move.uuid, { wasOff: true });
   });

@@ -104,10 +104,17 @@ async function askToShutDown({ vmware }: Reached, vm: VmwareVm): Promise<boolean
 async function bringDown(reached: Reached, vm: VmwareVm, { host, move, signal, show }: Step): Promise<void> {
   if (vm.power === 'off') return;
   signal.throwIfAborted();
-  const isAsked = await askToShutDown(reached, vm);
-  show(isAsked ? 'Shutting it down' : 'Waiting until you shut it down from within');
-  const mayWait = isAsked || move.force !== true;
-  if (mayWait && (await becomesOff(reached, vm, shutdownMs, signal))) return;
+  let isAsked = await askToShutDown(reached, vm);
+  const waitUntilOff = async (ms: number): Promise<boolean> => {
+    for (const end = host.clock.elapsed() + ms; host.clock.elapsed() < end; ) {
+      show(isAsked ? 'Shutting it down' : 'Waiting until you shut it down from within');
+      if (await becomesOff(reached, vm, 10_000, signal)) return true;
+      // The Tools of a guest that has just booted come later.
+      isAsked ||= await askToShutDown(reached, vmIn(await reached.vmware.state(), vm, move.from));
+    }
+    return false;
+  };
+  if ((isAsked || move.force !== true) && (await waitUntilOff(shutdownMs))) return;
   if (move.force === true) return await reached.vmware.powerOff(vm.id);
   const stuck = {
     kind: 'timeout' as const,
@@ -116,7 +123,7 @@ async function bringDown(reached: Reached, vm: VmwareVm, { host, move, signal, s
   };
   await advance(host, move, { stuck });
   if (move.stuck === undefined) tell(host, `The move of ${move.name} waits.`, stuck);
-  await becomesOff(reached, vm, Number.POSITIVE_INFINITY, signal);
+  await waitUntilOff(Number.POSITIVE_INFINITY);
 }
 
 const startedAgain = (name: string): MinimeError =>
