@@ -71,7 +71,7 @@ async function afterLoss(
       disk,
       settings.hosts.map(({ name }) => name),
     ));
-  const states = new Map(kept?.lastStates);
+  const states = new Map(kept?.lastStates.map(([name, state]) => [name, state]));
   const statuses = settings.hosts.map((known): [string, HostStatus] => {
     const view = keeper.hosts.find(({ name }) => name === known.name);
     const state = states.get(known.name);
