@@ -56,8 +56,8 @@ export class UnattendedNotifier {
       const state = await host.engine.state();
       const hasEngine = state.engine === 'running' && pacemakerAnswers(state);
       this.#isInService = hasEngine && state.quorate;
-      await this.#waits.look(await this.#problems(state, hasEngine));
-      await this.#standIn.look(await this.#untold(unmountedDisks(state)));
+      await this.#waits.reconcile(await this.#problems(state, hasEngine));
+      await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
       if (!this.#isInService || !this.#toldAlone) return false;
       this.#toldAlone = false;

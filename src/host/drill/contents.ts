@@ -1,7 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import type { Host } from '../host.ts';
-import type { Phase } from '../kvm/recovery/model/board.ts';
+import type { Phase } from '../kvm/recovery/model/roundVm.ts';
 import { readHome } from '../kvm/recovery/read/readHome.ts';
 import { readHomes } from '../kvm/recovery/read/wanted.ts';
 import { worldOf } from '../kvm/recovery/world.ts';

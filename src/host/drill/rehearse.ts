@@ -5,8 +5,8 @@ import type { Finding } from '../../contract/finding.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { restartOrder } from '../../planner/restartOrder.ts';
 import type { Host } from '../host.ts';
-import type { BoardVm } from '../kvm/recovery/model/board.ts';
 import { peerSilent } from '../kvm/recovery/model/problems.ts';
+import type { RoundVm } from '../kvm/recovery/model/roundVm.ts';
 import { placeByPlan } from '../kvm/recovery/plan/placeByPlan.ts';
 import { fencingNeverTestedWarning } from '../policy/fencingWarning.ts';
 import { readFenceTested } from '../policy/notes.ts';
@@ -165,7 +165,7 @@ async function fencingNeverTested(host: Host): Promise<Finding[]> {
 }
 
 /** Converts the VMs of a rehearsal to the form that the planning of a failover takes. */
-function boardOf(vms: DispatchCallResult<'drill.contents'>['vms'], home: string, policy: Policy): BoardVm[] {
+function boardOf(vms: DispatchCallResult<'drill.contents'>['vms'], home: string, policy: Policy): RoundVm[] {
   return restartOrder(policy, vms).map(({ vm: { uuid, name, figures }, tier }) => ({
     uuid,
     name,

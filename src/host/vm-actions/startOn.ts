@@ -6,7 +6,7 @@ import type { StartOffer } from '../../contract/vm/vmStart.ts';
 import { noteEvent } from '../history/note.ts';
 import { listRecords } from '../history/store.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import type { BoardVm } from '../kvm/recovery/model/board.ts';
+import type { RoundVm } from '../kvm/recovery/model/roundVm.ts';
 import { startTargets } from '../kvm/recovery/plan/targets.ts';
 import { readHome } from '../kvm/recovery/read/readHome.ts';
 import { readHomes } from '../kvm/recovery/read/wanted.ts';
@@ -186,7 +186,7 @@ const runsAlready = (name: string, on: string): MinimeError =>
 /** A VM on a quorum disk that is mounted here. */
 interface StoredVm {
   home: string;
-  vm: BoardVm;
+  vm: RoundVm;
   definition: GoodDefinition;
 }
 

@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import { FailoverRig } from '../../../embedded/testing/failoverRig.ts';
 import { GiB } from '../../../util/units.ts';
-import type { BoardVm } from './model/board.ts';
 import { newRoundState, type RoundState } from './model/roundState.ts';
+import type { RoundVm } from './model/roundVm.ts';
 import { ownFailovers } from './owner.ts';
 import { apply } from './plan/apply.ts';
 import { refreshMembers } from './plan/planning.ts';
@@ -12,7 +12,7 @@ import { tryAgain } from './round/tryAgain.ts';
 const never = new AbortController().signal;
 const times = { begunAt: 0, mountedAt: 0 };
 
-const vmCalled = (uuid: string): BoardVm => ({
+const vmCalled = (uuid: string): RoundVm => ({
   ...{ uuid, name: uuid, homes: ['n1'], tier: 0, phase: 'to-plan' },
   figures: { uuid, name: uuid, memory: 1, vcpus: 1 },
   ...{ definition: Buffer.from(uuid), attempts: [], excluded: [], reasons: [], handed: new Set() },
@@ -106,7 +106,7 @@ describe('a failover that has ended, but left VMs down that may be running on an
 
 describe('what a survey shows', () => {
   let state: RoundState;
-  let vm: BoardVm;
+  let vm: RoundVm;
   beforeEach(async () => {
     const rig = await FailoverRig.start(3);
     const policy = rig.policy;

@@ -10,7 +10,7 @@ import { WaitNotifier } from './read/waits.ts';
 import type { RoundOptions } from './round/beginRound.ts';
 import { Round } from './round/round.ts';
 
-const lookEveryMs = 2000;
+const pollEveryMs = 2000;
 /** Upper limit: sending gives up earlier on admins that cannot be reached. */
 const tellMs = 90_000;
 
@@ -61,8 +61,8 @@ export async function ownFailovers(
   };
   try {
     while (!signal.aborted && !beginsAnew) {
-      const ready = await watch.look();
-      await waits.look([...watch.problems, ...unreadable]);
+      const ready = await watch.poll();
+      await waits.reconcile([...watch.problems, ...unreadable]);
       unreadable = [];
       await show();
       if (ready.length > 0) {
@@ -106,7 +106,7 @@ export async function ownFailovers(
       for (const round of open) sort(round);
       const idle = ready.length === 0 && watch.waiting === 0 && open.size === 0;
       if (idle && !handover.clearing) break;
-      await pause(world.clock, lookEveryMs, { signal });
+      await pause(world.clock, pollEveryMs, { signal });
     }
   } finally {
     // After an error too: the next try must be the only one that writes to the disks.

@@ -96,7 +96,7 @@ class Rejoin {
   async #show(world: World): Promise<void> {
     const { endedAt, notes, problems } = this.#states.at(-1) ?? {};
     const running = notes === undefined || endedAt !== undefined ? [] : [notes.id];
-    await this.#waits?.look(this.#waiting);
+    await this.#waits?.reconcile(this.#waiting);
     await world.show(running, [
       ...this.#waiting,
       ...this.#kept,

@@ -54,7 +54,7 @@ export function esxiHosts(options: EsxiOptions, start?: () => ChildProcess): Vmw
     },
     publicKey: publicKeyOf,
     reachesGateway: async () => (await import('./signsOfLife.ts')).reachesGateway(runner),
-    fence: async (board, signal) => (await import('./board.ts')).fence(runner, board, signal),
-    powerStatus: async (board) => (await import('./board.ts')).powerStatus(runner, board),
+    fence: async (board, signal) => (await import('./bmc.ts')).fence(runner, board, signal),
+    powerStatus: async (board) => (await import('./bmc.ts')).powerStatus(runner, board),
   };
 }

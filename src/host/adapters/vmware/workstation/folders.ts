@@ -50,7 +50,7 @@ export class Folders {
   async all(): Promise<Folder[]> {
     const { name } = this.#remote;
     const open = async (path: string): Promise<Folder> => {
-      const folder = await this.#look(path).catch(unless('not-found'));
+      const folder = await this.#read(path).catch(unless('not-found'));
       if (folder !== undefined && idMark(folder.marks, name) !== undefined) return folder;
       throw failure(
         'storage',
@@ -65,7 +65,7 @@ export class Folders {
 
   async setUp(): Promise<void> {
     for (const path of this.#paths) {
-      const folder = await this.#look(path);
+      const folder = await this.#read(path);
       const { name } = this.#remote;
       await this.#files.makeFolder(this.#pathOf(folder, '')).catch(unless('conflict'));
       await this.#add(
@@ -77,7 +77,7 @@ export class Folders {
 
   async tearDown(): Promise<void> {
     for (const path of this.#paths) {
-      const folder = await this.#look(path).catch(unless('not-found', 'not-permitted', 'invalid-input'));
+      const folder = await this.#read(path).catch(unless('not-found', 'not-permitted', 'invalid-input'));
       if (folder === undefined) continue;
       const own = marksOf(folder.marks, this.#remote.name);
       if (idMark(folder.marks.filter((mark) => !own.includes(mark))) === undefined)
@@ -129,7 +129,7 @@ export class Folders {
       await this.#files.remove(this.#pathOf(folder, own));
   }
 
-  #look(path: string): Promise<Folder> {
+  #read(path: string): Promise<Folder> {
     const given = [path, marksFolder(this.#prefix), limits.workstationFolders.value];
     return this.#remote.value(folderSchema, 'folder', given, { what: `look into ${path}` });
   }

@@ -2,10 +2,10 @@ import { toErrorInfo } from '../../../../contract/errors.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
 import { pause } from '../../../../util/time.ts';
 import { clearStrays, type HeldVm } from '../../../stale-copies/otherCopies.ts';
-import { type BoardVm, homeOf, homesToHandOver, isToStart, runsSomewhere } from '../model/board.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { changed, clear, type RoundState, report } from '../model/roundState.ts';
+import { homeOf, homesToHandOver, isToStart, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 
 /** The other host syncs first, and may have to finish another sync before that. */
 const securedMs = 90_000;
@@ -19,7 +19,7 @@ const longestPauseMs = 60_000;
 
 interface Item {
   state: RoundState;
-  vm: BoardVm;
+  vm: RoundVm;
   tries: number;
 }
 
@@ -37,9 +37,9 @@ export class Handover {
   /** Chains the writes, so that only one at a time changes the list of moved VMs. */
   readonly #inTurn = oneAtATime();
   /** VMs that run and are on the disk of the host that runs them. Other hosts may still have them defined. */
-  #handed: { state: RoundState; vm: BoardVm }[] = [];
+  #handed: { state: RoundState; vm: RoundVm }[] = [];
   /** VMs that run at home after a start elsewhere failed or was cut off. */
-  readonly #atHome = new Set<BoardVm>();
+  readonly #atHome = new Set<RoundVm>();
   #clearing: Promise<void> | undefined;
 
   constructor(world: FailoverWorld) {
@@ -70,7 +70,7 @@ export class Handover {
    * A VM that runs at home needs no handover, but a host that tried to start it, also in an earlier failover, may
    * still have it defined.
    */
-  #offerAtHome(state: RoundState, vm: BoardVm): void {
+  #offerAtHome(state: RoundState, vm: RoundVm): void {
     const { host, homes, attempts, definedOn = [], lostFrom = host } = vm;
     if (host === undefined || !homes.includes(host) || !runsSomewhere(vm) || this.#atHome.has(vm)) return;
     const others = [lostFrom, ...definedOn, ...attempts.map((attempt) => attempt.host)];
@@ -81,7 +81,7 @@ export class Handover {
   }
 
   /** Drops a VM that no longer runs there, or whose disk is gone. It is not handed over. */
-  forget(vm: BoardVm): void {
+  forget(vm: RoundVm): void {
     for (const item of this.#items) if (item.vm === vm) this.#items.delete(item);
   }
 
@@ -142,7 +142,7 @@ export class Handover {
       });
   }
 
-  async #later(item: Item, vm: BoardVm): Promise<void> {
+  async #later(item: Item, vm: RoundVm): Promise<void> {
     const waitMs = Math.min(longestPauseMs, firstPauseMs * 2 ** (item.tries - 1));
     await pause(this.#world.clock, waitMs, { signal: this.#stop.signal });
     if (homesToHandOver(vm).length === 0) this.#items.delete(item);
@@ -176,7 +176,7 @@ export class Handover {
   }
 
   /** If its home was removed from the cluster, the VM belongs to the host that failed. */
-  async #presentHomeOf(vm: BoardVm): Promise<string> {
+  async #presentHomeOf(vm: RoundVm): Promise<string> {
     const { members } = await this.#world.engine.state();
     const home = homeOf(vm);
     return members.some(({ name }) => name === home) ? home : (vm.homes.at(-1) ?? home);
@@ -185,7 +185,7 @@ export class Handover {
   /** `belongsTo`: only this host keeps the VM on its list, for good. */
   async #remove(
     state: RoundState,
-    vm: BoardVm,
+    vm: RoundVm,
     { home, host, belongsTo }: { home: string; host: string; belongsTo: string },
   ): Promise<boolean> {
     const disk = state.notes.disks.get(home);

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { tryLater } from './again.ts';
-import type { BoardVm } from './board.ts';
+import type { RoundVm } from './roundVm.ts';
 
-const vm = (excluded: BoardVm['excluded']): BoardVm => ({
+const vm = (excluded: RoundVm['excluded']): RoundVm => ({
   ...{ uuid: 'a', name: 'a', homes: ['n1'], tier: 0, phase: 'down', attempts: [], reasons: [], excluded },
   ...{ figures: { uuid: 'a', name: 'a', memory: 1, vcpus: 1 }, handed: new Set<string>() },
 });
 
 /** Seconds after which the VM is tried within an hour, if every try fails. */
-function triedAt(tried: BoardVm): number[] {
+function triedAt(tried: RoundVm): number[] {
   const at: number[] = [];
   for (let now = 0; now < 3_600_000; now = tried.retry?.at ?? 0) {
     at.push(now / 1000);

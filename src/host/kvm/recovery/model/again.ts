@@ -1,13 +1,13 @@
 import { retryPauseMs } from '../../../recovery/retry.ts';
-import type { BoardVm } from './board.ts';
+import type { RoundVm } from './roundVm.ts';
 
 const soonMs = 5000;
 
 /** True if the VM is down for now and will be retried, because no one decided that it should stay down. */
-export const isWaiting = ({ phase, retry }: BoardVm): boolean => phase === 'down' && retry !== undefined;
+export const isWaiting = ({ phase, retry }: RoundVm): boolean => phase === 'down' && retry !== undefined;
 
 /** Schedules the next try. `soon`: true if what the VM waits for is already in progress. */
-export function tryLater(vm: BoardVm, now: number, soon = false): void {
+export function tryLater(vm: RoundVm, now: number, soon = false): void {
   const since = vm.retry?.since ?? now;
   if (soon) {
     vm.retry = { since, at: now + soonMs };

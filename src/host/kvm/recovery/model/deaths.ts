@@ -1,7 +1,7 @@
 import type { FailoverRecord, HostDeath, StartAttempt } from '../../../../contract/cluster/failover.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
-import type { BoardVm } from './board.ts';
+import type { RoundVm } from './roundVm.ts';
 
 /**
  * A VM can bring down its host: through a device passed through, a driver, nested virtualisation. If it were
@@ -40,7 +40,7 @@ export function pastStarts(records: readonly FailoverRecord[]): Map<string, Past
  * Hosts that died just after they began to start this VM. `losses`: by host, for all hosts that are lost now.
  */
 export function deathsOf(
-  vm: Pick<BoardVm, 'attempts' | 'deaths' | 'forgivenAt'>,
+  vm: Pick<RoundVm, 'attempts' | 'deaths' | 'forgivenAt'>,
   past: PastStarts | undefined,
   losses: ReadonlyMap<string, HostLoss>,
   now: number,
@@ -72,4 +72,4 @@ const lostAt = (loss: HostLoss | undefined): number | undefined => loss?.detecte
 export const diedOf = (uuid: string, deaths: readonly HostDeath[]): JournalEvent[] =>
   deaths.map(({ host, at }) => ({ what: 'host-died', uuid, host, diedAt: at }));
 
-export const bringsHostsDown = ({ deaths = [] }: Pick<BoardVm, 'deaths'>): boolean => deaths.length >= atMost;
+export const bringsHostsDown = ({ deaths = [] }: Pick<RoundVm, 'deaths'>): boolean => deaths.length >= atMost;

@@ -1,10 +1,10 @@
 import { expect, test, vi } from 'vitest';
-import type { BoardVm, Phase } from './board.ts';
 import { setPhase } from './phase.ts';
+import type { Phase, RoundVm } from './roundVm.ts';
 
 function change(from: Phase, to: Phase) {
   const log = { info: vi.fn<() => void>(), warn: vi.fn<() => void>(), error: vi.fn<() => void>() };
-  const vm = { uuid: 'u', name: 'db', phase: from } as BoardVm;
+  const vm = { uuid: 'u', name: 'db', phase: from } as RoundVm;
   setPhase(log, vm, to, 'the reason');
   return { vm, log };
 }

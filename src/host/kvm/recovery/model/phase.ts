@@ -1,6 +1,6 @@
 import type { Log } from '../../../host.ts';
 import { changePhase, type Transitions } from '../../../recovery/phase.ts';
-import type { BoardVm, Phase } from './board.ts';
+import type { Phase, RoundVm } from './roundVm.ts';
 
 /** What a survey can show of a VM that this failover has not started yet. */
 const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
@@ -24,5 +24,5 @@ const next: Transitions<Phase> = {
   'not-wanted': ['to-plan', 'to-check', 'down'],
 };
 
-export const setPhase = (log: Log, vm: BoardVm, to: Phase, why: string): void =>
+export const setPhase = (log: Log, vm: RoundVm, to: Phase, why: string): void =>
   changePhase(next, log, vm, to, why);

@@ -2,7 +2,7 @@ import { causeText } from '../../../../contract/cluster/failover.ts';
 import { type Heard, placeText } from '../../../../contract/cluster/heartbeats.ts';
 import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
 import type { Finding } from '../../../../contract/finding.ts';
-import type { BoardVm } from './board.ts';
+import type { RoundVm } from './roundVm.ts';
 
 export const waitingForFencing = (home: string): Finding => ({
   id: 'failover-waits-for-fencing',
@@ -186,7 +186,7 @@ export const notHandedOver = (vm: string, home: string, to: string, cause: strin
 const decide = (vm: string): string =>
   `Then start it or leave it off, on the Overview or with "vmcl try-again ${vm}" or "vmcl leave-off ${vm}" on any host.`;
 
-type Named = Pick<BoardVm, 'uuid' | 'name'>;
+type Named = Pick<RoundVm, 'uuid' | 'name'>;
 
 export const vmBringsHostsDown = ({ uuid, name: vm }: Named, hosts: readonly string[]): Finding => ({
   id: 'vm-brings-hosts-down',
@@ -210,7 +210,7 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
 });
 
 /** One finding per home, for VMs that are down for now. `unixOffset`: see the function of that name. */
-export function vmsDown(vms: readonly BoardVm[], unixOffset: number): Finding[] {
+export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] {
   const homes = new Set(vms.map(({ homes }) => homes[0] ?? ''));
   return [...homes].map((home) => {
     const mine = vms.filter(({ homes }) => homes[0] === home);

@@ -10,7 +10,7 @@ import type { Policy } from '../../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import { isWaiting } from './again.ts';
-import { type BoardVm, homeOf, isHandedOver, waitsForLock } from './board.ts';
+import { homeOf, isHandedOver, type RoundVm, waitsForLock } from './roundVm.ts';
 import { notTrusted } from './why.ts';
 
 export interface RecordView {
@@ -24,7 +24,7 @@ export interface RecordView {
   plannedAt?: number;
   endedAt?: number;
   losses: ReadonlyMap<string, HostLoss>;
-  vms: readonly BoardVm[];
+  vms: readonly RoundVm[];
   /** See the function of that name. */
   unixOffset: number;
   policy: Policy;
@@ -135,7 +135,7 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
  * Only the start that the VM still waits for stays without an outcome. Journals of owners that died can hold others,
  * and the VM has moved on from those: how they ended will never be known.
  */
-function ownAttempts(vm: BoardVm): StartAttempt[] {
+function ownAttempts(vm: RoundVm): StartAttempt[] {
   const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
   const current = vm.attempts.findLast(({ host, outcome }) => host === awaited && outcome === undefined);
   return vm.attempts.map((attempt) =>
@@ -147,7 +147,7 @@ function ownAttempts(vm: BoardVm): StartAttempt[] {
  * Adds starts that a previous owner reported but could not journal, because the quorum disk was full or
  * failed.
  */
-function withReportedAttempts(vm: BoardVm, told: readonly StartAttempt[]): StartAttempt[] {
+function withReportedAttempts(vm: RoundVm, told: readonly StartAttempt[]): StartAttempt[] {
   const on = (host: string, attempts: readonly StartAttempt[]): number =>
     attempts.filter((one) => one.host === host).length;
   const missing = told.filter(
@@ -160,7 +160,7 @@ function withReportedAttempts(vm: BoardVm, told: readonly StartAttempt[]): Start
 }
 
 function vmOf(
-  vm: BoardVm,
+  vm: RoundVm,
   { policy, endedAt, unixOffset }: Pick<RecordView, 'policy' | 'endedAt' | 'unixOffset'>,
   told: readonly StartAttempt[],
 ): FailoverVm {
@@ -196,10 +196,10 @@ function vmOf(
  * True if an admin chose a host for the VM, and it will be tried there. If that host cannot take it, the choice is
  * dropped.
  */
-const isRequested = (vm: BoardVm): boolean =>
+const isRequested = (vm: RoundVm): boolean =>
   isWaiting(vm) && vm.chosen !== undefined && vm.mayComeUpOn === undefined;
 
-function outcomeOf(vm: BoardVm): FailoverVm['outcome'] {
+function outcomeOf(vm: RoundVm): FailoverVm['outcome'] {
   switch (vm.phase) {
     case 'elsewhere':
       return 'running-elsewhere';

@@ -8,11 +8,11 @@ import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import { RecordSender } from '../../../recovery/recordSender.ts';
 import { Wakeup } from '../../../util/wakeup.ts';
 import { isWaiting } from './again.ts';
-import type { BoardVm } from './board.ts';
 import type { PastStarts } from './deaths.ts';
 import type { FailoverWorld } from './deps.ts';
 import { Notes } from './notes.ts';
 import { recordOf } from './recordOf.ts';
+import type { RoundVm } from './roundVm.ts';
 
 /** State of one failover or rejoin as this owner knows it, shared by everything that works on it. */
 export interface RoundState {
@@ -26,13 +26,13 @@ export interface RoundState {
   readonly owners: FailoverRecord['owners'];
   readonly begunAt: number;
   /** When this owner began to work. Like `surveyed.at` and `lookedAt`, in monotonic time. */
-  readonly boardedAt: number;
+  readonly joinedAt: number;
   mountedAt: number;
   plannedAt?: number;
   endedAt?: number;
   /** By home. */
   readonly losses: Map<string, HostLoss>;
-  vms: BoardVm[];
+  vms: RoundVm[];
   /** By VM, for each start in progress. Abort it once the host is known to be dead. */
   readonly starts: Map<string, AbortController>;
   plan?: Plan;
@@ -97,7 +97,7 @@ export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginn
       onSolved: (finding) => clear(state, finding),
     }),
     bell: new Wakeup(),
-    boardedAt: world.clock.elapsed(),
+    joinedAt: world.clock.elapsed(),
     losses: new Map(),
     vms: [],
     starts: new Map(),
@@ -157,16 +157,16 @@ export function changed(state: RoundState): void {
   state.bell.ring();
 }
 
-export const isHeldBack = ({ phase, heldBack }: BoardVm): boolean => phase === 'down' && heldBack === true;
+export const isHeldBack = ({ phase, heldBack }: RoundVm): boolean => phase === 'down' && heldBack === true;
 
 /**
  * True if the VM should run and does not. At home, this includes a VM whose definition cannot be used, since
  * no other host will start it.
  */
-export const isDown = ({ atHome }: Pick<RoundState, 'atHome'>, vm: BoardVm): boolean =>
+export const isDown = ({ atHome }: Pick<RoundState, 'atHome'>, vm: RoundVm): boolean =>
   isWaiting(vm) || isHeldBack(vm) || (atHome && vm.phase === 'refused');
 
 /** Adds reasons to the VM, each only once. */
-export function explain(vm: BoardVm, ...reasons: string[]): void {
+export function explain(vm: RoundVm, ...reasons: string[]): void {
   for (const reason of reasons) if (!vm.reasons.includes(reason)) vm.reasons.push(reason);
 }

@@ -1,7 +1,7 @@
 import type { Why } from '../../../../contract/cluster/failover.ts';
 import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
 import { listed } from '../../../../contract/listed.ts';
-import type { BoardVm, DiskLock } from './board.ts';
+import type { DiskLock, RoundVm } from './roundVm.ts';
 
 /** For each way in which a VM stays down, the one cause and what to do. */
 
@@ -10,13 +10,13 @@ export const mayRunOn = (host: string, cause: string): Why => ({
   remedy: `Bring ${host} back. Or fence it, or switch it off and confirm that: the VM then starts elsewhere.`,
 });
 
-export const notTrusted = ({ reasons }: BoardVm): Why => ({
+export const notTrusted = ({ reasons }: RoundVm): Why => ({
   cause: reasons.at(-1) ?? 'There is no definition of it that can be trusted.',
   remedy: 'Start its own host, which has the definition, or restore the VM from a backup.',
 });
 
 /** Undefined unless starts have failed in this try. Such a failure says more than that no host is left. */
-export function startsFailed({ attempts, excluded }: BoardVm): Why | undefined {
+export function startsFailed({ attempts, excluded }: RoundVm): Why | undefined {
   const last = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
   if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
   const alike = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);

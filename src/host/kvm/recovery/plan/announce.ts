@@ -1,12 +1,12 @@
 import type { VmInDoubt } from '../../../../contract/host-api/survey.ts';
-import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 
 /** An order that got no answer may still be carried out for some seconds. */
-const mayYetStart = ({ phase, check }: BoardVm, now: number): boolean =>
+const mayYetStart = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-check' && check !== undefined && now - check.since < check.patientMs;
 
-const mayStart = (vm: BoardVm, now: number): boolean =>
+const mayStart = (vm: RoundVm, now: number): boolean =>
   vm.phase === 'to-plan' || vm.phase === 'planned' || vm.phase === 'starting' || mayYetStart(vm, now);
 
 /**
@@ -44,7 +44,7 @@ export async function withdraw(state: RoundState): Promise<void> {
   }
 }
 
-const inDoubt = (vms: readonly BoardVm[]): VmInDoubt[] =>
+const inDoubt = (vms: readonly RoundVm[]): VmInDoubt[] =>
   vms.flatMap(({ uuid, phase, released, host, mayComeUpOn }) => {
     const isAsked = phase === 'to-check' || phase === 'starting';
     const on = isAsked ? host : mayComeUpOn;

@@ -1,9 +1,9 @@
 import type { Log } from '../../../host.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
 import { tryLater } from '../model/again.ts';
-import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 import { check } from './check.ts';
 
@@ -13,7 +13,7 @@ const recheckMs = 5000;
 /** Brings a VM of the board in line with what a survey shows about it. */
 export async function apply(
   state: RoundState,
-  vm: BoardVm,
+  vm: RoundVm,
   surveyed: Surveyed,
   empty: ReadonlySet<string>,
 ): Promise<void> {
@@ -118,7 +118,7 @@ export async function apply(
 /** Checks the VM again later, but gives up for now once it has been checked for `patientMs`. */
 async function wait(
   { world, notes, members, mute }: RoundState,
-  vm: BoardVm,
+  vm: RoundVm,
   { host, reason }: { host: string; reason: string },
   { next, patientMs }: { next: number; patientMs: number },
 ): Promise<void> {
@@ -137,7 +137,7 @@ async function wait(
 }
 
 /** Closes all starts in progress, except on `but`. How they ended will never be known. */
-export function closeOpen(vm: BoardVm, now: number, but: string | undefined, reason?: string): void {
+export function closeOpen(vm: RoundVm, now: number, but: string | undefined, reason?: string): void {
   for (const attempt of vm.attempts) {
     if (attempt.outcome !== undefined || attempt.host === but) continue;
     Object.assign(attempt, {
@@ -152,7 +152,7 @@ export function closeOpen(vm: BoardVm, now: number, but: string | undefined, rea
  * Withdraws the plan for a VM that was not started by it. If an earlier owner had requested its start on that
  * host, it must be found out first what became of that.
  */
-export function unplan(log: Log, vm: BoardVm, check: NonNullable<BoardVm['check']>): void {
+export function unplan(log: Log, vm: RoundVm, check: NonNullable<RoundVm['check']>): void {
   const isRequested = vm.attempts.some(({ host, outcome }) => host === vm.host && outcome === undefined);
   if (!isRequested) {
     free(log, vm, 'its plan is withdrawn');
@@ -166,7 +166,7 @@ export function unplan(log: Log, vm: BoardVm, check: NonNullable<BoardVm['check'
  * Marks a VM as running nowhere, so that it gets a host. A VM without a trusted definition is refused
  * instead.
  */
-export function free(log: Log, vm: BoardVm, why: string): void {
+export function free(log: Log, vm: RoundVm, why: string): void {
   if (vm.host !== undefined) vm.lostFrom = vm.host;
   delete vm.host;
   delete vm.hasRun;

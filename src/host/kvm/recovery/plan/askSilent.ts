@@ -1,6 +1,6 @@
 import type { HostSurvey } from '../../../../contract/host-api/survey.ts';
-import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 
 /** An agent that was just restarted still answers in time. */
 const answerMs = 10_000;
@@ -15,7 +15,7 @@ const muteMs = 8000;
  * may have one of them on its own quorum disk, and be about to start it.
  */
 export const throughEngine =
-  ({ world, mute }: Pick<RoundState, 'world' | 'mute'>, vms: readonly BoardVm[]) =>
+  ({ world, mute }: Pick<RoundState, 'world' | 'mute'>, vms: readonly RoundVm[]) =>
   async (hosts: readonly string[]): Promise<HostSurvey[]> => {
     const timeoutMs = hosts.every((host) => mute.has(host)) ? muteMs : answerMs;
     const answers = await world.surveyThroughEngine(hosts, { vms: vms.map(({ uuid }) => uuid), timeoutMs });

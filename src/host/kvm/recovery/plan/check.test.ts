@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Announced, HostSurvey } from '../../../../contract/host-api/survey.ts';
 import { FailoverRig } from '../../../../embedded/testing/failoverRig.ts';
-import type { BoardVm } from '../model/board.ts';
 import { newRoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { apply } from './apply.ts';
 import { check, type Owner } from './check.ts';
 
-const web: BoardVm = {
+const web: RoundVm = {
   uuid: 'web',
   name: 'web',
   homes: ['n1'],
@@ -69,7 +69,7 @@ describe('a VM that two owners have announced', () => {
       ...{ kind: 'failover', atHome: false, policy, owners: [], begunAt: 0, mountedAt: 0 },
     });
     const since = clock.elapsed() - policy.failover.startTimeoutS * 1000;
-    const vm: BoardVm = {
+    const vm: RoundVm = {
       ...{ ...web, phase: 'to-check', host: 'n3', reasons: [] },
       check: { since, patientMs: 0 },
     };

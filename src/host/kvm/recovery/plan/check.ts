@@ -1,6 +1,6 @@
 import type { Announced } from '../../../../contract/host-api/survey.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
-import type { BoardVm } from '../model/board.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 
 /** What a survey shows about a VM of the board. */
 export type Verdict =
@@ -53,7 +53,7 @@ export interface Owner {
  * | does not find it | did not answer | uncertain |
  */
 export function check(
-  vm: BoardVm,
+  vm: RoundVm,
   { surveys, silent }: Surveyed,
   empty: ReadonlySet<string>,
   now: number,
@@ -135,7 +135,7 @@ const isBefore = (one: Owner, other: Owner): boolean =>
   one.host === other.host ? one.job === 'rejoin' : one.host < other.host;
 
 /** Hosts that are not members, and on which VMs of the board run, may start or are planned. */
-export const hostsInDoubt = (vms: readonly BoardVm[], members: ReadonlySet<string>): string[] => [
+export const hostsInDoubt = (vms: readonly RoundVm[], members: ReadonlySet<string>): string[] => [
   ...new Set(
     vms
       .map(({ phase, host, mayComeUpOn }) =>

@@ -1,6 +1,6 @@
 import { refusalText } from '../../../../contract/cluster/planText.ts';
 import { placedByHand } from '../../../../planner/byHand.ts';
-import type { BoardVm } from '../model/board.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
 /**
@@ -8,9 +8,9 @@ import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
  * can. Pure.
  */
 export function obstacleOn(
-  vm: BoardVm,
+  vm: RoundVm,
   host: string,
-  board: readonly BoardVm[],
+  board: readonly RoundVm[],
   { surveyed, policy, failed }: PlaceView,
 ): string | undefined {
   const own = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
@@ -20,7 +20,7 @@ export function obstacleOn(
     );
   const others = board.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
   // With `again` set, the planner ignores failed trials.
-  const candidate: BoardVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
+  const candidate: RoundVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
   const { placed, plan } = placeByPlan(
     [...others, candidate],
     surveyed,
@@ -39,7 +39,7 @@ export function obstacleOn(
  * planner, and `reasons` has the reason by uuid. Pure.
  */
 export function placeChosen(
-  vms: readonly BoardVm[],
+  vms: readonly RoundVm[],
   view: PlaceView,
 ): { placed: Placed[]; reasons: Map<string, string> } {
   const placed: Placed[] = [];

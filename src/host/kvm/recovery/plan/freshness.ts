@@ -1,7 +1,7 @@
 import { pause } from '../../../../util/time.ts';
 import { survey } from '../../../survey/survey.ts';
-import type { BoardVm } from '../model/board.ts';
 import type { RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { apply } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
 import { surveyBooted } from './planning.ts';
@@ -23,7 +23,7 @@ export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
   surveyed !== undefined && world.clock.elapsed() - surveyed.at > freshMs / 2;
 
 /** Asks all hosts again before planned VMs start. A VM that is found running is left alone. */
-export async function refresh(state: RoundState, due: readonly BoardVm[]): Promise<void> {
+export async function refresh(state: RoundState, due: readonly RoundVm[]): Promise<void> {
   const { world, surveyed: before } = state;
   const asked = [...state.members, ...state.back];
   const ask = throughEngine(state, due);

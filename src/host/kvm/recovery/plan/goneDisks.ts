@@ -1,7 +1,7 @@
-import { type BoardVm, isSettled } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { clear, explain, type RoundState } from '../model/roundState.ts';
+import { isSettled, type RoundVm } from '../model/roundVm.ts';
 import { announce } from './announce.ts';
 
 /**
@@ -25,7 +25,7 @@ export async function dropGoneDisks(state: RoundState): Promise<void> {
   if (isAnyReleased) await announce(state);
 }
 
-function release(state: RoundState, vm: BoardVm): void {
+function release(state: RoundState, vm: RoundVm): void {
   clear(state, notHandedOver(vm.name, '', vm.host ?? '', ''));
   vm.released = true;
   delete vm.retry;

@@ -1,17 +1,17 @@
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import { hasCrashed, nextRestartAt, recentCrashes } from '../../../recovery/crashes.ts';
-import type { BoardVm } from '../model/board.ts';
 import { bringsHostsDown, deathsOf, diedOf } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
 import { vmBringsHostsDown, vmCrashesRepeatedly } from '../model/problems.ts';
 import { explain, type RoundState, report } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 
 /**
  * Keeps VMs down that bring down their hosts or crash again and again, and reports them. A VM that crashed
  * waits until its next start is due.
  */
-export async function holdBack(state: RoundState, mine: readonly BoardVm[]): Promise<void> {
+export async function holdBack(state: RoundState, mine: readonly RoundVm[]): Promise<void> {
   const due = mine.filter(({ phase }) => phase === 'to-plan');
   const losses = await lossesOf(state, due);
   for (const vm of due) {
@@ -29,7 +29,7 @@ export async function holdBack(state: RoundState, mine: readonly BoardVm[]): Pro
 }
 
 /** Losses of the failed hosts, and of hosts on which these VMs were started and that are not members now. */
-async function lossesOf(state: RoundState, due: readonly BoardVm[]): Promise<Map<string, HostLoss>> {
+async function lossesOf(state: RoundState, due: readonly RoundVm[]): Promise<Map<string, HostLoss>> {
   const { world, members, past } = state;
   const losses = new Map(state.losses);
   const started = due.flatMap(({ uuid, attempts }) => [...attempts, ...(past.get(uuid)?.attempts ?? [])]);
@@ -41,7 +41,7 @@ async function lossesOf(state: RoundState, due: readonly BoardVm[]): Promise<Map
 
 async function killsHosts(
   { world, notes, past }: RoundState,
-  vm: BoardVm,
+  vm: RoundVm,
   losses: ReadonlyMap<string, HostLoss>,
 ): Promise<Finding | undefined> {
   const before = new Set(vm.deaths?.map(({ host, at }) => `${host} ${at}`));
@@ -55,7 +55,7 @@ async function killsHosts(
   );
 }
 
-function crashesRepeatedly({ world, past, policy }: RoundState, vm: BoardVm): Finding | undefined {
+function crashesRepeatedly({ world, past, policy }: RoundState, vm: RoundVm): Finding | undefined {
   const now = world.clock.now();
   const before = past.get(vm.uuid);
   const known = {

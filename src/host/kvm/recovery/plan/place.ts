@@ -1,5 +1,5 @@
 import { outdatedDefinition } from '../../../../contract/vm/startOutcome.ts';
-import type { BoardVm } from '../model/board.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { placeChosen } from './choice.ts';
 import { type Placed, type Placement, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
@@ -13,7 +13,7 @@ const homeFirstMs = 5 * 60_000;
  * True if the VM has been failing to start at home for so long that other hosts are tried as well. If its definition is
  * outdated, only another host can have the right one.
  */
-export function mayLeaveHome({ phase, retry, attempts }: BoardVm, now: number): boolean {
+export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): boolean {
   if (phase !== 'to-plan' || retry === undefined) return false;
   return (
     now - retry.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
@@ -24,10 +24,10 @@ export function mayLeaveHome({ phase, retry, attempts }: BoardVm, now: number): 
  * A VM for which an admin chose a host gets that host. A VM whose home is up starts there, as it did before;
  * thresholds and rules about other hosts do not apply. The planner places all others.
  */
-export function place(vms: readonly BoardVm[], view: PlaceView): Placement {
+export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
   const { placed: chosen, reasons } = placeChosen(vms, view);
   const hosts = new Map(chosen.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
-  const board = vms.map((vm): BoardVm => {
+  const board = vms.map((vm): RoundVm => {
     const host = hosts.get(vm.uuid);
     return host === undefined ? vm : { ...vm, phase: 'planned', host };
   });
@@ -39,9 +39,9 @@ export function place(vms: readonly BoardVm[], view: PlaceView): Placement {
   return { ...rest, placed: [...chosen, ...explained] };
 }
 
-function placeOthers(vms: readonly BoardVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
+function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
   const atHome = new Map<string, Placed>();
-  const board = vms.map((vm, index): BoardVm => {
+  const board = vms.map((vm, index): RoundVm => {
     const home = vm.homes.find((host) => up.includes(host));
     if (vm.phase !== 'to-plan' || home === undefined) return vm;
     const { uuid } = vm;

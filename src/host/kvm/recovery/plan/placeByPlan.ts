@@ -11,7 +11,7 @@ import { fromSurveys, type TrialsOfVm, trialsOf } from '../../../../planner/from
 import type { PlanVm } from '../../../../planner/input.ts';
 import { plan } from '../../../../planner/plan.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
-import { type BoardVm, runsSomewhere } from '../model/board.ts';
+import { type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 
 /** Longer than hosts take to report what they run. */
 const surveyMs = 30_000;
@@ -32,7 +32,7 @@ export interface Placement {
  * have a host keep it and count towards its load.
  */
 export function placeByPlan(
-  vms: readonly BoardVm[],
+  vms: readonly RoundVm[],
   surveyed: Surveyed,
   policy: Policy,
   failed: readonly string[],
@@ -60,7 +60,7 @@ export function placeByPlan(
   return { placed: made.vms.map(placedOf), plan: made };
 }
 
-function candidate(vm: BoardVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
+function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
   const [home = ''] = vm.homes;
   const { memory, vcpus, cpuPercent, unprotected, unfit } = vm.figures;
   return {

@@ -3,10 +3,10 @@ import type { Log } from '../../../host.ts';
 import { runsNothing } from '../../../survey/fates.ts';
 import { excludingRejoining, type Surveyed, survey } from '../../../survey/survey.ts';
 import { tryLater } from '../model/again.ts';
-import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { peerSilent, waitingForRejoin } from '../model/problems.ts';
 import { changed, clear, explain, type RoundState, report } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { startsFailed } from '../model/why.ts';
 import { announce } from './announce.ts';
 import { apply } from './apply.ts';
@@ -22,7 +22,7 @@ const bootMs = 30_000;
 /** How long VMs wait for hosts that are starting their own VMs. */
 const rejoinPatienceMs = 120_000;
 
-const isDue = ({ phase, check }: BoardVm, now: number): boolean =>
+const isDue = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-plan' || (phase === 'to-check' && (check?.next ?? 0) <= now);
 
 /** True if a VM must be checked or planned now. */
@@ -67,7 +67,7 @@ export async function planNow(
 ): Promise<'done' | 'again' | 'later'> {
   const { world, notes } = state;
   await refreshMembers(state);
-  const onBoard = state.vms.length;
+  const inRound = state.vms.length;
   const mine = state.vms.filter(
     (vm) => isDue(vm, world.clock.elapsed()) || (vm.phase === 'down' && vm.mayComeUpOn !== undefined),
   );
@@ -93,7 +93,7 @@ export async function planNow(
   if (state.plannedAt === undefined) {
     await addArrivedHomes();
     // The periodic look may also have added VMs while the hosts were being asked.
-    if (state.vms.length > onBoard) return 'again';
+    if (state.vms.length > inRound) return 'again';
   }
   if (state.plannedAt === undefined) {
     const silent = surveyed.silent.map(({ host }) => host);
@@ -137,7 +137,7 @@ function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
     !state.atHome &&
     state.plannedAt === undefined &&
     rejoining.length > 0 &&
-    clock.elapsed() - state.boardedAt < rejoinPatienceMs;
+    clock.elapsed() - state.joinedAt < rejoinPatienceMs;
   for (const host of state.members) {
     if (wait && rejoining.includes(host)) report(state, waitingForRejoin(host));
     else clear(state, waitingForRejoin(host));
@@ -160,8 +160,8 @@ function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: 
  * their VMs there, which no member knows.
  */
 export async function surveyBooted(state: RoundState): Promise<HostSurvey[]> {
-  const { world, losses, back, boardedAt } = state;
-  if (world.clock.elapsed() - boardedAt < bootMs) return [];
+  const { world, losses, back, joinedAt } = state;
+  if (world.clock.elapsed() - joinedAt < bootMs) return [];
   const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
   return (await survey(world.peers, world.clock, homes, { hurried: new Set(homes) })).surveys;
 }
@@ -174,11 +174,11 @@ interface Absent {
   surveys: HostSurvey[];
 }
 
-export async function lookForAbsent(state: RoundState, vms: readonly BoardVm[]): Promise<Absent> {
+export async function lookForAbsent(state: RoundState, vms: readonly RoundVm[]): Promise<Absent> {
   const { losses, members, back, absent, world } = state;
   const inDoubt = hostsInDoubt(vms, new Set(members));
   const hosts = new Set([...absent, ...inDoubt]);
-  // These run nothing, or their VMs would not be on the board.
+  // These run nothing, or their VMs would not be in the round.
   const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
   for (const home of homes) hosts.delete(home);
   const fates = await Promise.all(
@@ -205,10 +205,10 @@ export function placeView({ losses, members, policy, world }: RoundState, survey
   };
 }
 
-async function placeAll(state: RoundState, mine: readonly BoardVm[], surveyed: Surveyed): Promise<void> {
+async function placeAll(state: RoundState, mine: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
   const { world, notes } = state;
   const due = mine.filter(({ phase }) => phase === 'to-plan');
-  // VMs added to the board after the hosts were asked are not placed by those answers.
+  // VMs added to the round after the hosts were asked are not placed by those answers.
   const known = state.vms.filter((vm) => vm.phase !== 'to-plan' || due.includes(vm));
   const first = state.plannedAt === undefined;
   const { placed, plan } = place(known, placeView(state, first ? surveyed : excludingRejoining(surveyed)));
@@ -236,7 +236,7 @@ async function placeAll(state: RoundState, mine: readonly BoardVm[], surveyed: S
   }
 }
 
-function enter(log: Log, vm: BoardVm, placed: Placed, now: number): void {
+function enter(log: Log, vm: RoundVm, placed: Placed, now: number): void {
   if (placed.outcome === 'down') {
     setPhase(log, vm, 'down', 'no host can take it');
     vm.noHost = true;

@@ -3,7 +3,7 @@ import { overCpuText, refusalText, yieldedTexts } from '../../../../contract/clu
 import type { StartTarget } from '../../../../contract/vm/vmStart.ts';
 import { startedByHand } from '../../../../planner/byHand.ts';
 import { trialsOf } from '../../../../planner/fromSurveys.ts';
-import type { BoardVm } from '../model/board.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { obstacleOn } from './choice.ts';
 import { type PlaceView, placeByPlan } from './placeByPlan.ts';
 
@@ -11,8 +11,8 @@ import { type PlaceView, placeByPlan } from './placeByPlan.ts';
 const harmless: ReadonlySet<RefusalReason['kind']> = new Set(['preferred-elsewhere', 'less-even']);
 
 /** What speaks for and against starting a stopped VM on each of these hosts. Pure. */
-export function startTargets(vm: BoardVm, hosts: readonly string[], view: PlaceView): StartTarget[] {
-  const candidate: BoardVm = { ...vm, phase: 'to-plan' };
+export function startTargets(vm: RoundVm, hosts: readonly string[], view: PlaceView): StartTarget[] {
+  const candidate: RoundVm = { ...vm, phase: 'to-plan' };
   const policy = startedByHand(view.policy, [vm.uuid]);
   const made = placeByPlan([candidate], view.surveyed, policy, view.failed).plan;
   const planned = made?.vms.find(({ uuid }) => uuid === vm.uuid);

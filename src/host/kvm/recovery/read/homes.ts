@@ -107,7 +107,7 @@ export class HomeWatch {
    * Never rejects: a home that cannot be checked now is reported as a problem, and checked again at the next
    * look.
    */
-  async look(): Promise<ReadyHome[]> {
+  async poll(): Promise<ReadyHome[]> {
     const { clock } = this.#world;
     const disks = await this.#world.awayDisks();
     for (const disk of this.#known.keys()) if (!disks.includes(disk)) this.#known.delete(disk);

@@ -31,7 +31,7 @@ export class WaitNotifier {
   }
 
   /** Takes all current problems. Those with severity `error` keep the VMs of their host down, or those of all hosts. */
-  async look(problems: readonly Finding[]): Promise<void> {
+  async reconcile(problems: readonly Finding[]): Promise<void> {
     const now = this.#world.clock.elapsed();
     const waiting = problems.filter(({ severity }) => severity === 'error');
     const keys = new Set(waiting.map(keyOf));

@@ -7,7 +7,7 @@ import { awayOnly, type MovedVm } from '../../../quorum-disk/movedVms.ts';
 import type { JournaledVm, JournalState } from '../../../quorum-disk/replay.ts';
 import type { FoundRecord } from '../../../quorum-disk/runRecord.ts';
 import { mergeAttempts } from '../model/attempts.ts';
-import type { BoardVm, Phase } from '../model/board.ts';
+import type { Phase, RoundVm } from '../model/roundVm.ts';
 
 /** Contents of a quorum disk. */
 export interface HomeView {
@@ -30,7 +30,7 @@ export interface HomeView {
 }
 
 export interface ReadHomes {
-  vms: BoardVm[];
+  vms: RoundVm[];
   findings: Finding[];
 }
 
@@ -63,7 +63,7 @@ export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes
   return { vms, findings };
 }
 
-type Draft = Omit<BoardVm, 'tier'>;
+type Draft = Omit<RoundVm, 'tier'>;
 
 function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
   const definitions = new Map(view.definitions.map((each) => [each.uuid, each]));
@@ -198,7 +198,7 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
   return wanted;
 }
 
-const excludedBy = (attempts: BoardVm['attempts']): BoardVm['excluded'] =>
+const excludedBy = (attempts: RoundVm['attempts']): RoundVm['excluded'] =>
   attempts
     .filter(({ outcome }) => outcome === 'failed' || outcome === 'hung')
     .map(({ host, outcome, reason }) => ({ host, reason: exclusionText(outcome ?? 'failed', reason) }));

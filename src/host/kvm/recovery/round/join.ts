@@ -5,12 +5,12 @@ import type { Finding } from '../../../../contract/finding.ts';
 import type { Log } from '../../../host.ts';
 import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
 import type { JournalState } from '../../../quorum-disk/replay.ts';
-import { type BoardVm, homeOf, runsSomewhere } from '../model/board.ts';
 import { diedOf } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
 import { definitionsOutdated, diskUnreadable, notHandedOver } from '../model/problems.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, type RoundState, report } from '../model/roundState.ts';
+import { homeOf, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { type ReadOptions, readHome } from '../read/readHome.ts';
@@ -61,7 +61,7 @@ export function toContinue(
     );
 }
 
-/** Adds the VMs of these homes to the board, and begins or continues the journals. */
+/** Adds the VMs of these homes to the round, and begins or continues the journals. */
 export async function join(state: RoundState, read: readonly ReadReady[]): Promise<void> {
   const { world, notes, kind, policy } = state;
   for (const { home, contents } of read) {
@@ -135,14 +135,14 @@ async function closeRecord(state: RoundState, journal: JournalState): Promise<vo
  */
 function merge(
   log: Log,
-  before: readonly BoardVm[],
-  arrived: readonly BoardVm[],
-  { check, up }: { check: NonNullable<BoardVm['check']>; up: readonly string[] },
-): BoardVm[] {
+  before: readonly RoundVm[],
+  arrived: readonly RoundVm[],
+  { check, up }: { check: NonNullable<RoundVm['check']>; up: readonly string[] },
+): RoundVm[] {
   // A disk that left and came back knows more about its VMs than we do.
   const kept = before.filter((vm) => vm.released !== true || !arrived.some(({ uuid }) => uuid === vm.uuid));
   const known = new Map(kept.map((vm) => [vm.uuid, vm]));
-  const fresh: BoardVm[] = [];
+  const fresh: RoundVm[] = [];
   for (const vm of arrived) {
     const old = known.get(vm.uuid);
     if (vm.phase === 'to-check') vm.check = { ...check };
@@ -175,7 +175,7 @@ function merge(
 /**
  * For a VM that ran on a host whose disk it is on, and no longer runs there. `isUp`: true if that host is up.
  */
-function hasStopped(old: BoardVm, vm: BoardVm, isUp: boolean): void {
+function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
   const { host, attempts, reasons, homes, tier, excluded, handed } = old;
   delete old.runningAt;
   delete old.upSince;
@@ -221,7 +221,7 @@ async function finishHandovers(state: RoundState, read: readonly ReadReady[]): P
   }
 }
 
-const isLeftDown = ({ rules }: Policy, { uuid }: BoardVm): boolean =>
+const isLeftDown = ({ rules }: Policy, { uuid }: RoundVm): boolean =>
   rules.vms[uuid]?.restart === 'leave-down';
 
 /**
@@ -234,7 +234,7 @@ export function isByRequest(
   requested: readonly string[],
 ): boolean {
   if (journal?.ended !== true || journal.kind !== 'failover') return false;
-  const isRequested = ({ uuid }: BoardVm): boolean => requested.includes(uuid);
+  const isRequested = ({ uuid }: RoundVm): boolean => requested.includes(uuid);
   const startable = readHomes([view], policy)
     .vms.filter(({ phase }) => phase === 'to-plan' || phase === 'to-check')
     .filter((vm) => isRequested(vm) || !isLeftDown(policy, vm));

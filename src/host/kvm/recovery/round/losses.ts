@@ -1,6 +1,6 @@
 import type { Handover } from '../hand-over/handover.ts';
-import { homesToHandOver } from '../model/board.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
+import { homesToHandOver } from '../model/roundVm.ts';
 import { free, unplan } from '../plan/apply.ts';
 import { hostsInDoubt } from '../plan/check.ts';
 import { lookForAbsent } from '../plan/planning.ts';

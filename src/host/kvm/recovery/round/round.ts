@@ -3,10 +3,10 @@ import { pause } from '../../../../util/time.ts';
 import { begunMessage } from '../../../notify/message.ts';
 import type { HomeDisk } from '../../../quorum-disk/homeDisk.ts';
 import { isWaiting } from '../model/again.ts';
-import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
 import { pastStarts } from '../model/deaths.ts';
 import { vmsDown } from '../model/problems.ts';
 import { isDown, type RoundState, recordNow, report, unixOffset } from '../model/roundState.ts';
+import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { announce, withdraw } from '../plan/announce.ts';
 import { unplan } from '../plan/apply.ts';
 import { isAgeing, isFresh, refresh } from '../plan/freshness.ts';
@@ -30,7 +30,7 @@ import { tryAgain } from './tryAgain.ts';
 import { hasAdminRequest, takeAdminRequests } from './wishes.ts';
 
 const tickMs = 1000;
-const lookEveryMs = 2000;
+const pollEveryMs = 2000;
 const restMs = 2000;
 
 /** One failover, from its beginning until it ends or is stopped. */
@@ -44,7 +44,7 @@ export class Round {
   readonly #timedOutHosts = new Set<string>();
   #planning = false;
   #takingIn: Promise<void> | undefined;
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #polledAt = Number.NEGATIVE_INFINITY;
   /** True if another host failed while VMs were being retried: its VMs come first. */
   yieldsToNewFailure = false;
   /** Disks that it gave way to. If one cannot be read, this round must not give way to it for ever. */
@@ -126,7 +126,7 @@ export class Round {
     return this.#state.vms.some((vm) => vm.uuid === uuid && this.#isLeft(vm));
   }
 
-  #isLeft(vm: BoardVm): boolean {
+  #isLeft(vm: RoundVm): boolean {
     return isDown(this.#state, vm) || homesToHandOver(vm).length > 0;
   }
 
@@ -165,7 +165,7 @@ export class Round {
     this.#state.runs = true;
     try {
       while (!signal.aborted) {
-        await this.#look();
+        await this.#poll();
         if (this.yieldsToNewFailure) return true;
         // All disks moved to other hosts, which continue, or the one with the record did.
         if (this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state)) break;
@@ -197,17 +197,17 @@ export class Round {
     const { atHome, vms, world } = this.#state;
     if (this.#end.isSettled) return true;
     const now = world.clock.elapsed();
-    const leaves = (vm: BoardVm): boolean =>
+    const leaves = (vm: RoundVm): boolean =>
       mayLeaveHome(vm, now) || (vm.chosen !== undefined && vm.chosen !== world.self);
     this.#contested ||= !atHome || vms.some(leaves);
     return !this.#contested || (await this.#clusterLock.take());
   }
 
   /** Handles homes that arrived or left, and hosts that were lost. */
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { world } = this.#options;
-    if (world.clock.elapsed() - this.#lookedAt < lookEveryMs) return;
-    this.#lookedAt = world.clock.elapsed();
+    if (world.clock.elapsed() - this.#polledAt < pollEveryMs) return;
+    this.#polledAt = world.clock.elapsed();
     try {
       await dropGoneDisks(this.#state);
       await this.#addNewHomes();
@@ -229,7 +229,7 @@ export class Round {
   async #joinArrived(): Promise<void> {
     const { watch } = this.#options;
     if (watch === undefined || this.#end.isSettled) return;
-    const arrived = await watch.look();
+    const arrived = await watch.poll();
     // A host that fails now does not join a failover that has ended, or that another host continues by now.
     if (this.#state.endedAt !== undefined) {
       this.yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
@@ -281,7 +281,7 @@ export class Round {
       if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
     }
     this.#options.handover.offer(this.#state);
-    for (const asked of [this.#agents.ask(this.#state, open, signal), this.#locks.look(this.#state, signal)])
+    for (const asked of [this.#agents.ask(this.#state, open, signal), this.#locks.poll(this.#state, signal)])
       if (asked !== undefined) this.#tasks.add(asked);
   }
 
@@ -293,7 +293,7 @@ export class Round {
     this.#resting = false;
   }
 
-  #askAgain(due: readonly BoardVm[]): void {
+  #askAgain(due: readonly RoundVm[]): void {
     if (this.#planning) return;
     this.#planning = true;
     this.#tasks.add(

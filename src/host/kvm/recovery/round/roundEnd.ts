@@ -4,9 +4,9 @@ import { runAgainMessage } from '../../../notify/message.ts';
 import { endAlarm, raiseAlarm } from '../../../recovery/alarm.ts';
 import { outcomeMessage } from '../../../recovery/report.ts';
 import { isWaiting } from '../model/again.ts';
-import { type BoardVm, homesToHandOver, isSettled } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, isDown, type RoundState, recordNow } from '../model/roundState.ts';
+import { homesToHandOver, isSettled, type RoundVm } from '../model/roundVm.ts';
 import type { RoundOptions } from './beginRound.ts';
 
 /** After this time the failover counts as ended, although handing over continues. */
@@ -91,7 +91,7 @@ export class RoundEnd {
       ({ phase, noHost, mayComeUpOn }) => phase === 'down' && noHost === true && mayComeUpOn === undefined,
     );
     if (waiting.length === 0 || silent.size === 0) return false;
-    if (now - state.boardedAt > silentMs) return false;
+    if (now - state.joinedAt > silentMs) return false;
     if (now - this.#retriedAt < retryMs) return true;
     this.#retriedAt = now;
     for (const vm of waiting) {
@@ -117,7 +117,7 @@ class EndNotifier {
   async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
     const { vms, world } = state;
     const now = world.clock.elapsed();
-    const isNews = (vm: BoardVm): boolean =>
+    const isNews = (vm: RoundVm): boolean =>
       !this.#told.has(vm.uuid) && (!isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
     const down = vms.filter((vm) => isDown(state, vm));
     const message = outcomeMessage(record, {

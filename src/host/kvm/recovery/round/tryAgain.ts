@@ -3,11 +3,11 @@ import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
 import { runsNothing } from '../../../survey/fates.ts';
 import { excludingRejoining, survey } from '../../../survey/survey.ts';
 import { isWaiting, tryLater } from '../model/again.ts';
-import { type BoardVm, homesToHandOver, runsSomewhere } from '../model/board.ts';
 import { diedOf } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
+import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
@@ -23,7 +23,7 @@ const keptAttempts = 20;
  * How often to check that VMs that are not handed over yet still run, and that those that are down are still
  * wanted.
  */
-const lookEveryMs = 60_000;
+const pollEveryMs = 60_000;
 
 /**
  * True if something can be done now. That is the case for VMs that stay down if their next try is due,
@@ -44,12 +44,12 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   const isChanged = joined || policy.revision !== state.policy.revision;
   state.policy = policy;
   const asked = await takeAdminRequests(state);
-  const look = asked || now - (state.lookedAt ?? 0) >= lookEveryMs;
+  const look = asked || now - (state.lookedAt ?? 0) >= pollEveryMs;
   if (look) {
     state.lookedAt = now;
     await askSilentHosts(state, now);
   }
-  const isDue = (vm: BoardVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
+  const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
   const isOver = (look || state.vms.some(isDue)) && (await withdraw(state));
   const missing = await missingVms(state, look);
   const due = state.vms.filter(isDue);
@@ -119,7 +119,7 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
  * VMs that no longer run where they ran, and that were not handed over yet. `ask`: true to ask the members
  * too.
  */
-async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<BoardVm[]> {
+async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<RoundVm[]> {
   const left = vms.filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
   const hosts = [...new Set(left.flatMap(({ host }) => host ?? []))];
   const gone = new Set<string>();
@@ -163,8 +163,8 @@ async function withdraw(state: RoundState): Promise<boolean> {
  */
 async function withHost(
   state: RoundState,
-  due: readonly BoardVm[],
-): Promise<{ able: BoardVm[]; soon: boolean; refused: ReadonlyMap<string, string[]> }> {
+  due: readonly RoundVm[],
+): Promise<{ able: RoundVm[]; soon: boolean; refused: ReadonlyMap<string, string[]> }> {
   const { world, members, vms } = state;
   const ask = throughEngine(state, due);
   const surveyed = await survey(world.peers, world.clock, members, {
@@ -173,9 +173,9 @@ async function withHost(
   });
   reportSilentHosts(state, surveyed);
   const answers = [...surveyed.surveys, ...surveyed.indirect];
-  const certain: BoardVm[] = [];
+  const certain: RoundVm[] = [];
   for (const vm of due) if (await isCertain(state, vm, answers)) certain.push(vm);
-  const board = vms.map((vm): BoardVm => {
+  const board = vms.map((vm): RoundVm => {
     return certain.includes(vm) ? { ...vm, phase: 'to-plan', excluded: [] } : vm;
   });
   const { placed } = place(board, placeView(state, excludingRejoining(surveyed)));
@@ -190,7 +190,7 @@ async function withHost(
 /** True if the VM can no longer come up where its start was last seen, or has already done so. */
 async function isCertain(
   { world, members }: RoundState,
-  { uuid, mayComeUpOn: host }: BoardVm,
+  { uuid, mayComeUpOn: host }: RoundVm,
   surveys: readonly HostSurvey[],
 ): Promise<boolean> {
   if (host === undefined) return true;
@@ -223,7 +223,7 @@ async function reopenJournals({ world, notes, losses, kind, vms }: RoundState): 
   }
 }
 
-function whereabouts(vm: BoardVm): JournalEvent[] {
+function whereabouts(vm: RoundVm): JournalEvent[] {
   const { uuid, name, host, mayComeUpOn, deaths = [] } = vm;
   const died = diedOf(uuid, deaths);
   if (mayComeUpOn !== undefined) return [...died, { what: 'starting', uuid, name, host: mayComeUpOn }];

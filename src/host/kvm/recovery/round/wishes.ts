@@ -1,10 +1,10 @@
 import { recheckOnly } from '../../../run-files/retries.ts';
-import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import type { RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 
 /** True if it is down and could be started. Whatever keeps it down, an admin may want it to run. */
-const mayBeWanted = ({ phase, definition, released }: BoardVm): boolean =>
+const mayBeWanted = ({ phase, definition, released }: RoundVm): boolean =>
   definition !== undefined &&
   released !== true &&
   (phase === 'down' || phase === 'not-wanted' || phase === 'to-plan');

@@ -1,22 +1,22 @@
 import { type Heard, placeText } from '../../../../contract/cluster/heartbeats.ts';
 import { vmMark } from '../../../util/vmMark.ts';
 import { tryLater } from '../model/again.ts';
-import type { BoardVm } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState } from '../model/roundState.ts';
+import type { RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 
 /**
  * The last check before a start. A host that gave no answer may still name the VM in its heartbeat, and the heartbeat of a
  * failed host may have come back since the failover began. Leaves such VMs down, and returns the others.
  */
-export function withoutHeard(state: RoundState, due: readonly BoardVm[]): BoardVm[] {
+export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundVm[] {
   const { world, heard, surveyed, members, back } = state;
   const beating = heard.filter(
     ({ host, state: is }) => is === 'beating' && surveyed?.hosts.has(host) !== true,
   );
   const isGone = (host: string): boolean => !members.includes(host) && !back.includes(host);
-  const mayRun = (vm: BoardVm, { host, last }: Heard): boolean =>
+  const mayRun = (vm: RoundVm, { host, last }: Heard): boolean =>
     last?.marks?.includes(vmMark(vm.uuid)) === true ||
     (vm.homes.includes(host) && isGone(host) && (last?.vms ?? 0) > 0);
   return due.filter((vm) => {

@@ -1,8 +1,8 @@
 import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
 import { tryLater } from '../model/again.ts';
-import { type BoardVm, homeOf } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
+import { homeOf, type RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
 import { exclusionText } from '../read/wanted.ts';
@@ -19,7 +19,7 @@ const patientMs = 5000;
  * Starts a planned VM on its planned host. Resolves when the result is known, or when it is clear that it
  * cannot be known.
  */
-export async function launch(state: RoundState, vm: BoardVm, mayStart: () => boolean): Promise<void> {
+export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boolean): Promise<void> {
   const { world, notes, policy } = state;
   const { host, definition, homes } = vm;
   const [home] = homes;
@@ -54,7 +54,7 @@ export async function launch(state: RoundState, vm: BoardVm, mayStart: () => boo
 
 async function settle(
   state: RoundState,
-  vm: BoardVm,
+  vm: RoundVm,
   attempt: StartAttempt,
   result: StartResult,
 ): Promise<void> {
@@ -134,7 +134,7 @@ async function settle(
   }
 }
 
-function exclude(vm: BoardVm, host: string, outcome: string, reason: string): void {
+function exclude(vm: RoundVm, host: string, outcome: string, reason: string): void {
   // The chosen host failed to start it, so now any host may.
   if (vm.chosen === host) delete vm.chosen;
   vm.excluded.push({ host, reason: exclusionText(outcome, reason) });

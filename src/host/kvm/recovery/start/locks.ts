@@ -1,15 +1,15 @@
 import { pause } from '../../../../util/time.ts';
 import { tryLater } from '../model/again.ts';
-import { type BoardVm, type DiskLock, waitsForLock } from '../model/board.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, unixOffset } from '../model/roundState.ts';
+import { type DiskLock, type RoundVm, waitsForLock } from '../model/roundVm.ts';
 import { lockAwaited, lockStays } from '../model/why.ts';
 
 /** The default lease of NFS 4, for storage that does not tell its own. */
 const usualLeaseS = 90;
 /** A server looks for leases that have run out only now and then. */
 const graceMs = 60_000;
-const lookEveryMs = 500;
+const pollEveryMs = 500;
 /** If a lock cannot be looked at, only a start shows whether it has ended. */
 const startEveryMs = 5000;
 const answerMs = 15_000;
@@ -26,7 +26,7 @@ const endOf = ({ since, leaseS = usualLeaseS }: DiskLock): number => since + lea
  * Call this when a start has met a lock. That is no failed start: the VM keeps its host and its room there, and other VMs
  * do not wait for it.
  */
-export function awaitLock(state: RoundState, vm: BoardVm, reason: string): void {
+export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void {
   const { world, losses } = state;
   const now = world.clock.elapsed();
   const of = [vm.lostFrom, ...vm.homes].find((host) => host !== undefined && !state.members.includes(host));
@@ -47,7 +47,7 @@ export function awaitLock(state: RoundState, vm: BoardVm, reason: string): void 
 }
 
 /** Shows until when the VM waits, or leaves it down for now if the lock has outlived that by far. */
-function keepWaiting(state: RoundState, vm: BoardVm, lock: DiskLock): void {
+function keepWaiting(state: RoundState, vm: RoundVm, lock: DiskLock): void {
   const { clock, log } = state.world;
   const patientUntil = Math.max(endOf(lock), lock.since + usualLeaseS * 1000) + graceMs;
   if (clock.elapsed() < patientUntil) {
@@ -65,7 +65,7 @@ export class LockWatch {
   #isLooking = false;
 
   /** Undefined if no VM waits, or a look is in progress. */
-  look(state: RoundState, signal: AbortSignal): Promise<void> | undefined {
+  poll(state: RoundState, signal: AbortSignal): Promise<void> | undefined {
     const now = state.world.clock.elapsed();
     const due = state.vms.filter((vm) => waitsForLock(vm) && (vm.lock?.next ?? 0) <= now);
     if (due.length === 0 || this.#isLooking) return undefined;
@@ -76,12 +76,12 @@ export class LockWatch {
   }
 }
 
-async function lookAt(state: RoundState, due: readonly BoardVm[], signal: AbortSignal): Promise<void> {
+async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortSignal): Promise<void> {
   const { peers, clock } = state.world;
   const ask = async ({
     host,
     lock,
-  }: BoardVm): Promise<{ locked?: boolean | undefined; leaseS?: number | undefined }> =>
+  }: RoundVm): Promise<{ locked?: boolean | undefined; leaseS?: number | undefined }> =>
     host === undefined || lock?.path === undefined
       ? {}
       : await peers.call(host, 'disk.locked', { path: lock.path }, { timeoutMs: answerMs }).catch(() => ({}));
@@ -100,11 +100,11 @@ async function lookAt(state: RoundState, due: readonly BoardVm[], signal: AbortS
     isChanged ||= vm.phase === 'down';
   }
   if (isChanged) changed(state);
-  else await pause(clock, lookEveryMs, { signal });
+  else await pause(clock, pollEveryMs, { signal });
 }
 
-const folderOf = ({ lock }: BoardVm): string | undefined => lock?.path?.replace(/[^/]*$/, '');
+const folderOf = ({ lock }: RoundVm): string | undefined => lock?.path?.replace(/[^/]*$/, '');
 
-const isAlike = (one: BoardVm, other: BoardVm): boolean =>
+const isAlike = (one: RoundVm, other: RoundVm): boolean =>
   one === other ||
   (one.lock?.of !== undefined && one.lock.of === other.lock?.of && folderOf(one) === folderOf(other));

@@ -1,6 +1,6 @@
 import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { lastOpenTier, type TierMember, withinStartLimit } from '../../../recovery/tiers.ts';
-import { type BoardVm, hasHung, isSettled, runsSomewhere, waitsForLock } from '../model/board.ts';
+import { hasHung, isSettled, type RoundVm, runsSomewhere, waitsForLock } from '../model/roundVm.ts';
 
 /** What is known about the readiness of a tier. */
 export interface TierReadiness {
@@ -12,13 +12,13 @@ export interface TierReadiness {
  * True if the next tier must wait for this VM. It waits for a start that hangs only until that times out the
  * first time, and not for a lock.
  */
-const holdsBack = (vm: BoardVm): boolean => !isSettled(vm) && !hasHung(vm) && !waitsForLock(vm);
+const holdsBack = (vm: RoundVm): boolean => !isSettled(vm) && !hasHung(vm) && !waitsForLock(vm);
 
 /**
  * The tiers whose VMs may start now: the first one, and each further one once all tiers before it are ready.
  */
 export function openTiers(
-  vms: readonly BoardVm[],
+  vms: readonly RoundVm[],
   policy: Policy,
   readiness: TierReadiness,
   now: number,
@@ -39,11 +39,11 @@ export function openTiers(
 
 /** VMs of open tiers whose guest agents the next tier waits for. */
 export function agentsToAsk(
-  vms: readonly BoardVm[],
+  vms: readonly RoundVm[],
   policy: Policy,
   open: ReadonlySet<number>,
   { answered }: TierReadiness,
-): BoardVm[] {
+): RoundVm[] {
   const waits = vms.some((vm) => vm.phase === 'planned' && !open.has(vm.tier));
   if (!waits) return [];
   return vms.filter(
@@ -60,10 +60,10 @@ export function agentsToAsk(
  * host.
  */
 export function nextStarts(
-  vms: readonly BoardVm[],
+  vms: readonly RoundVm[],
   open: ReadonlySet<number>,
   startsPerHost: number,
-): BoardVm[] {
+): RoundVm[] {
   const starting = vms.filter(({ phase }) => phase === 'starting');
   const due = vms
     .filter((vm) => vm.phase === 'planned' && open.has(vm.tier) && !waitsForLock(vm))

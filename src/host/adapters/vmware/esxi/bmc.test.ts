@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Runner, RunResult } from '../../../ports/runner.ts';
-import { fence, powerStatus } from './board.ts';
+import { fence, powerStatus } from './bmc.ts';
 
 const board = { agent: 'fence_ipmilan', address: '192.0.2.7', port: 6230, user: 'admin', password: ' "x" ' };
 const { signal } = new AbortController();

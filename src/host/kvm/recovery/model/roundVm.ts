@@ -46,7 +46,7 @@ export interface DiskLock {
   next: number;
 }
 
-export interface BoardVm {
+export interface RoundVm {
   uuid: string;
   name: string;
   /** Hosts whose quorum disks have the VM. Its definition is taken from the first one. */
@@ -117,38 +117,38 @@ const settledPhases: readonly Phase[] = [
   ...(['running', 'elsewhere', 'shut-down', 'down', 'refused', 'not-wanted', 'handed'] as const),
 ];
 
-export const isSettled = ({ phase }: BoardVm): boolean => settledPhases.includes(phase);
+export const isSettled = ({ phase }: RoundVm): boolean => settledPhases.includes(phase);
 
 /** True if it has a host, and is about to start there or is starting. */
-export const isToStart = ({ phase }: BoardVm): boolean => phase === 'planned' || phase === 'starting';
+export const isToStart = ({ phase }: RoundVm): boolean => phase === 'planned' || phase === 'starting';
 
 /**
  * True if a start of it timed out, or if its host no longer tells how the start ended. Later tiers do not wait for such a
  * VM. They wait again once it is known to run nowhere, for example because its host died.
  */
-export const hasHung = ({ attempts, phase }: BoardVm): boolean =>
+export const hasHung = ({ attempts, phase }: RoundVm): boolean =>
   attempts.some(({ outcome }) => outcome === 'hung' || (outcome === 'unknown' && phase === 'to-check'));
 
-export const waitsForLock = ({ phase, lock }: BoardVm): boolean =>
+export const waitsForLock = ({ phase, lock }: RoundVm): boolean =>
   phase === 'planned' && lock?.isHeld === true;
 
-export const runsSomewhere = ({ phase }: BoardVm): boolean => phase === 'running' || phase === 'elsewhere';
+export const runsSomewhere = ({ phase }: RoundVm): boolean => phase === 'running' || phase === 'elsewhere';
 
-const isElsewhere = (vm: BoardVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
+const isElsewhere = (vm: RoundVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
 
-const homesWithIt = ({ homes, host, handed }: BoardVm): string[] =>
+const homesWithIt = ({ homes, host, handed }: RoundVm): string[] =>
   homes.filter((home) => home !== host && !handed.has(home));
 
 /**
  * The host that the VM belongs to. If nobody noted that, it is the one with the oldest definition: the others got
  * theirs when the VM was started there.
  */
-export const homeOf = ({ belongsTo, homes }: Pick<BoardVm, 'belongsTo' | 'homes'>): string =>
+export const homeOf = ({ belongsTo, homes }: Pick<RoundVm, 'belongsTo' | 'homes'>): string =>
   belongsTo ?? homes.at(-1) ?? '';
 
 /** Homes whose disks are here and still have what should be on the disk of the host that runs the VM. */
-export const homesToHandOver = (vm: BoardVm): string[] =>
+export const homesToHandOver = (vm: RoundVm): string[] =>
   isElsewhere(vm) && vm.released !== true ? homesWithIt(vm) : [];
 
-export const isHandedOver = (vm: BoardVm): boolean =>
+export const isHandedOver = (vm: RoundVm): boolean =>
   vm.phase === 'handed' || (isElsewhere(vm) && homesWithIt(vm).length === 0);
