@@ -19,7 +19,7 @@ export type FindingId =
   | 'backup-does-not-boot' | 'backup-repository-full-soon' | 'backup-repository-unusable'
   | 'backup-settings-unreadable'
   | 'autostart-withheld'
-  | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-runs' | 'order-interrupted'
+  | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'
   | 'clocks' | 'corosync-conf-unparsable' | 'corosync-no-answer' | 'data-folder-in-use'
   | 'definition-kept-hidden' | 'definition-kept-many' | 'definition-missing' | 'definition-newer'

@@ -4,6 +4,7 @@ import { stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository, type VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { missingVms } from '../../src/host/copies/vmLists.ts';
 import { rememberedAutostart } from '../../src/host/sync/autostart.ts';
+import { startUnrecorded } from './run/chores.ts';
 import { boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 const namingWeb = ({ letters }: VmwareSite) =>
@@ -12,18 +13,9 @@ const namingWeb = ({ letters }: VmwareSite) =>
 const crash = ({ cluster }: VmwareSite) =>
   cluster.powerOf(cluster.host('n3').boot ?? expect.unreachable()).crash(uuid);
 
-async function startUnrecorded(site: VmwareSite) {
-  await power(site, 'n3', 'shut-down');
-  await site.wait(20);
-  setDiskFault(site.cluster, 'n3', 'read-only');
-  await power(site, 'n3', 'start');
-  await site.wait(10);
-}
-
 test('a VM that was started while its quorum disk was read-only fails over', () =>
   withWeb({}, async (site) => {
-    await startUnrecorded(site);
-    setDiskFault(site.cluster, 'n3', undefined);
+    await startUnrecorded(site, 'n3');
     await kill(site, 'n3');
     expect(running(site)).toHaveLength(1);
     const [host = ''] = site.runsOn('web');
@@ -34,8 +26,7 @@ test('a VM that was started while its quorum disk was read-only fails over', () 
 
 test('one that cannot fail over is named, and can be left off', () =>
   withWeb({ local: true }, async (site) => {
-    await startUnrecorded(site);
-    setDiskFault(site.cluster, 'n3', undefined);
+    await startUnrecorded(site, 'n3');
     await kill(site, 'n3');
     expect(site.letters.find(({ subject }) => subject.includes('is down'))?.text).toContain('web');
     await site.order('n1', 'vm.decide', { uuids: [uuid], what: 'leave-off' });

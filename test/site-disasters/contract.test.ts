@@ -16,10 +16,11 @@ const exemptOnHosts = {
     backup.keep vmware.networks`,
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
-  'it continues a process that has kept its disks and locks': 'vm.resume',
+  'no fault here pauses a VM; test/scenarios resumes an outdated copy': 'vm.resume',
   'embedded snapshots hold no data': 'vm.changeSnapshot',
   'embedded hosts have no disks for backups': 'backupDisk.add backupDisk.make backupDisk.remove',
-  'sites begin with their ESXi hosts added, and one that is removed stays off': 'vmware.add',
+  'sites begin with their ESXi hosts added, and only dead ones are removed; test/scenarios removes living ones':
+    'vmware.add',
 };
 
 /** Calls of the console that do more than to call a host, and the actions that stand for them. */

@@ -13,6 +13,8 @@ const listedVmSchema = z.object({
   /** Set if it has gone to that host, whose own list has not shown it yet. */
   movedTo: z.string().max(200).optional(),
   autostart: z.boolean(),
+  /** Set if its autostart was left to libvirt. */
+  startsByItself: z.literal(true).optional(),
   /** Its entry for the run record, while that cannot be written. */
   unsaved: wantedVmSchema.optional(),
 });

@@ -1,11 +1,9 @@
 import type { Finding } from '../../contract/finding.ts';
-import type { MovePhase } from '../../contract/host-api/kvmMove.ts';
 import type { CopyEntry, CopyOrder } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
-import { type CopyRecord, isOutdatedOnKvm, kvmCopyId, settled } from '../copies/entry.ts';
-import { copyFinding, interruptedFinding, unreadableFinding } from '../copies/findings.ts';
-import { vmwareSightings } from '../copies/locate.ts';
+import { settled } from '../copies/entry.ts';
+import { interruptedFinding, unreadableFinding } from '../copies/findings.ts';
 import { catchUp } from '../copies/majority.ts';
 import { changeOrder, dropStartWish, isInProgress } from '../copies/order.ts';
 import { entryPath, ownRecord } from '../copies/store.ts';
@@ -14,16 +12,13 @@ import { notifyInBackground } from '../notify/send.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { onlineMembers } from '../survey/members.ts';
-import { replaceAutostart } from '../sync/autostart.ts';
 import { powerVms } from '../vm-actions/power.ts';
-import { kvmMoves } from '../vmware/hosts/settings.ts';
+import { otherCopies } from './otherCopies.ts';
 
 const catchUpEveryMs = 5 * minuteMs;
 /** A guest that was asked to shut down has done so by then, or has ignored it. */
 const shutdownMs = 30 * minuteMs;
 const interruptionShownMs = dayMs;
-/** A move leaves two copies for a moment, and reports its own trouble. */
-const inTransit: readonly MovePhase[] = ['switching', 'starting', 'stopping', 'returning'];
 
 /** Keeps this host's record of copies current, finishes interrupted orders, and reports outdated copies. */
 export class CopiesWatch {
@@ -64,7 +59,10 @@ export class CopiesWatch {
         host.log.warn({ error, vm: entry.name }, `cannot finish an interrupted ${order.cause}; retrying`),
       );
     }
-    await this.#show([], [...this.#report(await this.#otherCopies(entries)), ...findings]);
+    await this.#show(
+      [],
+      [...this.#report(await otherCopies(host, this.#shown, entries, members)), ...findings],
+    );
   }
 
   async #catchUp(members: readonly string[]): Promise<void> {
@@ -134,30 +132,6 @@ export class CopiesWatch {
         this.#notify({ ...problem, id: 'order-interrupted', title: problem.message });
     }
     await dropStartWish(host, entry);
-  }
-
-  async #otherCopies(record: CopyRecord): Promise<Finding[]> {
-    if (record.size === 0) return [];
-    const host = this.#host;
-    const vms = await this.#shown.hypervisor.vms().catch(() => []);
-    for (const vm of vms) if (vm.autostart && isOutdatedOnKvm(record, vm)) await replaceAutostart(host, [vm]);
-    const own = vms
-      .filter(({ unreadable, incoming }) => unreadable === undefined && incoming !== true)
-      .map(({ uuid, spec, state }) => ({
-        uuid,
-        id: kvmCopyId(spec.copyMark),
-        host: this.#self,
-        power: isOff(state) ? ('off' as const) : ('on' as const),
-      }));
-    const ofVmware = (await vmwareSightings(host)).filter(({ isLive }) => isLive);
-    const found = [...own, ...ofVmware].flatMap((copy) => {
-      const entry = record.get(copy.uuid);
-      return (entry && copyFinding(entry, copy, this.#self)) ?? [];
-    });
-    if (found.length === 0) return [];
-    const { moves } = await kvmMoves.read(this.#shown.engine).catch(() => ({ moves: [] }));
-    const moving = moves.filter(({ phase }) => inTransit.includes(phase)).map(({ uuid }) => uuid);
-    return found.filter(({ id, copy }) => id !== 'copy-outdated' || !moving.includes(copy?.uuid ?? ''));
   }
 
   /** Returns those that are confirmed. */

@@ -138,3 +138,7 @@ export function wasMadeHereSince(
 }
 
 export const copyIdOf = ({ xml }: VmContent): string => kvmCopyId(copyMarkIn(xml));
+
+/** True if the restore point was made while this generation was the VM. The time of a point is cut to whole seconds. */
+export const isPointOf = (generation: Generation | undefined, point: { at: number }): boolean =>
+  point.at + 1000 > (generation?.at ?? 0);

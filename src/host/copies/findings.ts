@@ -8,6 +8,7 @@ export function copyFinding(
   entry: CopyEntry,
   { id, host, power }: Sighting,
   self: string,
+  isOnlyCopy = false,
 ): Finding | undefined {
   const { uuid, name } = entry;
   const standing = standingOf(entry, id);
@@ -29,9 +30,9 @@ export function copyFinding(
   if (standing !== 'outdated') return undefined;
   const outdatedAt = outdatedSince(entry, id);
   const copy = { id, host, uuid, name, outdatedAt };
-  if (entry.current?.copy.host === host && vmxOfCopy(id) === undefined)
-    about.cause +=
-      ' If this is that copy, its definition has lost its mark, by "virsh define" or a snapshot: then make it the VM.';
+  const isOnKvm = vmxOfCopy(id) === undefined;
+  if (isOnlyCopy && isOnKvm === (vmxOfCopy(entry.current?.copy.id ?? '') === undefined))
+    about.cause += ` No host has that copy now. If this is it, after ${isOnKvm ? '"virsh define" or a return to a snapshot' : 'a move of its files'}, make it the VM again.`;
   if (power === 'on') {
     return {
       ...about,
@@ -83,4 +84,13 @@ export const unreadableFinding = (
   remedy:
     remedy ??
     'Another host repairs it if it has the entry. Otherwise remove all other copies of that VM, then this file.',
+});
+
+export const lastCopyLost = ({ name }: CopyEntry, host: string): Finding => ({
+  id: 'copy-outdated-lost',
+  severity: 'error',
+  subject: name,
+  title: `${name} may be down: it last ran on ${host}, which does not answer.`,
+  cause: 'That copy counts as outdated, so it does not fail over. No host has the copy that is the VM.',
+  remedy: `Bring ${host} back, and make its copy the VM. Or restore ${name}.`,
 });

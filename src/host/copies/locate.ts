@@ -19,6 +19,8 @@ export interface Located {
   silent: { host: string; cause: string | undefined }[];
   /** Linux hosts that are confirmed to run nothing. They may have a copy all the same. */
   off: string[];
+  /** Linux hosts of a release that reads no record. */
+  notUpdated: string[];
   /** The VMware hosts that were asked in vain. */
   silentVmware: string[];
 }
@@ -64,14 +66,20 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
 
 const libvirtMs = 6000;
 
-async function askHost(host: Host, other: string, uuid: string, timeoutMs: number): Promise<Sighting[]> {
+async function askHost(
+  host: Host,
+  other: string,
+  uuid: string,
+  timeoutMs: number,
+  notUpdated: string[],
+): Promise<Sighting[]> {
   if (other === (await nodeNameOf(host))) return await copiesSeenHere(host, uuid);
   try {
     return (await host.peers.call(other, 'copies.find', { uuid }, { timeoutMs })).copies;
   } catch (error) {
     if (toErrorInfo(error).kind !== 'unsupported') throw error;
   }
-  // A host that is not updated yet.
+  notUpdated.push(other);
   const { running, defined = [] } = await host.peers.call(other, 'survey', {}, { timeoutMs });
   const isOn = running.some((vm) => vm.uuid === uuid);
   return isOn || defined.includes(uuid)
@@ -91,8 +99,9 @@ export async function locateCopies(
   uuid: string,
   { hurried = false, everyVmwareHost = false }: LocateOptions = {},
 ): Promise<Located> {
+  const notUpdated: string[] = [];
   const asked = await poll(host, hurried ? 'members' : 'living', (other) =>
-    askHost(host, other, uuid, hurried ? 3000 : 15_000),
+    askHost(host, other, uuid, hurried ? 3000 : 15_000, notUpdated),
   );
   const seen = [...asked.answers.values()].flat();
   const ofVmware = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
@@ -118,6 +127,7 @@ export async function locateCopies(
     copies: copies.sort((a, b) => a.host.localeCompare(b.host)),
     silent: unconfirmed(asked).map((name) => ({ host: name, cause: asked.silent.get(name) })),
     off: asked.off,
+    notUpdated: notUpdated.sort(),
     silentVmware: silentVmware.sort(),
   };
 }

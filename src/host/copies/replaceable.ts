@@ -5,6 +5,7 @@ import { withHost } from '../vmware/hosts/reach.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { type Located, locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
+import { discardedPointNotes, oldHostNotes } from './notes.ts';
 import { lastSeenVms } from './vmLists.ts';
 import { mayRunThere } from './words.ts';
 
@@ -43,6 +44,7 @@ export async function mustBeOff(host: Host, vm: NamedVm, consequence: string): P
 
 export interface Replacing {
   to: 'kvm' | 'vmware';
+  point: { name: string; at: number };
   /** The caller shuts down the copy on this host. */
   mayRunHere?: boolean;
   /** True if the VM was on VMware once, so that any VMware host may have it. */
@@ -58,7 +60,7 @@ export interface Replacing {
 export async function mustBeReplaceable(
   host: Host,
   vm: NamedVm,
-  { to, mayRunHere = false, isOfVmware, isMove = false }: Replacing,
+  { to, mayRunHere = false, isOfVmware, isMove = false, point }: Replacing,
 ): Promise<{ notes: string[]; copies: Sighting[]; hadAutostart?: boolean }> {
   const self = await nodeNameOf(host);
   const entry = await readEntry(host, vm);
@@ -88,7 +90,8 @@ export async function mustBeReplaceable(
       .map(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
       ),
-    ...(isDefinedHere ? [] : found.off.map((name) => offLinuxNote(vm.name, name))),
+    ...(isDefinedHere ? [] : await oldHostNotes(host, vm, found, wasOnVmware)),
+    ...discardedPointNotes(entry, point),
     ...(await leftWithHostNotes(host, vm, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
@@ -125,9 +128,6 @@ export async function leftWithHostNotes(
         `${gone} has left the cluster. If ${vm.name} is still there, make sure that it stays off, also when ${gone} boots: it would run twice.`,
       ];
 }
-
-const offLinuxNote = (name: string, host: string): string =>
-  `${host} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. It is kept, and does not start unless its autostart was left to libvirt.`;
 
 /**
  * A VMware host that is silent is the usual reason for a restore, and most have no board to prove that they are off. So the

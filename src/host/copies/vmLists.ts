@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
 import { type ListedVm, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
+import type { Sighting } from '../../contract/vm/copies.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { mkdir } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
@@ -23,10 +24,25 @@ export const readVmList = async (host: Host, of: string): Promise<ListedVm[]> =>
   (await readJsonIfExists(join(await vmListsFolder(host), `${of}.json`), fileSchema))?.vms ?? [];
 
 export async function saveVmList(host: Host, of: string, vms: ListedVm[]): Promise<void> {
-  if (isSameJson(await readVmList(host, of), vms)) return;
   const folder = await vmListsFolder(host);
+  if (isSameJson((await readJsonIfExists(join(folder, `${of}.json`), fileSchema))?.vms, vms)) return;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms });
+}
+
+/** After an admin has left a VM off. A host that is down cannot correct its list itself. Never rejects. */
+export async function listAsOff(host: Host, of: string, uuid: string): Promise<void> {
+  try {
+    const vms = await readVmList(host, of);
+    if (vms.some((vm) => vm.uuid === uuid && vm.wanted))
+      await saveVmList(
+        host,
+        of,
+        vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm)),
+      );
+  } catch (error) {
+    host.log.info({ error }, `cannot change the list of the VMs of ${of}`);
+  }
 }
 
 export const listedHosts = async (host: Host): Promise<string[]> =>
@@ -45,7 +61,7 @@ export async function receiveVmLists(
 
 export interface LastSeenVm extends ListedVm {
   host: string;
-  /** True if it has run on another host that still lists it, whose quorum disk then has it. */
+  /** True if it has run on another host that still lists it, whose quorum disk may have it. */
   isListedTwice: boolean;
 }
 
@@ -100,4 +116,13 @@ export async function missingVms(host: Host): Promise<(NamedVm & { host: string 
   return [...wanted, ...ordered].filter(
     (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
   );
+}
+
+/** All copies in the lists, also outdated ones. `on` means that it should run. */
+export async function listedCopies(host: Host): Promise<(Sighting & { uuid: string })[]> {
+  const copies: (Sighting & { uuid: string })[] = [];
+  for (const of of await listedHosts(host))
+    for (const { uuid, copyId, wanted } of await readVmList(host, of))
+      copies.push({ uuid, id: copyId, host: of, power: wanted ? 'on' : 'off' });
+  return copies;
 }

@@ -13,7 +13,7 @@ import type { MovedVm } from '../quorum-disk/movedVms.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { readMoves } from '../run-files/moves.ts';
 import { onlineMembers } from '../survey/members.ts';
-import { rememberedAutostart } from './autostart.ts';
+import { keptAutostart, rememberedAutostart } from './autostart.ts';
 import { splitMoved } from './moved.ts';
 import { wantedOf } from './run-record/running.ts';
 /** This host's own list of VMs: see `copies/vmLists.ts`. */
@@ -36,6 +36,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
       ({ persistent }) => persistent,
     );
     const autostart = await rememberedAutostart(host).catch(() => new Map());
+    const kept = await keptAutostart(host);
     const saved = new Set(recorded?.map(({ uuid }) => uuid));
     const isComplete = recorded !== undefined && (await hasFlag(host, 'rejoined'));
     const active = recorded === undefined ? await activeOf(host, vms) : [];
@@ -46,7 +47,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
       const old = before.get(uuid);
       const wasWanted = old?.wanted === true;
       const wanted = isComplete
-        ? saved.has(uuid)
+        ? saved.has(uuid) || isActive(state)
         : isActive(state) || ((wasWanted || saved.has(uuid)) && (off !== 'by-will' || isLeaving(uuid)));
       const entry = wasWanted ? old.unsaved : active.find((vm) => vm.uuid === uuid);
       return {
@@ -56,6 +57,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
         wanted,
         since: wanted && !wasWanted ? host.clock.now() : (old?.since ?? 0),
         autostart: isOwn || autostart.has(uuid),
+        startsByItself: (isOwn && kept.includes(uuid)) || undefined,
         unsaved: wanted && !saved.has(uuid) ? entry : undefined,
       };
     });
@@ -104,9 +106,11 @@ const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[
   });
 
 /** UUIDs of VMs that the rejoin starts although the run record lacks them. One that another host has may have failed over. */
-export async function unsavedOwnVms(host: Host): Promise<string[]> {
+export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<string[]> {
   const self = await nodeNameOf(host);
-  const unsaved = (await readVmList(host, self)).flatMap((vm) => vm.unsaved?.uuid ?? []);
+  const unsaved = (await readVmList(host, self))
+    .filter(({ since }) => since > recordedAt)
+    .flatMap((vm) => vm.unsaved?.uuid ?? []);
   if (unsaved.length === 0) return [];
   const others = await poll(host, 'members', async (name) =>
     name === self

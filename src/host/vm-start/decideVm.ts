@@ -1,5 +1,5 @@
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
-import { readVmList } from '../copies/vmLists.ts';
+import { lastSeenVms, listAsOff, readVmList } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
@@ -31,6 +31,8 @@ export async function decideVm(
   { uuid, what }: DispatchCallParams<'vm.decide'>,
 ): Promise<DispatchCallResult<'vm.decide'>> {
   const known = what === 'leave-off' ? await leaveOff(host, uuid) : await isWanted(host, uuid);
+  const last = what === 'leave-off' ? (await lastSeenVms(host)).get(uuid) : undefined;
+  if (last !== undefined) await listAsOff(host, last.host, uuid);
   // If the VM is left off, the process that tries to start it sees that at once.
   if (known) await requestRetry(host, what === 'leave-off' ? recheckOnly : uuid);
   return { known };

@@ -15,6 +15,7 @@ import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { keptVms } from './hosts/keptVms.ts';
 import { lockOf } from './hosts/ownThings.ts';
 import { type Reached, vmIn, withHost } from './hosts/reach.ts';
 import { dropRestarts, recordRestart } from './hosts/restarts.ts';
@@ -95,17 +96,22 @@ async function mustBeStartable({ host, known }: Reached, vm: VmwareVm): Promise<
   await mustHaveNoOrder(host, vm);
   const own = vmwareCopyId(vm.vmx);
   const entry = await mustBeTheVm(host, vm, { id: own, host: known.name }, 'started');
+  // Machines with Workstation may have two copies at one path.
+  const hasTwin = (await keptVms(host)).some(
+    ({ uuid, findings }) => uuid === vm.uuid && findings.some(({ id }) => id === 'vmware-same-uuid'),
+  );
   // Release 0.3.0 recorded no move or restore. Then a copy on KVM is the newer one, even while it is off.
   const other = (await locateCopies(host, vm.uuid, { hurried: true })).copies.find(
-    ({ id, power, silent }) =>
-      id !== own &&
+    ({ id, power, silent, host: where }) =>
+      (id !== own || (hasTwin && where !== known.name)) &&
       ((power === 'on' && silent !== true) || (entry?.current === undefined && vmxOfCopy(id) === undefined)),
   );
   if (other === undefined) return;
   throw new MinimeError({
     kind: 'conflict',
     message: `${vm.name} is not started on ${known.name}: ${other.host} ${other.power === 'on' ? 'runs' : 'has'} another copy of it.`,
-    remedy: 'Shut down and remove the one that you do not need.',
+    remedy:
+      'Shut down and remove the one that you do not need. If both are needed, give one a new UUID, or start it in VMware.',
   });
 }
 

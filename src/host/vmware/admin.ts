@@ -5,11 +5,13 @@ import { isOutdatedOnVmware } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { notify } from '../notify/send.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
 import { heldAutostarts } from './hosts/autostart.ts';
 import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { lastStateOf } from './keeperState.ts';
 import { dropMovesFrom } from './moves/orders.ts';
 import { keepBoards } from './recovery/bmc.ts';
 
@@ -76,6 +78,7 @@ export async function removeVmwareHost(
     );
   if (known.protected === true) await changeHost(host, name, { protected: undefined });
   if (known.board !== undefined) await keepBoards(host, { [name]: null });
+  const vms = (await lastStateOf(host, name))?.vms ?? [];
   const isUndone = await withHost(host, known, undo).then(
     () => true,
     (error: unknown) => (force ? false : Promise.reject(error as Error)),
@@ -86,7 +89,18 @@ export async function removeVmwareHost(
     hosts: settings.hosts.filter((each) => each.name !== name),
   }));
   const text = `${name} was removed.${isUndone ? '' : " It still has Minime's key and account."}`;
-  await noteEvent(host, { kind: 'vmware', severity: isUndone ? 'info' : 'warning', by, text });
+  const held = isUndone ? [] : (await heldAutostarts.read(host.engine)).vms;
+  const lacking = vms
+    .filter((vm) => !vm.autostart && held.some(({ vmx }) => vmx === vm.vmx))
+    .map((vm) => vm.name);
+  const details =
+    lacking.length === 0
+      ? undefined
+      : [
+          `The autostart of ${firstOf(lacking, 100)} stays off there. Switch it on in VMware for those that were not restored elsewhere.`,
+        ];
+  await noteEvent(host, { kind: 'vmware', severity: isUndone ? 'info' : 'warning', by, text, details });
+  if (details !== undefined) await notify(host, { kind: 'vmware', title: text, lines: details });
 }
 
 const autostartPatienceMs = 45_000;

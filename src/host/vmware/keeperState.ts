@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
-import { vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
+import { type VmwareState, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
 import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { makeFolder } from '../quorum-disk/room.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
@@ -169,3 +169,7 @@ export async function isWantedByFailover(host: Host, vmx: string): Promise<boole
     (vm) => vm.vmx === vmx,
   );
 }
+
+/** By this host's copy. Undefined if that cannot be read. */
+export const lastStateOf = async (host: Host, name: string): Promise<VmwareState | undefined> =>
+  await new KeptFiles(await localCopy(host), name).lastState().catch(() => undefined);

@@ -7,6 +7,8 @@ import { limits } from '../../contract/limits.ts';
 import { type VmwareState, type VmwareVm, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../util/queue.ts';
 import { isOn, parseVmx } from '../../vmware/vmx.ts';
+import { isOutdatedOnVmware } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { makeFolder } from '../quorum-disk/room.ts';
@@ -104,12 +106,14 @@ export class KeptFiles {
 
   /** `all`: also those that the host has not reported as changed, and removes the copies of VMs that are gone. */
   async keepVmx(reached: Reached, { vms }: VmwareState, all: boolean): Promise<void> {
+    const record = await knownCopies(reached.host);
     for (const vm of vms) {
       const isDue = all || this.#copied.get(vm.uuid)?.version !== vm.changeVersion;
       if (this.#isClosed) return;
       if (!isDue || !vm.valid || !/^[\da-f-]{36}$/.test(vm.uuid) || isProbeVm(vm)) continue;
-      // Of two VMs with one UUID, the first.
-      if (vms.find(({ uuid }) => uuid === vm.uuid) === vm) await this.#copy(reached, vm);
+      // Of two VMs with one UUID, the first that is not outdated.
+      if (vms.find((each) => each.uuid === vm.uuid && !isOutdatedOnVmware(record, each)) === vm)
+        await this.#copy(reached, vm);
     }
     // An invalid VM has no UUID, and its copy may be all that is left of its .vmx.
     if (!all || vms.some(({ valid }) => !valid)) return;

@@ -10,6 +10,7 @@ import { notifyInBackground } from '../notify/send.ts';
 import { dropRestarts, type PendingRestart } from './hosts/restarts.ts';
 import type { HostWatch } from './hostWatch.ts';
 import { registered, restart, restartLockOf } from './power.ts';
+import { hasFiles } from './recovery/observation.ts';
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;
@@ -47,7 +48,9 @@ export class Restarter {
       const watch = watches.find(({ reached }) => reached.known.name === host);
       const runsElsewhere = watches.some(
         (other) =>
-          other !== watch && other.live?.vms.some((vm) => vm.vmx === vmx && vm.valid && vm.power === 'on'),
+          other !== watch &&
+          hasFiles(other.live, pending) &&
+          other.live?.vms.some((vm) => vm.vmx === vmx && vm.valid && vm.power === 'on'),
       );
       if (move?.phase === 'moved' || runsElsewhere || isOutdatedOnVmware(record, pending))
         this.#run(pending, () => this.#drop(pending));

@@ -2,6 +2,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { datastoreOf } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
 import { targetsOf } from '../../vmware/drives.ts';
 import { type CopyRecord, isOutdatedOnVmware } from '../copies/entry.ts';
@@ -43,7 +44,7 @@ const passing: ReadonlySet<string> = new Set(['vmware-vm-invalid', 'vmware-vm-as
 export function keeperView(situation: Situation): { hosts: VmwareHostView[]; problems: Finding[] } {
   const { watches, moves, record, restarts, onKvm, probing, isFailingOver, now } = situation;
   // Also those of silent hosts: otherwise an old twin would pass for the VM during an outage.
-  const byUuid = new Map<string, { vmx: string; label: string }[]>();
+  const byUuid = new Map<string, { vmx: string; store: string | undefined; label: string }[]>();
   for (const { state, live, reached, uuids } of watches) {
     for (const { vmx, name, valid, uuid: own } of state?.vms ?? []) {
       const uuid = valid ? own : uuids.get(vmx);
@@ -52,7 +53,10 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
         live === undefined
           ? `${name} (on ${reached.known.name}, until that host answers or is removed)`
           : name;
-      byUuid.set(uuid, [...(byUuid.get(uuid) ?? []), { vmx, label }]);
+      byUuid.set(uuid, [
+        ...(byUuid.get(uuid) ?? []),
+        { vmx, store: state && datastoreOf(state, vmx)?.id, label },
+      ]);
     }
   }
   const moveOf = new Map(moves.map((move) => [move.uuid, move]));
@@ -80,12 +84,17 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
       .filter((vm) => !isProbeVm(vm))
       .map((vm): VmwareVmView => {
         const outdated = isOutdatedOnVmware(record, vm) || undefined;
+        const own = datastoreOf(state, vm.vmx)?.id;
         const findings = vmFindings(vm, {
           host: name,
           prefix: reached.prefix,
           state,
           isWorkstation: reached.known.workstation !== undefined,
-          twin: outdated ? undefined : live && byUuid.get(vm.uuid)?.find(({ vmx }) => vmx !== vm.vmx)?.label,
+          twin: outdated
+            ? undefined
+            : live &&
+              byUuid.get(vm.uuid)?.find(({ vmx, store = own }) => vmx !== vm.vmx || store !== (own ?? store))
+                ?.label,
           onKvm: live && kvmHostOf(vm.uuid),
         });
         if (moveOf.get(vm.uuid)?.phase !== 'switching' && restarts.some(({ vmx }) => vmx === vm.vmx))

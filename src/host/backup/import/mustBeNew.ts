@@ -4,7 +4,7 @@ import { kvmCopyId, type NamedVm, vmxOfCopy } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { withOrder } from '../../copies/order.ts';
-import { mustAllBeOff } from '../../copies/replaceable.ts';
+import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../../copies/replaceable.ts';
 import { lastSeenVms } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import { nodeNameOf } from '../../host.ts';
@@ -44,10 +44,16 @@ export async function mustBeNew(host: Host, vm: NamedVm): Promise<Finding[]> {
     'it is not imported',
     remedy,
   );
-  return [...found.copies, ...(isUnseen ? [seen] : [])].map((copy) => ({
+  await silentVmwareNotes(host, vm, found);
+  return [
+    ...[...found.copies, ...(isUnseen ? [seen] : [])].map(
+      (copy) => `${copy.host} has this VM too. That copy becomes outdated, even if its data is newer.`,
+    ),
+    ...(await leftWithHostNotes(host, vm, undefined, found)),
+  ].map((title) => ({
     id: 'copy-outdated',
     severity: 'warning',
-    title: `${copy.host} has this VM too. That copy becomes outdated, even if its data is newer.`,
+    title,
     remedy: 'To keep both, import it as a copy (vmcl: --as-copy).',
   }));
 }

@@ -1,5 +1,5 @@
 import type { WantedVm } from '../../../contract/host-api/survey.ts';
-import { readVmList, saveVmList } from '../../copies/vmLists.ts';
+import { listAsOff, readVmList } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import type { Definition } from '../../quorum-disk/format.ts';
 import { diskOf, ownDisk } from '../../quorum-disk/ownDisk.ts';
@@ -30,23 +30,19 @@ export async function leaveOff(host: Host, uuid: string): Promise<boolean> {
   return await host.exclusively('sync', async () => {
     let known = false;
     for (const { home } of await host.quorumDisks.mounted()) {
-      const listed = await readVmList(host, home);
-      const wanted = listed.find((vm) => vm.uuid === uuid && vm.wanted);
-      if (wanted !== undefined) {
-        const left = { ...wanted, wanted: false, unsaved: undefined };
-        await saveVmList(
-          host,
-          home,
-          listed.map((vm) => (vm === wanted ? left : vm)),
-        ).catch((error: unknown) => (wanted.unsaved === undefined ? undefined : Promise.reject(error)));
-        known ||= wanted.unsaved !== undefined;
-      }
+      const listed = await readVmList(host, home).catch(() => []);
+      await listAsOff(host, home, uuid);
       const disk = await diskOf(host, home);
       const record = disk === undefined ? undefined : await trustedRunRecord(disk);
       if (disk === undefined || record === undefined) continue;
-      const vms = record.vms.filter((vm) => vm.uuid !== uuid);
-      if (vms.length === record.vms.length) continue;
-      await writeRunRecord(disk, { ...record, vms });
+      // The record takes in what it had missed, so that the list of its host no longer counts.
+      const missed = listed.filter((vm) => vm.unsaved !== undefined && vm.since > record.at);
+      const wanted = new Map(
+        [...missed.flatMap(({ unsaved }) => unsaved ?? []), ...record.vms].map((vm) => [vm.uuid, vm]),
+      );
+      if (!wanted.delete(uuid)) continue;
+      const at = Math.max(record.at, ...missed.map(({ since }) => since));
+      await writeRunRecord(disk, { ...record, at, vms: [...wanted.values()] });
       known = true;
     }
     return known;

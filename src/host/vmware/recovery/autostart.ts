@@ -1,16 +1,17 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
-import { needsOf } from '../../../planner/vmware/places.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { isOutdatedOnVmware, vmxOfCopy } from '../../copies/entry.ts';
 import { autostartOnVmware } from '../../copies/gate.ts';
 import type { Host } from '../../host.ts';
+import { notifyInBackground } from '../../notify/send.ts';
 import { forgetAutostart, type HeldAutostart, holdAutostart, takeAutostart } from '../hosts/autostart.ts';
 import { isProbeVm } from '../hosts/ownThings.ts';
 import { kvmMoves } from '../hosts/settings.ts';
 import type { HostWatch } from '../hostWatch.ts';
-import { entryIn, type HostStatus, isMoving, type Observation } from './observation.ts';
+import { mustBeHeld } from './mustBeHeld.ts';
+import { entryIn, type HostStatus, isMoving, type Observation, twinsOf } from './observation.ts';
 import { type FailoverState, isHandled } from './state.ts';
 import type { Steps } from './steps.ts';
 
@@ -33,6 +34,8 @@ export class Autostarts {
   #recorded: ReadonlySet<string> = new Set();
   /** Hosts on which all that was taken is known to outlast a power cut. */
   readonly #saved = new Set<string>();
+  /** Unprotected hosts that have been silent: nobody stands in for their autostart. */
+  readonly #wasSilent = new Set<string>();
   /** By host and `.vmx`: changes that keep failing. */
   readonly #failures = new Map<string, { since: number; finding: Finding }>();
 
@@ -57,6 +60,7 @@ export class Autostarts {
   ): Finding[] {
     this.#record(observation);
     this.#handOn(observation, held);
+    this.#followFiles(observation, held);
     this.#forgetDeleted(observation, held);
     const due = new Set<string>();
     const byVmx = new Map(held.map((each) => [each.vmx, each]));
@@ -64,6 +68,8 @@ export class Autostarts {
     const orderOf = ({ vmx }: VmwareVm): number => byVmx.get(vmx)?.autostartEntry?.startOrder ?? 0;
     for (const [name, status] of observation.statuses) {
       const watch = watches.get(name);
+      if (status.known.protected === true) this.#wasSilent.delete(name);
+      else if (status.silentSince !== undefined) this.#wasSilent.add(name);
       if (watch === undefined || status.live === undefined) continue;
       for (const vm of [...status.live.vms].sort((a, b) => orderOf(a) - orderOf(b))) {
         const change = this.#changeOf(observation, status, vm, byVmx.get(vm.vmx));
@@ -144,6 +150,13 @@ export class Autostarts {
     if (await isSwitching()) return;
     await autostartOnVmware(reached, vm, autostartEntry);
     if (!(await isSwitching())) await forgetAutostart(this.#host, vmx);
+    const { name, protected: isProtected } = reached.known;
+    if (isProtected !== true && vm.power === 'off' && this.#wasSilent.has(name))
+      notifyInBackground(this.#host, {
+        kind: 'vmware',
+        title: `${vm.name} is off: it had no autostart when ${name} came back.`,
+        lines: ['Minime had taken that over, and has given it back now. Start the VM if it should run.'],
+      });
   }
 
   /** A change that was cut off shows on the host, whether it was saved or not. */
@@ -165,14 +178,31 @@ export class Autostarts {
           ({ state }) => state === undefined || entryIn(state, old.vmx) !== undefined,
         );
       if (!isOutdatedOnVmware(copies, old) || (vmx === undefined && mayReturn())) continue;
-      this.#steps.run(
-        { key: old.vmx, what: `hand on the autostart of ${old.vmx}`, pauseMs: 20_000 },
-        async () => {
-          if (vmx !== undefined) await holdAutostart(this.#host, { ...old, vmx });
-          await forgetAutostart(this.#host, old.vmx);
-        },
-      );
+      this.#move(old, vmx);
     }
+  }
+
+  /** A VM whose files were moved has another `.vmx`. */
+  #followFiles(observation: Observation, held: readonly HeldAutostart[]): void {
+    const states = [...observation.statuses.values()].map(({ state }) => state);
+    if (held.length === 0 || states.includes(undefined)) return;
+    const known = new Set(
+      [...states.flatMap((state) => state?.vms ?? []), ...this.#failover.down].map(({ vmx }) => vmx),
+    );
+    for (const old of held.filter((each) => !known.has(each.vmx) && !isMoving(observation, each))) {
+      const [vmx, other] = new Set(twinsOf(observation, old).map((vm) => vm.vmx));
+      if (vmx !== undefined && other === undefined) this.#move(old, vmx);
+    }
+  }
+
+  #move(old: HeldAutostart, vmx: string | undefined): void {
+    this.#steps.run(
+      { key: old.vmx, what: `hand on the autostart of ${old.vmx}`, pauseMs: 20_000 },
+      async () => {
+        if (vmx !== undefined) await holdAutostart(this.#host, { ...old, vmx });
+        await forgetAutostart(this.#host, old.vmx);
+      },
+    );
   }
 
   /** A new VM in the folder of a deleted one has the same `.vmx`. */
@@ -199,32 +229,4 @@ export class Autostarts {
     if (missing.length > 0)
       this.#steps.run({ key: what, what, pauseMs: 2000 }, () => holdAutostart(this.#host, ...missing));
   }
-}
-
-/** Undefined while that is not known yet. */
-function mustBeHeld(
-  { settings, statuses }: Observation,
-  home: HostStatus,
-  vm: VmwareVm,
-  keeperUuid: string | undefined,
-): boolean | undefined {
-  if (home.known.protected !== true || vm.uuid === keeperUuid) return false;
-  const isUnlocked = vm.disks.some(({ shared }) => shared) || home.unlocked.get(vm.vmx);
-  if (settings.toKvm?.[vm.uuid] !== undefined || isUnlocked === true) return true;
-  const all = [...statuses.values()];
-  const isUnasked = ({ state, silentSince }: HostStatus): boolean =>
-    state === undefined && silentSince === undefined;
-  if (isUnlocked === undefined || all.some(isUnasked)) return undefined;
-  if (settings.keptAutostart?.includes(vm.uuid) === true) return false;
-  // Linux hosts that are VMs themselves must boot without a keeper.
-  return (
-    isLocal(vm, home, all) && !all.some(({ state }) => state?.vms.some(({ uuid }) => uuid === keeperUuid))
-  );
-}
-
-/** True if no other host has its files. After a failure it can only be restored, and no lock guards against that copy. */
-function isLocal(vm: VmwareVm, home: HostStatus, all: readonly HostStatus[]): boolean {
-  const isShared = (id: string): boolean =>
-    all.some((other) => other !== home && other.state?.datastores.some((store) => store.id === id));
-  return home.state !== undefined && !needsOf(home.state, vm).datastores.every(isShared);
 }

@@ -22,7 +22,7 @@ import { Fencer } from './fencer.ts';
 import { failoverFindings } from './findings.ts';
 import { Journal } from './journal.ts';
 import { KvmOutlook } from './kvmOutlook.ts';
-import { hostsRunning, type Observation } from './observation.ts';
+import { entryIn, hostsRunning, type Observation } from './observation.ts';
 import { observe } from './observe.ts';
 import { failoverOrders, obey } from './orders.ts';
 import { Reports } from './reports.ts';
@@ -205,7 +205,9 @@ export class EsxiFailover {
   /** A move that waits for its switch follows its VM to the new host. */
   async #redirectMoves(observation: Observation): Promise<void> {
     for (const { uuid, vmx, from, phase } of observation.moves) {
-      const [to, other] = phase === 'ready' ? hostsRunning(observation, vmx) : [];
+      const [to, other] = (phase === 'ready' ? hostsRunning(observation, { uuid, vmx }) : []).filter(
+        (name) => entryIn(observation.statuses.get(name)?.live, vmx)?.uuid === uuid,
+      );
       if (to === undefined || to === from || other !== undefined) continue;
       await kvmMoves.change(this.#host.engine, ({ moves }) => ({
         moves: moves.map((move) =>

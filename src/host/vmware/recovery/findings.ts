@@ -1,6 +1,7 @@
 import { causeText } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
+import { vmxOfCopy } from '../../copies/entry.ts';
 import type { KvmOutlook } from './kvmOutlook.ts';
 import { hostsRunning, type Observation } from './observation.ts';
 import { type Facts, type FailoverState, recordEntryOf } from './state.ts';
@@ -93,11 +94,16 @@ export function failoverFindings(
       down: down.map(({ uuid, name }) => ({ uuid, name })),
     });
   }
-  for (const { uuid, name, to, phase } of moves)
-    if (
-      phase === 'moved' &&
-      policy.rules.vms[uuid]?.allowedHosts?.some((host) => members.includes(host)) === false
-    )
+  const onKvm = [
+    ...moves.filter(({ phase }) => phase === 'moved'),
+    ...[...observation.copies.values()].flatMap(({ uuid, name, current }) =>
+      current !== undefined && vmxOfCopy(current.copy.id) === undefined
+        ? { uuid, name, to: current.copy.host }
+        : [],
+    ),
+  ];
+  for (const { uuid, name, to } of new Map(onKvm.map((vm) => [vm.uuid, vm])).values())
+    if (policy.rules.vms[uuid]?.allowedHosts?.some((host) => members.includes(host)) === false)
       warn(
         'vmware-rule-outdated',
         to,
@@ -106,7 +112,7 @@ export function failoverFindings(
         name,
       );
   for (const { host, vm } of failover.stale) {
-    const hosts = hostsRunning(observation, vm.vmx);
+    const hosts = hostsRunning(observation, vm);
     if (hosts.length < 2) continue;
     const title = `${vm.name} runs on both ${hosts.join(' and ')}.`;
     found.push({

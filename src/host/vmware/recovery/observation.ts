@@ -2,9 +2,9 @@ import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
-import { type CopyRecord } from '../../copies/entry.ts';
-import { type Log } from '../../host.ts';
-import { type PendingRestart } from '../hosts/restarts.ts';
+import { type CopyRecord, isOutdatedOnVmware } from '../../copies/entry.ts';
+import type { Log } from '../../host.ts';
+import type { PendingRestart } from '../hosts/restarts.ts';
 import type { Facts } from './state.ts';
 
 /** What the keeper knows of a host at one moment. */
@@ -58,9 +58,29 @@ export const hasStorage = (state: VmwareState, { vmx, disks }: VmwareVm): boolea
 export const runsWell = (state: VmwareState, vm: VmwareVm | undefined): boolean =>
   vm?.valid === true && vm.power === 'on' && vm.question === undefined && hasStorage(state, vm);
 
-export const hostsRunning = ({ statuses }: Observation, vmx: string): string[] =>
+type Files = Pick<Facts, 'uuid' | 'vmx' | 'needs'>;
+
+/** Machines with Workstation may each have a local folder at one path, so the datastore must be the same too. */
+export function hasFiles(state: VmwareState | undefined, { vmx, needs }: Files): boolean {
+  const store = state && datastoreOf(state, vmx);
+  return (
+    entryIn(state, vmx) !== undefined &&
+    (store === undefined || needs?.datastores.includes(store.id) !== false)
+  );
+}
+
+export const hostsRunning = ({ statuses }: Observation, vm: Files): string[] =>
   [...statuses].flatMap(([name, { live }]) =>
-    live !== undefined && runsWell(live, entryIn(live, vmx)) ? name : [],
+    live !== undefined && runsWell(live, entryIn(live, vm.vmx)) && hasFiles(live, vm) ? name : [],
+  );
+
+/** The VMs with its UUID and another `.vmx`, also on silent hosts, but for outdated copies. */
+export const twinsOf = ({ statuses, copies }: Observation, { uuid, vmx }: Files): VmwareVm[] =>
+  [...statuses.values()].flatMap(
+    ({ state }) =>
+      state?.vms.filter(
+        (vm) => vm.uuid === uuid && vm.vmx !== vmx && vm.valid && !isOutdatedOnVmware(copies, vm),
+      ) ?? [],
   );
 
 /** From the shutdown of its switch on, a move decides where the VM runs, and reports if it is down. */

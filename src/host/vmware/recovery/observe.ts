@@ -13,6 +13,7 @@ import {
   isMoving,
   type Observation,
   runsWell,
+  twinsOf,
 } from './observation.ts';
 import { close } from './phase.ts';
 import { settle } from './settle.ts';
@@ -109,7 +110,7 @@ const isFree = (
   !isMoving(observation, vm) &&
   !isOutdatedOnVmware(observation.copies, vm) &&
   !failover.stopping.some(({ uuid }) => uuid === vm.uuid) &&
-  !failover.down.some(({ vmx }) => vmx === vm.vmx);
+  !failover.down.some(({ vmx, uuid }) => vmx === vm.vmx && [uuid, ''].includes(vm.uuid));
 
 function noteRunning(
   failover: FailoverState,
@@ -145,7 +146,7 @@ function noteRunning(
     else if (hasBooted) lost.push(was);
     else if (hasLostLock(vm)) lost.push({ ...was, ignoresMark: true });
     else if (!hasStorage(state, vm)) {
-      if (hostsRunning(observation, vm.vmx).length > 0) lost.push(was);
+      if (hostsRunning(observation, was).length > 0) lost.push(was);
       else entry.wanted.push({ ...was, cutOff: true });
     } else if (vm.valid && (vm.power === 'on' || vm.question !== undefined)) entry.wanted.push(was);
     else if (!vm.valid || was.cutOff === true) lost.push(was);
@@ -173,7 +174,7 @@ function noteRunning(
       !isStale(failover, entry.name, vm.vmx) &&
       !isWanted(failover, vm.vmx)
     )
-      lost.push({ ...facts(vm), ignoresMark: true });
+      lost.push({ ...facts(vm), ignoresMark: true, held: whyNoAutostart(observation, vm) });
   }
   openIncident(failover, observation, entry, 'rejoin', lost);
 }
@@ -184,4 +185,10 @@ function takeAutostarts(entry: HostEntry, state: VmwareState): VmwareVm[] {
   const later = owed.filter(({ valid }) => !valid).map(({ vmx }) => vmx);
   entry.startsAtBoot = later.length === 0 ? undefined : later;
   return owed.filter(({ valid }) => valid);
+}
+
+/** An admin who has copied a VM sees no autostart on its old files, and so leaves them registered. */
+function whyNoAutostart(observation: Observation, vm: VmwareVm): string | undefined {
+  const [twin] = twinsOf(observation, vm);
+  return twin && `It has autostart, but ${twin.name} has the same UUID, and may have replaced it.`;
 }

@@ -1,5 +1,5 @@
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
-import { type Generation } from '../../../contract/vm/copies.ts';
+import type { Generation } from '../../../contract/vm/copies.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { generationText } from '../../copies/words.ts';
 import { entryIn, hostsRunning, isMoving, kvmTurn, type Observation } from './observation.ts';
@@ -58,7 +58,7 @@ function settleOnVmware(failover: FailoverState, observation: Observation, vm: P
   const { vmx, from, target } = vm;
   const home = statuses.get(from);
   // A VM may count as on while its start still waits for locks.
-  const host = hostsRunning(observation, vmx).find((name) => name !== target || !busy.has(vmx));
+  const host = hostsRunning(observation, vm).find((name) => name !== target || !busy.has(vmx));
   if (host !== undefined) {
     const reasons = vm.crashed === true ? ['It had crashed.'] : [];
     close(failover, observation, vm, host === target ? 'running' : 'elsewhere', { host, reasons });

@@ -1,6 +1,6 @@
 import { vmwareCopyId } from '../../copies/entry.ts';
 import type { HostWatch } from '../hostWatch.ts';
-import { entryIn, hostsRunning, type Observation, runsWell } from './observation.ts';
+import { entryIn, hasFiles, hostsRunning, type Observation, runsWell } from './observation.ts';
 import { type FailoverState, markStale, type Stale } from './state.ts';
 import type { Steps } from './steps.ts';
 
@@ -36,7 +36,7 @@ export class StaleEntries {
     if (isAbsent) this.#absentSince.set(stale, absentSince);
     else this.#absentSince.delete(stale);
     if (live === undefined || busy.has(vm.vmx)) return;
-    const running = hostsRunning(observation, vm.vmx);
+    const running = hostsRunning(observation, vm);
     if (isAbsent) {
       if (now - absentSince >= lateMs) this.#forgetOnceSaved(stale, watch);
     } else if (!running.includes(host)) {
@@ -54,7 +54,7 @@ export class StaleEntries {
     } else if (running.length === 1) {
       // The only registration that runs is not stale, whoever has started it. The others are.
       for (const [other, { state }] of statuses)
-        if (other !== host && entryIn(state, vm.vmx) !== undefined) markStale(this.#failover, other, vm);
+        if (other !== host && hasFiles(state, vm)) markStale(this.#failover, other, vm);
       this.#forget(stale);
     }
   }

@@ -1,9 +1,10 @@
 import type { PointSummary } from '../../../contract/backups/backup.ts';
+import type { PointView } from '../../../contract/backups/backupWork.ts';
 import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
-import { kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { isPointOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
 import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
@@ -13,11 +14,15 @@ import { type Arriving, placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Observation } from './observation.ts';
 import type { PendingVm } from './state.ts';
 
-/** For each of these UUIDs: the last restore point of the copy that is the VM, if it has every disk. */
+/**
+ * For each of these UUIDs: the last restore point of the copy that is the VM, if it has every disk. `isForStart`: also passes
+ * over those that are known to be damaged, which takes a process for each VM.
+ */
 export async function lastPoints(
   host: Host,
   repository: string,
   uuids: readonly string[],
+  { isForStart = false } = {},
 ): Promise<Map<string, { name: string; at: number }>> {
   const found = (await readBackupSettings(host)).settings.repositories.find(
     ({ name }) => name === repository,
@@ -27,13 +32,15 @@ export async function lastPoints(
   const record = await knownCopies(host);
   const usable = new Map<string, PointSummary>();
   for (const { uuid, last } of vms.filter((vm) => uuids.includes(vm.uuid))) {
-    const { at = 0, point: origin } = record.get(uuid)?.current ?? {};
+    const current = record.get(uuid)?.current;
     // An earlier one may have the very data that a restore or a way back has discarded.
+    const isGood = ({ at, name, verified }: PointView): boolean =>
+      (isPointOf(current, { at }) || name === current?.point) && (verified?.problems.length ?? 0) === 0;
     const point =
-      last === undefined || last.at >= at
+      last === undefined || (isPointOf(current, last) && !isForStart)
         ? last
-        : (await host.backupWork.do('points', { folder: found.folder, vm: uuid }, {})).points.find(
-            ({ name }) => name === origin,
+        : (await host.backupWork.do('points', { folder: found.folder, vm: uuid }, {})).points.findLast(
+            isGood,
           );
     if (point !== undefined && point.leftOut?.some(isGap) !== true) usable.set(uuid, point);
   }
@@ -52,7 +59,10 @@ export async function handToKvm(
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
   const { uuid, name, from, vmx } = vm;
-  const [points, linux] = await Promise.all([lastPoints(host, target.repository, [uuid]), surveyLinux(host)]);
+  const [points, linux] = await Promise.all([
+    lastPoints(host, target.repository, [uuid], { isForStart: true }),
+    surveyLinux(host),
+  ]);
   const holder = linux.find(
     ({ survey }) =>
       (survey?.defined?.includes(uuid) === true &&

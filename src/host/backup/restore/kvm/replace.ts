@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOutdatedOnKvm, kvmCopyId } from '../../../copies/entry.ts';
 import { autostartOnKvm } from '../../../copies/gate.ts';
+import { keptAutostartNotes } from '../../../copies/notes.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
 import { knownCopies } from '../../../copies/store.ts';
@@ -13,6 +14,7 @@ import type { VmContent, VmRecord } from '../../../ports/hypervisor.ts';
 import { heldAutostartOf } from '../../../vmware/hosts/autostart.ts';
 import { kvmMoves, readVmwareSettings } from '../../../vmware/hosts/settings.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
+import { summaryOf } from '../../targets/repository/survey.ts';
 import { type DiskFile, mustHaveRoom } from '../diskFiles.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition } from './planVm.ts';
@@ -70,6 +72,7 @@ export async function planReplacement(
   const cause = await causeOf(host, source, options);
   const replacing = {
     to: 'kvm',
+    point: summaryOf(source.point),
     mayRunHere: turnOff,
     isOfVmware: isOfVmware(source.point),
     isMove: cause !== 'restore',
@@ -88,6 +91,7 @@ export async function planReplacement(
     others.push(
       'It replaces the outdated copy on this host. Any disk that the restore point lacks is taken from that copy.',
     );
+  if (present === undefined) others.push(...(await keptAutostartNotes(host, vm, isArriving)));
   const wanted: DiskFile[] = [];
   for (const disk of wantedDisks(source, options)) {
     const folder = into ?? (await folderOf(source, present, disk.target));

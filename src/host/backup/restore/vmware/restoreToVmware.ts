@@ -28,6 +28,7 @@ import { readChecked, type Source } from '../../targets/repository/images/readCh
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 import { pointFiles, storedDisk } from '../../targets/repository/points/points.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
+import { summaryOf } from '../../targets/repository/survey.ts';
 import { dataBytes, restoreConflict } from '../diskFiles.ts';
 import { identityNotes, restoredIdentity, writeIdentity } from './restoredIdentity.ts';
 import { restoredVmx } from './restoredVmx.ts';
@@ -59,7 +60,7 @@ export async function restoreToVmware(
   const machine = machineOf(parseVmx(vmx));
   const copy = to.name === undefined ? undefined : { name: to.name, uuid: randomUUID() };
   const vm = copy ?? manifest.vm;
-  const replacing = { to: 'vmware', isOfVmware: true } as const;
+  const replacing = { to: 'vmware', isOfVmware: true, point: summaryOf(point) } as const;
   const others = copy === undefined ? await mustBeReplaceable(host, vm, replacing) : undefined;
   const identityOf = (disk: ManifestDisk): DiskIdentity => restoredIdentity(files, disk, copy !== undefined);
   const notes = [

@@ -10,7 +10,7 @@ import { check } from './check.ts';
 /** How often to check a VM when it is not known whether it runs. */
 const recheckMs = 5000;
 
-/** Brings a VM of the board in line with what a survey shows about it. */
+/** Brings a VM of the round in line with what a survey shows about it. */
 export async function apply(
   state: RoundState,
   vm: RoundVm,

@@ -2,7 +2,7 @@ import type { Announced } from '../../../../contract/host-api/survey.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 
-/** What a survey shows about a VM of the board. */
+/** What a survey shows about a VM of the round. */
 export type Verdict =
   /** It runs on `host`. `ours`: true if an owner of this failover started it there. */
   | { kind: 'runs'; host: string; ours: boolean }
@@ -134,7 +134,7 @@ function otherOwner(uuid: string, surveys: Surveyed['surveys'], self: Owner): Ow
 const isBefore = (one: Owner, other: Owner): boolean =>
   one.host === other.host ? one.job === 'rejoin' : one.host < other.host;
 
-/** Hosts that are not members, and on which VMs of the board run, may start or are planned. */
+/** Hosts that are not members, and on which VMs of the round run, may start or are planned. */
 export const hostsInDoubt = (vms: readonly RoundVm[], members: ReadonlySet<string>): string[] => [
   ...new Set(
     vms

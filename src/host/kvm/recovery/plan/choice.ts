@@ -10,7 +10,7 @@ import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
 export function obstacleOn(
   vm: RoundVm,
   host: string,
-  board: readonly RoundVm[],
+  inRound: readonly RoundVm[],
   { surveyed, policy, failed }: PlaceView,
 ): string | undefined {
   const own = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
@@ -18,7 +18,7 @@ export function obstacleOn(
     return (
       surveyed.silent.find((one) => one.host === host)?.unavailable ?? 'it is not a member of the cluster'
     );
-  const others = board.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
+  const others = inRound.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
   // With `again` set, the planner ignores failed trials.
   const candidate: RoundVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
   const { placed, plan } = placeByPlan(
@@ -44,19 +44,19 @@ export function placeChosen(
 ): { placed: Placed[]; reasons: Map<string, string> } {
   const placed: Placed[] = [];
   const reasons = new Map<string, string>();
-  const board = [...vms];
-  for (const [index, vm] of board.entries()) {
+  const inRound = [...vms];
+  for (const [index, vm] of inRound.entries()) {
     const { uuid, chosen: host } = vm;
     if (vm.phase !== 'to-plan' || host === undefined) continue;
     const before = vm.excluded.find((one) => one.host === host)?.reason;
-    const obstacle = before ?? obstacleOn(vm, host, board, view);
+    const obstacle = before ?? obstacleOn(vm, host, inRound, view);
     if (obstacle !== undefined) {
       reasons.set(uuid, `An admin chose ${host}, which cannot take it: ${obstacle}.`);
       continue;
     }
     placed.push({ uuid, outcome: 'start', host, position: 1, reasons: [`An admin chose ${host}.`] });
     // The resources that it takes there are no longer free.
-    board[index] = { ...vm, phase: 'planned', host };
+    inRound[index] = { ...vm, phase: 'planned', host };
   }
   return { placed, reasons };
 }

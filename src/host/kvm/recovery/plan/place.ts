@@ -27,11 +27,11 @@ export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): 
 export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
   const { placed: chosen, reasons } = placeChosen(vms, view);
   const hosts = new Map(chosen.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
-  const board = vms.map((vm): RoundVm => {
+  const inRound = vms.map((vm): RoundVm => {
     const host = hosts.get(vm.uuid);
     return host === undefined ? vm : { ...vm, phase: 'planned', host };
   });
-  const { placed, ...rest } = placeOthers(board, view);
+  const { placed, ...rest } = placeOthers(inRound, view);
   const explained = placed.map((one) => {
     const reason = reasons.get(one.uuid);
     return reason === undefined ? one : { ...one, reasons: [reason, ...one.reasons] };
@@ -41,7 +41,7 @@ export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
 
 function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
   const atHome = new Map<string, Placed>();
-  const board = vms.map((vm, index): RoundVm => {
+  const inRound = vms.map((vm, index): RoundVm => {
     const home = vm.homes.find((host) => up.includes(host));
     if (vm.phase !== 'to-plan' || home === undefined) return vm;
     const { uuid } = vm;
@@ -55,8 +55,8 @@ function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, no
     atHome.set(uuid, { uuid, outcome: 'down', reasons: [`${home}: ${failedThere.reason}`] });
     return { ...vm, phase: 'down' };
   });
-  if (board.every(({ phase }) => phase !== 'to-plan')) return { placed: [...atHome.values()] };
-  const { placed, plan: made } = placeByPlan(board, surveyed, policy, failed);
+  if (inRound.every(({ phase }) => phase !== 'to-plan')) return { placed: [...atHome.values()] };
+  const { placed, plan: made } = placeByPlan(inRound, surveyed, policy, failed);
   const isUp = new Set(
     vms.filter(({ homes }) => homes.some((home) => up.includes(home))).map(({ uuid }) => uuid),
   );

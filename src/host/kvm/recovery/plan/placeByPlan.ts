@@ -28,7 +28,7 @@ export interface Placement {
 }
 
 /**
- * Has the planner place all VMs of the board in phase `to-plan` on the hosts that answered. VMs that already
+ * Has the planner place all VMs of the round in phase `to-plan` on the hosts that answered. VMs that already
  * have a host keep it and count towards its load.
  */
 export function placeByPlan(
@@ -38,9 +38,9 @@ export function placeByPlan(
   failed: readonly string[],
 ): Placement {
   const { hosts, vms: running } = fromSurveys(surveyed.surveys, surveyed.silent);
-  const board = new Map(vms.map((vm) => [vm.uuid, vm]));
+  const inRound = new Map(vms.map((vm) => [vm.uuid, vm]));
   const alive = new Set(hosts.map(({ name }) => name));
-  const others = running.filter(({ uuid }) => !board.has(uuid));
+  const others = running.filter(({ uuid }) => !inRound.has(uuid));
   const seen = new Map(running.map((vm) => [vm.uuid, vm]));
   const tried = trialsOf(surveyed.surveys);
   const ours = vms.flatMap((vm): PlanVm[] => {

@@ -55,7 +55,10 @@ export async function ownReadOptions(
     };
   }
   try {
-    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await unsavedOwnVms(host))];
+    const autostart = [
+      ...(await rememberedAutostart(host)).keys(),
+      ...(await unsavedOwnVms(host, found.state === 'good' ? found.value.at : 0)),
+    ];
     return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
     // The VMs that ran before the boot must not wait for this.

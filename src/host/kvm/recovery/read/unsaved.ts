@@ -12,10 +12,12 @@ export function withUnsaved(host: Host, disk: HomeDisk): HomeDisk {
       ]);
       if (found.state !== 'good' || listed.every(({ unsaved }) => unsaved === undefined)) return found;
       const { vms, at } = found.value;
+      const defined = (await disk.definitions()).map(({ uuid }) => uuid);
       const added = [...(await lastSeenVms(host)).values()]
         // A later run record knows better.
-        .filter((vm) => vm.host === disk.home && !vm.isListedTwice && vm.since > at)
+        .filter((vm) => vm.host === disk.home && vm.since > at)
         .filter((vm) => !vms.some(({ uuid }) => uuid === vm.uuid))
+        .filter((vm) => !vm.isListedTwice || defined.includes(vm.uuid))
         .flatMap(({ unsaved }) => unsaved ?? []);
       return { ...found, value: { ...found.value, vms: [...vms, ...added] } };
     },

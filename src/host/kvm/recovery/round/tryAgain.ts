@@ -175,10 +175,10 @@ async function withHost(
   const answers = [...surveyed.surveys, ...surveyed.indirect];
   const certain: RoundVm[] = [];
   for (const vm of due) if (await isCertain(state, vm, answers)) certain.push(vm);
-  const board = vms.map((vm): RoundVm => {
+  const inRound = vms.map((vm): RoundVm => {
     return certain.includes(vm) ? { ...vm, phase: 'to-plan', excluded: [] } : vm;
   });
-  const { placed } = place(board, placeView(state, excludingRejoining(surveyed)));
+  const { placed } = place(inRound, placeView(state, excludingRejoining(surveyed)));
   const startable = new Set(placed.filter(({ outcome }) => outcome === 'start').map(({ uuid }) => uuid));
   return {
     able: certain.filter(({ uuid }) => startable.has(uuid)),

@@ -166,7 +166,8 @@ export const remove = {
   ],
   stays: (vms: number) => `${untouched(vms)} Restore points stay, and so does changed block tracking.`,
   force: 'Forget it anyway, if it does not answer',
-  forceMeaning: 'The key and the account then stay on it, until you remove them yourself.',
+  forceMeaning:
+    'The key and the account then stay on it, until you remove them yourself. Autostart that Minime has taken over stays off.',
 };
 
 /** What differs from `remove`. */

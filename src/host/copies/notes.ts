@@ -1,0 +1,71 @@
+import type { CopyEntry } from '../../contract/vm/copies.ts';
+import type { Host } from '../host.ts';
+import { readVmwareSettings } from '../vmware/hosts/settings.ts';
+import type { NamedVm } from './entry.ts';
+import { isPointOf } from './entry.ts';
+import type { Located } from './locate.ts';
+import { lastSeenVms, listedHosts } from './vmLists.ts';
+import { generationText } from './words.ts';
+/** What the preview of a restore says about other copies. */
+
+/** Hosts that may have the VM and start it, whatever the record says. */
+export async function oldHostNotes(
+  host: Host,
+  { uuid, name }: NamedVm,
+  { off, notUpdated, copies, silentVmware }: Located,
+  wasOnVmware: boolean,
+): Promise<string[]> {
+  const seen = (await lastSeenVms(host)).get(uuid);
+  const listed = off.length === 0 ? [] : await listedHosts(host);
+  const fateOn = (other: string): string => {
+    if (!listed.includes(other))
+      return `${other} may have an older host program, and then starts it at its next boot.`;
+    if (seen?.host === other && seen.startsByItself === true)
+      return `Its autostart was left to libvirt, so it runs twice once ${other} boots.`;
+    return 'It is kept, and does not start.';
+  };
+  const notes = [
+    ...off.map(
+      (other) =>
+        `${other} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. ${fateOn(other)}`,
+    ),
+    ...notUpdated.map(
+      (other) => `${other} has an older host program, which would start an outdated copy. Update it.`,
+    ),
+  ];
+  if (wasOnVmware && seen === undefined && copies.length + silentVmware.length === 0)
+    notes.push(
+      `None of Minime's hosts has ${name}. If another VMware host has, keep it off there: it would run twice.`,
+    );
+  return notes;
+}
+
+/** For a VM that comes to another Linux host. */
+export async function keptAutostartNotes(
+  host: Host,
+  { uuid }: NamedVm,
+  isOfVmware: boolean,
+): Promise<string[]> {
+  const wasKept =
+    (await lastSeenVms(host)).get(uuid)?.startsByItself ??
+    (isOfVmware && (await readVmwareSettings(host)).keptAutostart?.includes(uuid));
+  return wasKept === true
+    ? [
+        'Minime takes over its autostart. If the cluster needs it in order to start, run "vmcl autostart keep" on its new host.',
+      ]
+    : [];
+}
+
+/** Pure. */
+export function discardedPointNotes(
+  entry: CopyEntry | undefined,
+  point: { name: string; at: number },
+): string[] {
+  const current = entry?.current;
+  if (current === undefined || isPointOf(current, point)) return [];
+  const isAfterFork =
+    current.point === undefined ? point.at >= (entry?.former.at(-1)?.until ?? 0) : point.name > current.point;
+  return isAfterFork
+    ? [`This restore point may have data that was given up. ${generationText(current)}`]
+    : [];
+}
