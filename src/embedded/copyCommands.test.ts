@@ -73,7 +73,7 @@ test('an outdated copy on KVM is listed, not counted, stopped, chosen and remove
     expect(await copies(site, 'n1', `choose ${vm.uuid} --host n1 --yes`)).toEqual(
       says('done', 'is the VM now'),
     );
-    await expect(site.order('n1', 'copies.stop', stop)).rejects.toThrow('is the VM now');
+    await expect(site.order('n1', 'copies.stop', stop)).rejects.toThrow('nothing was stopped');
     expect(await copies(site, 'n2', 'remove web --host n2')).toEqual(says('done', 'Nothing was changed'));
     expect(await copies(site, 'n2', 'remove web --host n2 --yes')).toEqual(says('done', 'was removed'));
     expect(site.copies('web').flatMap(({ definedOn }) => definedOn)).toEqual(['n1']);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { withHost } from '../../src/host/vmware/hosts/reach.ts';
-import { onEsxi, onSingle, restoreToShared, told, vmcl } from './run/admin.ts';
+import { onEsxi, onSingle, restoreToShared, vmcl } from './run/admin.ts';
 import { boot, kill, power, uuid, withWeb } from './run/web.ts';
 
 test('a VM of an unprotected ESXi host keeps its autostart when it is restored on a single host', () =>
@@ -15,7 +15,7 @@ test('a VM of an unprotected ESXi host keeps its autostart when it is restored o
     await kill(site, 'n1');
     await boot(site, 'n1');
     await site.wait(300);
-    expect(site.runsOn('web'), await told(site)).toEqual(['n1']);
+    expect(site.runsOn('web')).toEqual(['n1']);
   }));
 
 test('vmcl autostart forget also ends an autostart that was kept', () =>

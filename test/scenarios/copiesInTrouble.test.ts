@@ -12,7 +12,6 @@ import {
   onSingle,
   redefine,
   restoreToShared,
-  told,
   vmcl,
   withOutdatedOnN3,
   withoutMetadata,
@@ -30,7 +29,7 @@ test('choosing a copy that has lost its mark leaves the old original outdated', 
     await kill(site, 'n1');
     await boot(site, 'n3');
     await boot(site, 'n1');
-    expect(running(site), await told(site)).toEqual([{ host: 'n1', data: [1, 3] }]);
+    expect(running(site)).toEqual([{ host: 'n1', data: [1, 3] }]);
   }));
 
 test.each(['n1', 'n3'])('a VM fails over although %s had a full system disk during its roll-back', (full) =>
@@ -43,7 +42,7 @@ test.each(['n1', 'n3'])('a VM fails over although %s had a full system disk duri
     await site.wait(60);
     await kill(site, 'n2');
     await site.wait(600);
-    expect(site.runsOn('web'), await told(site)).toHaveLength(1);
+    expect(site.runsOn('web')).toHaveLength(1);
   }),
 );
 
@@ -60,7 +59,7 @@ test('a damaged entry on a single host does not start the outdated copy', () =>
     await power(site, 'n1', 'shut-down');
     site.esxi.powerOn('e1', 30_000);
     await site.wait(200);
-    expect(site.runsOn('web'), await told(site)).toEqual([]);
+    expect(site.runsOn('web')).toEqual([]);
   }));
 
 test('a failover to KVM does not start the data that Go back has discarded', () =>
@@ -77,7 +76,7 @@ test('a failover to KVM does not start the data that Go back has discarded', () 
     await site.wait(60);
     site.esxi.cutPower('e1');
     await site.wait(600);
-    expect(running(site), await told(site)).toMatchObject([{ data: [1] }]);
+    expect(running(site)).toMatchObject([{ data: [1] }]);
   }));
 
 test('a failover to KVM does not undo a restore on ESXi', () =>
@@ -103,7 +102,7 @@ test('a failover to KVM does not undo a restore on ESXi', () =>
     await site.wait(60);
     site.esxi.cutPower('e1');
     await site.wait(600);
-    expect(running(site), await told(site)).toMatchObject([{ data: [1] }]);
+    expect(running(site)).toMatchObject([{ data: [1] }]);
   }));
 
 test('an outdated copy on a Linux host does not prevent a failover to KVM', () =>
@@ -124,7 +123,7 @@ test('an outdated copy on a Linux host does not prevent a failover to KVM', () =
     await site.wait(60);
     site.esxi.cutPower('e1');
     await site.wait(600);
-    expect(site.runsOn('web'), await told(site)).toEqual(['n2']);
+    expect(site.runsOn('web')).toEqual(['n2']);
   }));
 
 test('a paused outdated copy is not resumed beside the VM', () =>
@@ -170,7 +169,7 @@ test('a host that returns with a full system disk does not start its outdated co
     fillSystemDisk(site, 'n3');
     await boot(site, 'n3');
     await site.wait(300);
-    expect(running(site), await told(site)).toEqual([]);
+    expect(running(site)).toEqual([]);
   }));
 
 test('the VM of a dead host waits for a host with a full system disk, which is named', () =>
@@ -190,7 +189,7 @@ test('a keeper that boots does not report that a copy runs on a dead host', () =
     expect(site.mails.join()).not.toContain('runs on e1');
     await kill(site, 'n1');
     await boot(site, 'n1');
-    expect(site.mails.join(), 'after the boot').not.toContain('runs on e1');
+    expect(site.mails.join()).not.toContain('runs on e1');
   }));
 
 test('a restored VM that runs elsewhere leaves its host, also if the clock was set back', () =>
@@ -202,7 +201,7 @@ test('a restored VM that runs elsewhere leaves its host, also if the clock was s
     await kill(site, 'n3');
     await boot(site, 'n3');
     await site.wait(300);
-    expect(steps.definedOn(site), await told(site)).toHaveLength(1);
+    expect(steps.definedOn(site)).toHaveLength(1);
   }));
 
 test('an outdated copy gets no single disk rolled back, and leaves its TPM state when it is removed', () =>

@@ -3,7 +3,7 @@ import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { mustBeNew } from '../../src/host/backup/import/mustBeNew.ts';
 import { missingVms } from '../../src/host/copies/vmLists.ts';
-import { onEsxi, redefine, told, vmcl, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
+import { onEsxi, redefine, vmcl, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
 import { goBack, moveStorage, previewOn, startUnrecorded, withStores } from './run/chores.ts';
 import { backUp, boot, expectDone, kill, ofWeb, power, running, uuid, withWeb } from './run/web.ts';
 
@@ -31,7 +31,7 @@ describe('the only copy of a VM', () => {
       site.letters.length = 0;
       await kill(site, 'n2');
       await site.wait(300);
-      expect(site.letters.map(({ text }) => text).join(), await told(site)).toContain('web');
+      expect(site.letters.map(({ text }) => text).join()).toContain('web');
     }));
 });
 
@@ -46,7 +46,7 @@ describe('the lists of VMs', () => {
       site.mails.length = 0;
       await kill(site, host);
       await site.wait(600);
-      expect(running(site), await told(site)).toHaveLength(1);
+      expect(running(site)).toHaveLength(1);
     }));
 
   test.each([false, true])(

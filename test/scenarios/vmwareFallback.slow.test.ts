@@ -26,7 +26,7 @@ describe('a failover to KVM', () => {
       await site.wait(150);
       site.esxi.cutPower('e1');
       await site.wait(900);
-      expect(running(site), await told(site)).toMatchObject([{ data: [1] }]);
+      expect(running(site)).toMatchObject([{ data: [1] }]);
     }));
 
   test('takes the copy in a second repository of the point that Go back has returned to', () =>
@@ -64,7 +64,7 @@ describe('a failover to KVM', () => {
       await copy();
       site.esxi.cutPower('e1');
       await site.wait(600);
-      expect(running(site), await told(site)).toMatchObject([{ data: [1] }]);
+      expect(running(site)).toMatchObject([{ data: [1] }]);
     }));
 
   test('is still possible after a switch whose target has died', () =>
@@ -79,7 +79,7 @@ describe('a failover to KVM', () => {
       await boot(site, 'n2');
       site.esxi.cutPower('e1');
       await site.wait(600);
-      expect(running(site), await told(site)).toMatchObject([{ data: [1] }]);
+      expect(running(site)).toMatchObject([{ data: [1] }]);
     }));
 });
 

@@ -239,7 +239,7 @@ it('does not fence an isolated host once a stop of it is planned', () =>
 
 it('fails over a VM that Minime had shut down in order to restart it, which does not prove its host dead', () =>
   withSite({ boards: ['e1'] }, async ({ esxi, keepers, wait }) => {
-    const vm = vmIn(esxi.state('e1'), uuidOf('web'), 'e1');
+    const vm = vmIn(esxi.state('e1'), { uuid: uuidOf('web') }, 'e1');
     await Promise.all([withHost(keepers.admin, 'e1', (reached) => recordRestart(reached, vm)), wait(5)]);
     esxi.shutDownVm('web');
     esxi.set('e1', { connected: false });

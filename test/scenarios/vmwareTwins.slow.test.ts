@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { uuidOf } from '../../src/embedded/description.ts';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { onEsxi, restoreToShared, told, vmcl } from './run/admin.ts';
+import { onEsxi, restoreToShared, vmcl } from './run/admin.ts';
 import { moveStorage, reboot, withStores } from './run/chores.ts';
 import { power, uuid } from './run/web.ts';
 
@@ -13,7 +13,7 @@ describe('autostart that Minime holds on ESXi', () => {
       await site.wait(60);
       if (isMoved) await moveStorage(site, 'ssd');
       await reboot(site, 'e1');
-      expect(site.runsOn('web'), await told(site)).toEqual(['e1']);
+      expect(site.runsOn('web')).toEqual(['e1']);
     }),
   );
 
@@ -30,7 +30,7 @@ describe('autostart that Minime holds on ESXi', () => {
         site.esxi.powerOn('e1', 120_000);
         await site.wait(400);
       }
-      expect(site.esxi.runsOn('web'), await told(site)).toEqual([]);
+      expect(site.esxi.runsOn('web')).toEqual([]);
     }),
   );
 
@@ -39,7 +39,7 @@ describe('autostart that Minime holds on ESXi', () => {
       await steps.protectHosts(site);
       await site.wait(60);
       await reboot(site, 'e1');
-      expect(site.esxi.runsOn('web'), await told(site)).toEqual(['e1']);
+      expect(site.esxi.runsOn('web')).toEqual(['e1']);
     }));
 
   test('names the VM if protection ends while its host is off', () =>
@@ -77,7 +77,7 @@ describe('two machines with a local folder at one path, as with Workstation', ()
       await site.wait(300);
       site.esxi.powerOn('e1', 30_000);
       await site.wait(300);
-      expect(site.esxi.state('e1').vms, await told(site)).toMatchObject([{ power: 'on' }]);
+      expect(site.esxi.state('e1').vms).toMatchObject([{ power: 'on' }]);
     }));
 
   test('do not start an old copy beside the VM', () =>
@@ -85,7 +85,7 @@ describe('two machines with a local folder at one path, as with Workstation', ()
       await addNamesake(site, { uuid, running: false });
       await steps.act(site, 'e2', 'start');
       await site.wait(120);
-      expect(site.runsOn('web'), await told(site)).toEqual(['e1']);
+      expect(site.runsOn('web')).toEqual(['e1']);
     }));
 
   test('do not back up an old copy in place of the VM', () =>

@@ -143,7 +143,7 @@ export const notificationKinds = [
   'vms-run-again',
   /** A VM runs on two hosts at the same time. */
   'vm-runs-twice',
-  /** A host has an outdated copy of a VM, or a restore was interrupted. */
+  /** A host has an outdated copy of a VM, or a restore has failed or was interrupted. */
   'vm-copies',
   /** VMs of a host were paused by a fault, e.g. full storage. */
   'vms-paused',

@@ -111,7 +111,10 @@ export class Membership {
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
     const hasQuorum = (name: string): boolean => engine.hasQuorum(bootOf(cluster, name));
-    if (!hasQuorum(keep) && hosts.some((name) => installations.of(name)?.hasUnits === true && hasQuorum(name)))
+    if (
+      !hasQuorum(keep) &&
+      hosts.some((name) => installations.of(name)?.hasUnits === true && hasQuorum(name))
+    )
       throw refusal(`${keep} has no quorum, and other hosts have.`);
     engine.isQuiesced = true;
     const stops = await Promise.allSettled(hosts.map((name) => this.#stopUnits(name, name === keep)));

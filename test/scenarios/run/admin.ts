@@ -16,14 +16,13 @@ export async function vmcl(site: VmwareSite, host: string, words: string): Promi
   return `${code}: ${await text(output)}`;
 }
 
-/** What the admin was told, for the message of a failed assertion. */
+/** What the admin was told. */
 export const told = async (site: VmwareSite): Promise<string> =>
   [
     ...site.mails,
     ...new Set(
       (await site.problems()).map(({ id, title, cause, remedy }) => `${id}: ${title} ${cause} ${remedy}`),
     ),
-    JSON.stringify(site.copies('web')),
   ].join('\n');
 
 /** As `virsh define`. */

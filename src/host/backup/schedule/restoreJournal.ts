@@ -55,6 +55,14 @@ export class RestoreJournal {
 
   /** `isStopping`: what is cancelled now was not cancelled by an admin. Never rejects: a full disk must not prevent a restore. */
   save(all: readonly BackupTask[], isStopping: boolean): Promise<void> {
+    // It may have taken hours, and the list of tasks does not outlast a boot.
+    for (const { id, vm, state, error, isImport } of all)
+      if (state === 'failed' && this.#saved.some((task) => task.id === id))
+        notifyInBackground(this.#host, {
+          kind: 'vm-copies',
+          title: `The ${isImport === true ? 'import' : 'restore'} of ${vm.name} has failed.`,
+          lines: [error?.message, error?.cause, error?.remedy].filter((line) => line !== undefined),
+        });
     const cutOff = this.#saved.filter(
       ({ id }) => isStopping && all.some((task) => task.id === id && task.state === 'cancelled'),
     );
