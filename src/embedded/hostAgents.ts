@@ -22,6 +22,8 @@ export interface HostAgentsOptions {
 export class HostAgents {
   readonly #options: HostAgentsOptions;
   readonly #running = new Map<Boot, { agent: Agent; program: Program }>();
+  /** Stopped on purpose. */
+  readonly #stopped = new WeakSet<Boot>();
   /** Since when, by `clock.elapsed`. */
   readonly #masked = new WeakMap<Boot, number>();
 
@@ -38,6 +40,7 @@ export class HostAgents {
     if (boot.life.over || this.#running.has(boot) || this.#masked.has(boot)) return;
     const config = this.#options.configOf(boot.host);
     if (config === undefined) return;
+    this.#stopped.delete(boot);
     const program = this.#options.program(boot);
     const tell = (text: string): void => {
       if (!program.life.over) this.#options.tell(boot.host, text);
@@ -54,9 +57,9 @@ export class HostAgents {
     });
     this.#running.set(boot, { agent, program });
     program.life.onEnd(() => {
-      // The agent was stopped on purpose.
-      if (!this.#running.delete(boot)) return;
-      this.#options.clock.after(restartMs, () => this.start(boot));
+      this.#running.delete(boot);
+      if (this.#stopped.has(boot)) return;
+      this.#options.clock.after(restartMs, () => (this.#stopped.has(boot) ? undefined : this.start(boot)));
     });
     void (isAlone(config) ? holdOwnHomeIfAlone(program.host).then(() => agent.begin()) : agent.begin());
   }
@@ -64,9 +67,11 @@ export class HostAgents {
   /** Stops the agent cleanly. It is not restarted. */
   async stop(boot: Boot): Promise<void> {
     const running = this.#running.get(boot);
-    await running?.agent.end();
-    this.#running.delete(boot);
-    running?.program.life.end();
+    this.#stopped.add(boot);
+    if (running === undefined) return;
+    const { agent, program } = running;
+    await Promise.race([agent.end(), new Promise<void>((resolve) => program.life.onEnd(resolve))]);
+    program.life.end();
   }
 
   /** Kills the agent. Until the next boot nothing starts it again, like a masked unit. */

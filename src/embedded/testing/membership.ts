@@ -124,6 +124,7 @@ export class Membership {
       await cluster.folders.format(diskOf(cluster, name));
       await (name === keep ? this.#deleteRunFiles(name, ['homes']) : this.#clean(name));
     }
+    cluster.heartbeats.forget(keep);
     engine.setHosts([]);
     engine.forget();
     installations.setSingle(keep);
@@ -158,11 +159,11 @@ export class Membership {
       await boot.life.receive(cluster.stopEngine(boot));
       cluster.installations.disable(name, 'hasEngine');
       for (const home of [...boot.mounts]) await host.quorumDisks.unmount(home);
-      cluster.heartbeats.forget(name);
     });
   }
 
   async #clean(name: string): Promise<void> {
+    this.#cluster.heartbeats.forget(name);
     await this.#deleteRunFiles(name);
     await this.#cluster.folders.forgetState(name);
     this.#cluster.installations.remove(name);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { toErrorInfo } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
@@ -7,6 +7,7 @@ import { exclusivelyOr } from '../util/exclusively.ts';
 import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
+import { lastSeenVms } from './vmLists.ts';
 import { hasOrder, orderLost, switchInDoubt } from './words.ts';
 /** Orders: the only work that makes another copy the VM. */
 
@@ -53,6 +54,7 @@ export async function withOrder<T>(
   const occupied = hasOrder(vm.name, { cause: 'restore or move', host: self });
   return await exclusivelyOr(host, `order-${vm.uuid}`, { waitS: 2, occupied }, async () => {
     const own: CopyOrder = { id: randomUUID(), cause, host: self };
+    const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
     await takeOver(host, vm, own);
     const change = (edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> => {
       const checked = (entry: CopyEntry): CopyEntry => {
@@ -79,6 +81,7 @@ export async function withOrder<T>(
       };
       try {
         await add({ next });
+        await mustNotHaveLeftSince(host, vm, members);
         await copy.make();
       } catch (error) {
         await wasDefinedHere(host, vm.uuid, next)
@@ -182,4 +185,16 @@ export async function dropStartWish(host: Host, vm: NamedVm): Promise<void> {
     ...entry,
     order: { ...order, startWishedAt: undefined },
   }));
+}
+
+/** For the last check of an order, which may come hours after its preview. `members`: the Linux hosts when it began. */
+async function mustNotHaveLeftSince(host: Host, vm: NamedVm, members: readonly string[]): Promise<void> {
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  const last = (await lastSeenVms(host)).get(vm.uuid)?.host;
+  if (last === undefined || hosts.includes(last) || !members.includes(last)) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${last} has left the cluster with ${vm.name} meanwhile, so nothing was changed.`,
+    remedy: `Make sure that ${vm.name} stays off there, and begin again.`,
+  });
 }

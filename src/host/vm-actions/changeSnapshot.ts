@@ -38,11 +38,13 @@ export async function changeSnapshot(
   await mustHaveNoOrder(host, vm);
   if (change.what === 'revert' && ifOff !== undefined) await mustBeStartable(host, vm, { thorough: true });
   try {
-    await host.hypervisor.snapshots.change(uuid, change).finally(() => keepMark(host, vm));
+    await host.hypervisor.snapshots.change(uuid, change);
   } catch (error) {
+    await keepMark(host, vm).catch(() => undefined);
     await startAgain(host, vm);
     throw error;
   }
+  await keepMark(host, vm);
   const text = `${doneWords[change.what](vm.name, change.name)} on ${self}.`;
   await noteEvent(host, { kind: 'vm-power', severity: 'info', host: self, text, by });
 }

@@ -115,6 +115,8 @@ export const hostOrders: Actions = {
       const { scene, vms } = judge;
       scene.disturb(host);
       judge.guestsEnd(host);
+      if (!isEsxi(host) && scene.site.cluster.host(host).boot?.mounts.has(host) !== true)
+        scene.leftNoWord.add(host);
       if (!isEsxi(host)) return void scene.site.cluster.shutDown(host);
       // On ESXi it is the admin who shuts the guests down.
       for (const vm of vms) if (vm.runsOn.includes(host)) vm.isWanted = false;

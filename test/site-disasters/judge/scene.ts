@@ -17,6 +17,8 @@ export class Scene {
   readonly scrapped = new Set<string>();
   /** Hosts that the admin has declared off since they went off. */
   readonly declaredOff = new Set<string>();
+  /** Linux hosts that were shut down without their quorum disk, on which they would have noted that. */
+  readonly leftNoWord = new Set<string>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
@@ -70,6 +72,7 @@ export class Scene {
   powerOn(host: string): void {
     this.disturb(host);
     this.declaredOff.delete(host);
+    this.leftNoWord.delete(host);
     if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
     else this.site.cluster.powerOn(host);
   }
@@ -99,7 +102,7 @@ export class Scene {
       this.troubles.size === 0 &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length > this.members.length / 2 &&
-      this.esxiHosts.every((host) => this.isUp(host) || this.declaredOff.has(host))
+      [...this.esxiHosts, ...this.leftNoWord].every((host) => this.isUp(host) || this.declaredOff.has(host))
     );
   }
 

@@ -142,8 +142,12 @@ function noteRunning(
       failover.stopping = failover.stopping.filter(({ uuid }) => uuid !== vm.uuid);
     if (!isOurs) continue;
     if (runsWell(state, vm)) entry.wanted.push(facts(vm));
-    else if (was === undefined) continue;
-    else if (hasBooted) lost.push(was);
+    else if (was === undefined) {
+      // It has lost its storage before it was protected.
+      const isCutOff = vm.valid && vm.power === 'on' && vm.question === undefined;
+      if (isCutOff && !isWanted(failover, vm.vmx) && !isStale(failover, entry.name, vm.vmx))
+        entry.wanted.push({ ...facts(vm), cutOff: true });
+    } else if (hasBooted) lost.push(was);
     else if (hasLostLock(vm)) lost.push({ ...was, ignoresMark: true });
     else if (!hasStorage(state, vm)) {
       if (hostsRunning(observation, was).length > 0) lost.push(was);
