@@ -187,8 +187,12 @@ export async function dropStartWish(host: Host, vm: NamedVm): Promise<void> {
   }));
 }
 
-/** For the last check of an order, which may come hours after its preview. `members`: the Linux hosts when it began. */
-async function mustNotHaveLeftSince(host: Host, vm: NamedVm, members: readonly string[]): Promise<void> {
+/** No preview has warned of a host that leaves during the work. `members`: the Linux hosts when that began. */
+export async function mustNotHaveLeftSince(
+  host: Host,
+  vm: NamedVm,
+  members: readonly string[],
+): Promise<void> {
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   const last = (await lastSeenVms(host)).get(vm.uuid)?.host;
   if (last === undefined || hosts.includes(last) || !members.includes(last)) return;

@@ -6,6 +6,7 @@ import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { type Located, locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { discardedPointNotes, oldHostNotes } from './notes.ts';
+import { mustNotHaveLeftSince } from './order.ts';
 import { lastSeenVms } from './vmLists.ts';
 import { mayRunThere } from './words.ts';
 
@@ -63,6 +64,7 @@ export async function mustBeReplaceable(
   { to, mayRunHere = false, isOfVmware, isMove = false, point }: Replacing,
 ): Promise<{ notes: string[]; copies: Sighting[]; hadAutostart?: boolean }> {
   const self = await nodeNameOf(host);
+  const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
   const entry = await readEntry(host, vm);
   const wasOnVmware = isOfVmware || vmxOfCopy(entry?.current?.copy.id ?? '') !== undefined;
   const isHere = (copy: Sighting): boolean => copy.host === self && vmxOfCopy(copy.id) === undefined;
@@ -95,6 +97,7 @@ export async function mustBeReplaceable(
     ...(await leftWithHostNotes(host, vm, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
+  await mustNotHaveLeftSince(host, vm, members);
   const hadAutostart =
     valid.some(({ autostart }) => autostart) || (await lastSeenVms(host)).get(vm.uuid)?.autostart === true;
   return { notes, copies: found.copies, hadAutostart };

@@ -14,6 +14,10 @@ const isDeploying = ({ orders, scene }: Judge): boolean =>
   scene.troubles.has('deployment') ||
   [...orders].some(({ action }) => ['remove-host', 'add-host', 'grow', 'shrink'].includes(action));
 
+/** A refusal takes no time, and stops nothing. */
+const hasBegun = ({ now, site }: Scene, since: number): boolean =>
+  now > since || (site.members.length > 1 && site.cluster.engine.isQuiesced);
+
 async function changeMembers(judge: Judge, change: () => Promise<unknown>): Promise<void> {
   const { scene, vms, admin } = judge;
   const { now } = scene;
@@ -23,7 +27,7 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
   } catch (error) {
     // One that was cut short is half done, and the console says to repeat it.
     const end = (): void => admin.insist(() => changeMembers(judge, change));
-    if (scene.now > now) scene.troubles.set('deployment', { since: now, end });
+    if (hasBegun(scene, now)) scene.troubles.set('deployment', { since: now, end });
     throw error;
   } finally {
     const down = vms.filter(({ runsOn }) => runsOn.length === 0);
@@ -41,7 +45,7 @@ const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<voi
     const { now, isHalfDeployed } = scene;
     scene.isHalfDeployed = true;
     await change().catch((error: unknown) => {
-      if (scene.now === now) scene.isHalfDeployed = isHalfDeployed;
+      if (!hasBegun(scene, now)) scene.isHalfDeployed = isHalfDeployed;
       throw error;
     });
     scene.isHalfDeployed = false;

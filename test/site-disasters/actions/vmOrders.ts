@@ -71,7 +71,15 @@ export const vmOrders: Actions = {
       const hosts = vm.goodCopies.flatMap(({ definedOn }) => definedOn);
       return isAtRest(judge, vm) && vm.runsOn.length === 0 && hosts.join() === host;
     },
-    run: (judge, [name, host = '']) => power(judge, judge.vm(name), host, 'start'),
+    run: async (judge, [name, host = '']) => {
+      const vm = judge.vm(name);
+      const { isWanted } = vm;
+      await power(judge, vm, host, 'start').catch((error: unknown) => {
+        // The admin sees that the start has failed, even if the VM ran for a moment.
+        if (!isWanted && vm.runsOn.length === 0) vm.isWanted = false;
+        throw error;
+      });
+    },
   },
   'shut-down': stop('shut-down', 4),
   'force-off': stop('force-off', 1),
