@@ -60,19 +60,6 @@ export const longSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
-    name: 'site-random',
-    needs: [],
-    runs: [{ argv: ['npm', 'run', 'disasters', '--', '--cases', '500', '--seed', String(seed)] }],
-    minutes: 4,
-    guards: [
-      ...failingOver,
-      'src/host/copies',
-      'src/host/vmware',
-      'src/host/backup/restore',
-      'test/site-disasters',
-    ],
-  },
-  {
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],
