@@ -222,3 +222,15 @@ test('an outdated copy gets no single disk rolled back, and leaves its TPM state
     const [saved] = await site.outcome(namesIn(folder));
     expect(await site.outcome(readIfExists(`${folder}/${saved}/tpm/tpm2/state`))).toBe('keys');
   }));
+
+test('an entry that a full system disk has refused is saved once there is room', () =>
+  withWeb({}, async (site) => {
+    const { files } = site.cluster.options;
+    const open = files.open.bind(files);
+    fillSystemDisk(site, 'n1');
+    expectDone(await restore(site, 'n3'));
+    await site.wait(30);
+    files.open = open;
+    await site.wait(320);
+    expect(await site.outcome(entryPath(site.host(), uuid).then(readIfExists))).toContain('"current"');
+  }));

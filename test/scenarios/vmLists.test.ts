@@ -83,3 +83,11 @@ test('the preview of a restore warns of the host that has left with the VM', () 
     });
     expect(notes.join()).toContain('n3 has left the cluster');
   }));
+
+test('a host that continues alone does not go by its last list', () =>
+  withWeb({}, async (site) => {
+    await site.outcome(site.membership.shrink('n3'));
+    await site.outcome(site.host('n3').hypervisor.shutdown(uuid));
+    await site.wait(150);
+    expect(await site.outcome(missingVms(site.host('n3')))).toEqual([]);
+  }));

@@ -29,7 +29,7 @@ export class OwnListSender {
         watchFolder(
           folder,
           () => void this.send(),
-          () => undefined,
+          () => this.#host.log.warn({}, 'cannot watch the lists of VMs any more; each sync still sends them'),
         ),
       ];
     } catch (error) {

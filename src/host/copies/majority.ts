@@ -15,6 +15,7 @@ import {
   learn,
   ownFile,
   ownRecord,
+  saveUnsaved,
   signFile,
   verifyFile,
 } from './store.ts';
@@ -78,6 +79,9 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
 /** Fetches what this host has missed. True if it is current now. */
 export async function catchUp(host: Host): Promise<boolean> {
   const self = await nodeNameOf(host);
+  await saveUnsaved(host).catch((error: unknown) =>
+    host.log.warn({ error }, 'cannot write the record of copies'),
+  );
   const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
   const asked = await poll(host, 'members', async (other) => {
     if (other === self) return false;

@@ -22,7 +22,7 @@ export async function oldHostNotes(
       return `${other} may have an older host program, and then starts it at its next boot.`;
     if (seen?.host === other && seen.startsByItself === true)
       return `Its autostart was left to libvirt, so it runs twice once ${other} boots.`;
-    return 'It is kept, and does not start.';
+    return 'It is kept, and does not start unless libvirt still has its autostart.';
   };
   const notes = [
     ...off.map(

@@ -36,6 +36,9 @@ export const entryPath = async (host: Host, uuid: string): Promise<string> =>
 const unsavedFolder = (host: Host): string => join(host.paths.run, 'copies');
 const unsavedPath = (host: Host, uuid: string): string => join(unsavedFolder(host), `${uuid}.json`);
 
+const uuidOfFile = (name: string): string | undefined =>
+  vmUuidSchema.safeParse(name.replace(/\.json$/, '')).data;
+
 const readText = async (host: Host, uuid: string): Promise<string | undefined> =>
   (await readIfExists(unsavedPath(host, uuid))) ?? (await readIfExists(await entryPath(host, uuid)));
 
@@ -77,7 +80,7 @@ export async function ownRecord(host: Host, { fresh = false } = {}): Promise<Own
   const known = cache.get(host.paths);
   if (!fresh && known?.revision === revision) return known.record;
   for (const name of [...(await namesIn(folder)), ...(await namesIn(unsavedFolder(host)))].sort()) {
-    const uuid = vmUuidSchema.safeParse(name.replace(/\.json$/, '')).data;
+    const uuid = uuidOfFile(name);
     if (uuid === undefined) continue;
     try {
       const entry = (await ownFile(host, uuid))?.entry;
@@ -133,6 +136,14 @@ async function changeFile(
   } catch (error) {
     await clearFlag(host, 'copies-current');
     throw error;
+  }
+}
+
+/** Tries again to write the entries that the system disk has refused. */
+export async function saveUnsaved(host: Host): Promise<void> {
+  for (const name of await namesIn(unsavedFolder(host))) {
+    const uuid = uuidOfFile(name);
+    if (uuid !== undefined) await changeFile(host, uuid, (file) => ({ ...file }));
   }
 }
 

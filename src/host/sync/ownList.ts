@@ -29,8 +29,10 @@ export interface Synced {
 /** The caller holds the sync lock. Never rejects. */
 export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Synced): Promise<void> {
   try {
-    if ((await hasFlag(host, 'shutting-down')) || isAlone(await host.config())) return;
+    if (await hasFlag(host, 'shutting-down')) return;
     const self = await nodeNameOf(host);
+    // A single host needs none, and may have one left from its cluster.
+    if (isAlone(await host.config())) return await saveVmList(host, self, []);
     const before = new Map((await readVmList(host, self)).map((vm) => [vm.uuid, vm]));
     const vms = splitMoved(all ?? (await host.hypervisor.vms()), moved).vms.filter(
       ({ persistent }) => persistent,

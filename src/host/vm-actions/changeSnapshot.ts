@@ -40,7 +40,12 @@ export async function changeSnapshot(
   try {
     await host.hypervisor.snapshots.change(uuid, change);
   } catch (error) {
-    await keepMark(host, vm).catch(() => undefined);
+    await keepMark(host, vm).catch((failure: unknown) =>
+      host.log.error(
+        { error: failure, vm: vm.name },
+        'cannot keep the mark of a copy after a failed snapshot',
+      ),
+    );
     await startAgain(host, vm);
     throw error;
   }

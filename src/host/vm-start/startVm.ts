@@ -109,11 +109,12 @@ async function startAlone(
           { id: copyIdOf(content), host: await nodeNameOf(host) },
           'started',
         );
-        await saveOutdatedHere(host, entry).catch((error: unknown) =>
-          host.log.error(
-            { error, vm: name },
-            'cannot save the definition of an outdated copy; the VM replaces it',
-          ),
+        await withTimeout(saveOutdatedHere(host, entry), prepareMs, { clock: host.clock }).catch(
+          (error: unknown) =>
+            host.log.error(
+              { error, vm: name },
+              'cannot save the definition of an outdated copy; the VM replaces it',
+            ),
         );
         const current = await currentContent(host, uuid, content);
         isOnlyCopy = current !== content;

@@ -148,7 +148,7 @@ export async function mustHaveWayBack(host: Host, move: KvmMove): Promise<Locate
   const [found] = await Promise.all([locateCopies(host, move.uuid), mustHaveNoOrder(host, move)]);
   mustKnowAllLinuxHosts(move, found, 'it does not go back');
   // Release 0.3.0 undefines the VM as soon as its move is in the phase `stopping`.
-  if (found.notUpdated.length > 0 && move.back === undefined && move.phase !== 'stopping')
+  if (found.notUpdated.length > 0 && move.phase !== 'stopping' && move.phase !== 'returning')
     throw refuse(
       `${name} cannot go back while ${found.notUpdated.join(', ')} has an older host program.`,
       'Choose Update host program first.',
