@@ -80,6 +80,8 @@ const orderSchema = z.object({
   host: copySchema.shape.host,
   /** When it was recorded that the VM is to run there afterwards. */
   startWishedAt: z.number().optional(),
+  /** Another host on which the VM was started meanwhile. No preview has shown the loss of what it wrote there. */
+  ranOn: copySchema.shape.host.optional(),
   /** While this is set, no copy starts. If the order is interrupted, the first start decides between the two. */
   next: generationSchema.optional(),
   /** When it was found that nobody carries it out any more. */

@@ -16,7 +16,7 @@ import {
 } from './entry.ts';
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
-import { changeOrder, isInProgress, mustHaveNoOrder } from './order.ts';
+import { changeOrder, isInProgress, mustHaveNoOrder, noteStart } from './order.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
@@ -85,19 +85,23 @@ export async function mustBeStartable(
   host: Host,
   vm: NamedVm,
   { thorough = false }: StartOptions = {},
-): Promise<void> {
+): Promise<CopyEntry | undefined> {
   const entry = await readEntry(host, vm);
   // The caller has surveyed the Linux hosts.
-  if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0)) return;
+  if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0))
+    return undefined;
   const copy = await copyDefinedHere(host, vm.uuid);
   await judged(host, entry, copy, 'started');
   await mustRunNowhereElse(host, vm, copy);
+  return entry;
 }
 
 export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
-  await mustBeStartable(host, vm);
+  const entry = await mustBeStartable(host, vm);
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
+  // A failover waits for no write.
+  if (entry !== undefined) void noteStart(host, entry, await nodeNameOf(host));
 }
 
 /** Asks no other host: a VM that storage has paused must go on without a majority too. */

@@ -8,7 +8,7 @@ import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
 import { lastSeenVms } from './vmLists.ts';
-import { hasOrder, orderLost, switchInDoubt } from './words.ts';
+import { hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
 /** Orders: the only work that makes another copy the VM. */
 
 export interface CopySwitch {
@@ -80,7 +80,10 @@ export async function withOrder<T>(
         overwrote: copy.overwrites,
       };
       try {
-        await add({ next });
+        await change((entry, order) => {
+          if (order.ranOn !== undefined) throw ranMeanwhile(vm.name, order);
+          return { ...entry, order: { ...order, next } };
+        });
         await mustNotHaveLeftSince(host, vm, members);
         await copy.make();
       } catch (error) {
@@ -161,6 +164,16 @@ export async function isInProgress(host: Host, uuid: string, order: CopyOrder): 
   } catch {
     return (await mayRunVms(host, [order.host])).length > 0;
   }
+}
+
+/** After a start on `at`. Keeps another host's order from discarding what the VM writes there. Never rejects. */
+export async function noteStart(host: Host, entry: CopyEntry | undefined, at: string): Promise<void> {
+  if (entry?.order === undefined) return;
+  const { id, host: orderedOn, interruptedAt } = entry.order;
+  if (orderedOn === at || id === entry.current?.id || interruptedAt !== undefined) return;
+  await changeOrder(host, entry, id, (now, order) => ({ ...now, order: { ...order, ranOn: at } })).catch(
+    (error: unknown) => host.log.warn({ error, vm: entry.name }, 'cannot record a start during an order'),
+  );
 }
 
 /** Before an admin's action that would cross an order. Rejects with `busy` while one is in progress. */

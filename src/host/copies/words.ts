@@ -58,3 +58,11 @@ export const switchInDoubt = (name: string, { cause }: CopyOrder, why: ErrorInfo
     remedy:
       'Bring the other Linux hosts back. The Overview and "vmcl copies list" then show which copy counts.',
   });
+
+export const ranMeanwhile = (name: string, { cause, ranOn }: CopyOrder): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${name} was started on ${ranOn} during its ${cause}, so its disks are not replaced.`,
+    cause: 'What it has written there would be lost.',
+    remedy: 'Nothing was changed. If you do not need that data, make sure that it is off, and begin again.',
+  });
