@@ -8,7 +8,7 @@ import { compareOldFiles } from './comparing.ts';
 import { copy, type Step } from './copying.ts';
 import { goBack } from './goingBack.ts';
 import { isKvmCopy } from './record.ts';
-import { awaitArrival, leaveKvm, returnToVmware } from './returning.ts';
+import { awaitArrival, leaveKvm, registerAgain, returnToVmware } from './returning.ts';
 import { switchOver } from './switching.ts';
 
 /** The keeper's part of the moves to KVM. */
@@ -58,7 +58,12 @@ export class Departures {
     // A switch that was cancelled may still be unregistering the VM.
     const others = moves.filter(({ uuid, phase }) => phase !== 'switching' && uuid !== switching.busyWith);
     rest.reconcile(
-      others.filter((move) => isInTransit(move) || isBackOnVmware(move, record)),
+      others.filter(
+        (move) =>
+          isInTransit(move) ||
+          isBackOnVmware(move, record) ||
+          (move.toRegister && watchOf(move)?.live !== undefined),
+      ),
       shown(continueMove),
     );
   }
@@ -81,6 +86,7 @@ function isBackOnVmware({ uuid, phase, since }: KvmMove, record: CopyRecord): bo
 function continueMove(step: Step): Promise<void> {
   const { phase, back, error } = step.move;
   if (phase === 'moved') return dropMove(step.host, step.move);
+  if (phase === 'failed') return registerAgain(step);
   if (phase === 'starting') return awaitArrival(step);
   if (back !== undefined || (phase === 'stopping' && error === undefined)) return goBack(step);
   return phase === 'stopping' ? leaveKvm(step) : returnToVmware(step);

@@ -11,7 +11,14 @@ import { advance, dropMove, tell } from './advance.ts';
 import type { Step } from './copying.ts';
 import { mustHaveWayBack, refuse } from './preconditions.ts';
 import { isKvmCopy, kvmCopyOf, makeTheVm, oldCopyOf } from './record.ts';
-import { failureOf, isToRun, leaveToRestart, locateUnlessReplaced, startOldVm } from './returning.ts';
+import {
+  endWithHost,
+  failureOf,
+  isToRun,
+  leaveToRestart,
+  locateUnlessReplaced,
+  startOldVm,
+} from './returning.ts';
 
 /* The keeper's part of Go back. A step that returns without advancing is run again. */
 
@@ -124,14 +131,7 @@ async function undo(step: Step, back: Back): Promise<void> {
   const holder = found.copies.find(({ id }) => id === back.copy)?.host;
   await makeTheVm(host, move, { id: back.copy, host: holder ?? move.to }, signal);
   const gone = await leftWithHost(host, move, await readEntry(host, move), found);
-  if (gone !== undefined) {
-    const error = refuse(
-      `${gone} has left the cluster with ${move.name}.`,
-      'Start it there if it is off.',
-    ).info;
-    await advance(host, move, { phase: 'moved', error, stuck: undefined });
-    return tell(host, `The move of ${move.name} has ended. It may be down.`, error);
-  }
+  if (gone !== undefined) return await endWithHost(step, gone);
   if (ageOf(step) > (holder === undefined ? failoverMs : shutdownMs) && move.stuck === undefined)
     throw new MinimeError({
       kind: 'not-found',

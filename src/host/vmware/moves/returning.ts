@@ -4,6 +4,7 @@ import { standingOf } from '../../copies/entry.ts';
 import { type Located, locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { noteEvent } from '../../history/note.ts';
+import { clusterHosts } from '../../host.ts';
 import { holdAutostart } from '../hosts/autostart.ts';
 import { withHost } from '../hosts/reach.ts';
 import { dropRestarts, recordRestart, updateRestart } from '../hosts/restarts.ts';
@@ -61,12 +62,24 @@ export async function awaitArrival(step: Step): Promise<void> {
   const running = copies.find((copy) => isKvmCopy(copy) && copy.power === 'on');
   if (running !== undefined)
     return await advance(host, move, { phase: 'moved', to: running.host, stuck: undefined });
+  if ((await clusterHosts(host))?.hosts.includes(move.to) === false) return await endWithHost(step, move.to);
   throw new MinimeError({
     kind: 'timeout',
     message,
     cause: 'It may have run there for a moment, so it does not go back by itself.',
     remedy: `Bring ${move.to} back, which continues the move. Or choose Go back, or restore the VM on another host.`,
   });
+}
+
+/** Ends a move whose VM may run on a host that has left the cluster. */
+export async function endWithHost({ host, move }: Step, gone: string): Promise<void> {
+  const error = {
+    kind: 'conflict' as const,
+    message: `${gone} has left the cluster with ${move.name}.`,
+    remedy: `Start it there if it is off. If ${gone} is gone for good, choose Go back, or restore the VM.`,
+  };
+  await advance(host, move, { phase: 'moved', error, stuck: undefined });
+  tell(host, `The move of ${move.name} has ended. It may be down.`, error);
 }
 
 /** After a failed start on KVM: waits until that copy is undefined, and makes the old files the VM again. */
@@ -141,10 +154,15 @@ export async function leaveToRestart({ host, move, watch }: Step, why: ErrorInfo
   // A switch of release 0.3.0 has recorded none.
   if (isToRun(move) && !(await keepRestart()) && watch !== undefined && lastSeen !== undefined)
     await recordRestart(watch.reached, lastSeen, watch.state);
+  const isRestarted = await keepRestart();
+  const toRegister = (!isRestarted && isTransient(why)) || undefined;
+  const otherwise = toRegister
+    ? `Minime registers it as soon as ${from} answers, while its move is listed. Start it if it should run.`
+    : `Register ${vmx} if no host has it, and start it if it should run.`;
   const remedies = [
-    (await keepRestart())
+    isRestarted
       ? `Minime starts it as soon as ${from} can, or fails it over if ${from} is protected.`
-      : `Register ${vmx} if no host has it, and start it if it should run.`,
+      : otherwise,
     move.back === undefined
       ? `If ${from} is gone for good, you can restore it from a backup.`
       : `Its copy on KVM is kept. If ${from} is gone for good, you can make that the VM.`,
@@ -155,6 +173,25 @@ export async function leaveToRestart({ host, move, watch }: Step, why: ErrorInfo
     cause: [...new Set([move.error?.message, why.message, why.cause])].filter(Boolean).join(' '),
     remedy: remedies.join(' '),
   };
-  await advance(host, move, { phase: 'failed', error, stuck: undefined, failover: undefined });
+  await advance(host, move, { phase: 'failed', error, stuck: undefined, failover: undefined, toRegister });
   tell(host, `The move of ${name} has ended. It may be down.`, error);
+}
+
+/** Once the host answers that has not taken back a VM that was off. */
+export async function registerAgain({ host, move }: Step): Promise<void> {
+  const { copies } = await locateCopies(host, move.uuid);
+  const { id } = oldCopyOf(move);
+  const isDue =
+    standingOf(await readEntry(host, move), id) === 'current' &&
+    !copies.some((copy) => copy.id === id && copy.host !== move.from);
+  if (isDue)
+    await withHost(host, move.from, async (reached) => {
+      await registered(reached, move);
+      await reached.vmware.saveSettings();
+    });
+  const error = move.error && {
+    ...move.error,
+    remedy: `It is ${isDue ? `on ${move.from} again` : 'on another host now'}. Remove the move from the list, or begin it again.`,
+  };
+  await advance(host, move, { toRegister: undefined, stuck: undefined, error });
 }
