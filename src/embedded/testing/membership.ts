@@ -116,6 +116,7 @@ export class Membership {
       hosts.some((name) => installations.of(name)?.hasUnits === true && hasQuorum(name))
     )
       throw refusal(`${keep} has no quorum, and other hosts have.`);
+    await this.#vmcl(keep, 'keep-vmware-state').catch(() => undefined);
     engine.isQuiesced = true;
     const stops = await Promise.allSettled(hosts.map((name) => this.#stopUnits(name, name === keep)));
     for (const stop of stops) if (stop.status === 'rejected') throw stop.reason;

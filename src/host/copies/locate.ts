@@ -7,6 +7,7 @@ import { withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { startingVms } from '../run-files/starting.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { lastStateOf } from '../vmware/hosts/lastState.ts';
 import { withHost } from '../vmware/hosts/reach.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from './entry.ts';
@@ -48,6 +49,12 @@ const vmwareSighting = (
   power: valid ? (power === 'on' ? 'on' : 'off') : 'unknown',
   autostart: autostart || undefined,
 });
+
+/** For when no keeper answers: by this host's copy of its files. */
+async function lastSightings(host: Host, name: string, uuid: string): Promise<Sighting[]> {
+  const { state, uuids } = (await lastStateOf(host, name)) ?? {};
+  return (state?.vms ?? []).flatMap((vm) => (uuids?.get(vm.vmx) === uuid ? vmwareSighting(name, vm) : []));
+}
 
 /** If libvirt does not answer, the processes still tell whether the VM runs. */
 export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting[]> {
@@ -113,12 +120,13 @@ export async function locateCopies(
   const silentVmware: string[] = [];
   const askVmware = async (name: string): Promise<Sighting[]> => {
     const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch(() => undefined);
+    const known = ofVmware.length > 0 ? ofVmware : await lastSightings(host, name, uuid);
     if (state === undefined) {
       silentVmware.push(name);
-      return ofVmware.filter((copy) => copy.host === name).map((copy) => ({ ...copy, silent: true }));
+      return known.filter((copy) => copy.host === name).map((copy) => ({ ...copy, silent: true }));
     }
     return state.vms
-      .filter((vm) => (vm.valid ? vm.uuid === uuid : ofVmware.some(({ id }) => id === vmwareCopyId(vm.vmx))))
+      .filter((vm) => (vm.valid ? vm.uuid === uuid : known.some(({ id }) => id === vmwareCopyId(vm.vmx))))
       .map((vm) => vmwareSighting(name, vm));
   };
   const fresh = (await Promise.all([...names].map(askVmware))).flat();

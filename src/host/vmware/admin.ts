@@ -8,10 +8,10 @@ import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { notify } from '../notify/send.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
 import { heldAutostarts } from './hosts/autostart.ts';
+import { lastStateOf } from './hosts/lastState.ts';
 import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
 import { loginOf, type Reached, withHost } from './hosts/reach.ts';
 import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
-import { lastStateOf } from './keeperState.ts';
 import { dropMovesFrom } from './moves/orders.ts';
 import { keepBoards } from './recovery/bmc.ts';
 
@@ -78,7 +78,7 @@ export async function removeVmwareHost(
     );
   if (known.protected === true) await changeHost(host, name, { protected: undefined });
   if (known.board !== undefined) await keepBoards(host, { [name]: null });
-  const vms = (await lastStateOf(host, name))?.vms ?? [];
+  const vms = (await lastStateOf(host, name))?.state.vms ?? [];
   const isUndone = await withHost(host, known, undo).then(
     () => true,
     (error: unknown) => (force ? false : Promise.reject(error as Error)),

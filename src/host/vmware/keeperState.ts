@@ -2,18 +2,20 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
-import { type VmwareState, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
-import { configOf, type Host, nodeNameOf } from '../host.ts';
+import { vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
+import { poll } from '../copies/poll.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { makeFolder } from '../quorum-disk/room.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
 import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
+import { localCopy, stateFile } from './hosts/lastState.ts';
 import { isProbeVm } from './hosts/ownThings.ts';
 import { pendingRestarts } from './hosts/restarts.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
-import { KeptFiles, keeperDisk, stateFile } from './keptFiles.ts';
+import { KeptFiles, keeperDisk } from './keptFiles.ts';
 import { journalFile } from './recovery/journal.ts';
 import { type StoredState, storedStateSchema } from './recovery/state.ts';
 
@@ -31,13 +33,6 @@ const keeperStateSchema = z.object({
 type KeeperState = z.infer<typeof keeperStateSchema>;
 
 const askMs = 3000;
-
-export const localCopyFolder = (host: Host): string => join(host.paths.state, 'vmware');
-
-async function localCopy(host: Host): Promise<DiskKey> {
-  const { clusterId, nodeName } = await configOf(host);
-  return { folder: localCopyFolder(host), home: nodeName, clusterId, key: await host.clusterKey() };
-}
 
 const hostNames = async (host: Host): Promise<string[]> =>
   (await vmwareSettings.read(host.engine)).hosts.map(({ name }) => name);
@@ -108,6 +103,9 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
 
 const stampOf = ({ journal }: KeeperState): number => (journal === undefined ? -1 : (journal.stamp ?? 0));
 
+const newestFirst = (a: KeeperState, b: KeeperState): number =>
+  stampOf(b) - stampOf(a) || b.lastStates.length - a.lastStates.length;
+
 /** Puts on `disk` what the Linux hosts know better of the VMware hosts. Resolves with their journal, if that is newer. */
 export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<StoredState | undefined> {
   const [self, names, { members }] = await Promise.all([
@@ -132,9 +130,7 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
   };
   const own = await readKeeperState(disk, names);
   const copies = await Promise.all(members.filter(({ online }) => online).map(({ name }) => copyOf(name)));
-  const [newest] = copies
-    .flat()
-    .sort((a, b) => stampOf(b) - stampOf(a) || b.lastStates.length - a.lastStates.length);
+  const [newest] = copies.flat().sort(newestFirst);
   if (newest === undefined) return undefined;
   const isNewer = stampOf(newest) > stampOf(own);
   for (const [name, state, uuids] of newest.lastStates)
@@ -143,6 +139,24 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
         .keepState(state, new Map(uuids))
         .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
   return isNewer ? newest.journal : undefined;
+}
+
+/** Before this host continues alone: the other hosts' copies are about to be removed, and one may be newer. */
+export async function renewLocalCopy(host: Host): Promise<void> {
+  const [names, key] = await Promise.all([hostNames(host), host.clusterKey()]);
+  if (names.length === 0) return;
+  const { answers } = await poll(host, 'members', async (name) => {
+    const { signed = '' } = await host.peers.call(
+      name,
+      'vmware.keeperState',
+      { known: '' },
+      { timeoutMs: askMs },
+    );
+    return { signed, state: copyIn(signed, key, names) };
+  });
+  const [newest] = [...answers.values()].sort((a, b) => newestFirst(a.state, b.state));
+  const own = await readKeeperState(await localCopy(host), names);
+  if (newest !== undefined && newestFirst(newest.state, own) < 0) await keepLocalCopy(host, newest.signed);
 }
 
 /** Names of the VMs that should run on VMware, by this host's copy. */
@@ -169,7 +183,3 @@ export async function isWantedByFailover(host: Host, vmx: string): Promise<boole
     (vm) => vm.vmx === vmx,
   );
 }
-
-/** By this host's copy. Undefined if that cannot be read. */
-export const lastStateOf = async (host: Host, name: string): Promise<VmwareState | undefined> =>
-  await new KeptFiles(await localCopy(host), name).lastState().catch(() => undefined);

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
 import { limits } from '../../contract/limits.ts';
-import { type VmwareState, type VmwareVm, vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
+import type { VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../util/queue.ts';
 import { isOn, parseVmx } from '../../vmware/vmx.ts';
 import { isOutdatedOnVmware } from '../copies/entry.ts';
@@ -15,15 +15,10 @@ import { makeFolder } from '../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
 import { rm } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
+import { keptStateSchema, readLastState, stateFile, uuidsOf } from './hosts/lastState.ts';
 import { isProbeVm } from './hosts/ownThings.ts';
 import type { Reached } from './hosts/reach.ts';
 
-export const stateFile = 'state.json';
-const keptStateSchema = z.object({
-  format: z.literal(1),
-  state: vmwareStateSchema,
-  uuids: z.array(z.tuple([z.string(), z.string()])).optional(),
-});
 const copySchema = z.object({
   format: z.literal(1),
   name: z.string(),
@@ -57,19 +52,11 @@ const withoutLoad = (state: VmwareState): string =>
     ['cpuMhz', 'usedMhz', 'used', 'free'].includes(key) ? 0 : value,
   );
 
-const uuidsOf = ({ vms }: VmwareState, before: ReadonlyMap<string, string>): Map<string, string> =>
-  new Map(
-    vms.flatMap((vm) => {
-      const uuid = vm.valid ? vm.uuid : before.get(vm.vmx);
-      return uuid === undefined ? [] : [[vm.vmx, uuid]];
-    }),
-  );
-
 /** What the next keeper knows of a VMware host that does not answer: its last state, and a copy of each `.vmx`. */
 export class KeptFiles {
   /** By the path of each `.vmx` that was read: whether it switches `disk.locking` off, which the API does not tell. */
   readonly unlocked = new Map<string, boolean>();
-  /** By `.vmx`: its last UUID, which a host does not report while it cannot read the file. */
+  /** As in `LastState`. */
   uuids: ReadonlyMap<string, string> = new Map();
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
@@ -83,10 +70,9 @@ export class KeptFiles {
   }
 
   async lastState(): Promise<VmwareState | undefined> {
-    const found = await readSigned(this.#disk, stateFile, 'vmware', keptStateSchema);
-    if (found.state !== 'good') return undefined;
-    this.uuids = uuidsOf(found.value.state, new Map(found.value.uuids));
-    return found.value.state;
+    const found = await readLastState(this.#disk);
+    if (found !== undefined) this.uuids = found.uuids;
+    return found?.state;
   }
 
   async vmx(uuid: string): Promise<VmxCopy | undefined> {

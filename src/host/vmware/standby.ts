@@ -8,8 +8,9 @@ import type { EngineState } from '../ports/clusterEngine.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
 import { standbyStatusFile, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
+import { localCopyFolder } from './hosts/lastState.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
-import { keepLocalCopy, lastWantedVms, localCopyFolder } from './keeperState.ts';
+import { keepLocalCopy, lastWantedVms } from './keeperState.ts';
 
 /** By then, Pacemaker has replaced a keeper whose host has failed. */
 const reportAfterMs = 90_000;

@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 import { allAre } from '../plan/step.ts';
@@ -16,6 +17,8 @@ export async function shrink(cluster: ClusterRef, keep: string, context: DeployC
   if (node === undefined)
     throw new MinimeError({ kind: 'not-found', message: `${keep} is not a host of this cluster.` });
   await mustNotBeBehind(node, nodes, context.signal);
+  // Fails in a repeated attempt, without the engine. The host then has its regular copy.
+  await probeOf(node.remote, context.signal).exec(hostPaths.command, 'keep-vmware-state');
   await removeCluster(cluster, context, { continuesAlone: keep });
   await setUpAlone(node, context, { wasMember: true });
 }

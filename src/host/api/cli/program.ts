@@ -15,6 +15,7 @@ import {
 } from '../../sync/autostart.ts';
 import { keepDocuments } from '../../sync/keptDocuments.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
+import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { askPeers } from '../peers/askPeers.ts';
@@ -211,6 +212,14 @@ export function vmclProgram(
     .description('save the settings of the cluster for when this host is alone; run by the console')
     .action(async () => {
       await keepDocuments(host);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('keep-vmware-state', { hidden: true })
+    .description('fetch the last state of the VMware hosts for when this host is alone; run by the console')
+    .action(async () => {
+      await renewLocalCopy(host);
       finish(exitCodes.done);
     });
 
