@@ -21,4 +21,9 @@ const listedVmSchema = z.object({
 export type ListedVm = z.infer<typeof listedVmSchema>;
 
 /** The VMs of one Linux host. Every host keeps the lists of all, for when neither a host nor its quorum disk answers. */
-export const vmListSchema = z.object({ vms: z.array(listedVmSchema).max(10_000) });
+export const vmListSchema = z.object({
+  vms: z.array(listedVmSchema).max(10_000),
+  /** Set by its own host. Grows with each change. */
+  stamp: z.number().default(0),
+});
+export type VmList = z.infer<typeof vmListSchema>;

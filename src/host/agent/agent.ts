@@ -144,6 +144,8 @@ export class Agent {
     this.#questions = host.engine.watch((what) => {
       if (what === 'state') void Promise.all([this.#answer(), this.#ownList.send()]);
     });
+    // A host that has just joined may fail before it gets its quorum disk.
+    if (await this.#ownList.isMissing()) this.#sync.request();
     await forgetAnnounced(host);
     // The quorum disk may have moved since the previous agent was the keeper.
     await rm(join(host.paths.run, vmwareStatusName), { force: true });

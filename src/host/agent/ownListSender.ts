@@ -1,6 +1,7 @@
 import { coalesce } from '../../util/queue.ts';
-import { vmListsFolder } from '../copies/vmLists.ts';
+import { storedVmList, vmListsFolder } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
+import { nodeNameOf } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
 import { sendOwnList } from '../sync/ownList.ts';
 import { mkdir, watchFolder } from '../util/files.ts';
@@ -36,6 +37,12 @@ export class OwnListSender {
       this.#host.log.warn({ error }, 'cannot watch the lists of VMs');
       return [];
     }
+  }
+
+  /** Never rejects. */
+  async isMissing(): Promise<boolean> {
+    const list = nodeNameOf(this.#host).then((self) => storedVmList(this.#host, self));
+    return (await list.catch(() => undefined)) === undefined;
   }
 
   async #send(): Promise<void> {

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { nextStamp } from '../../contract/cluster/failover.ts';
 import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
-import { type ListedVm, vmListSchema } from '../../contract/host-api/vmList.ts';
+import type { WantedVm } from '../../contract/host-api/survey.ts';
+import { type ListedVm, type VmList, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import type { Sighting } from '../../contract/vm/copies.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
@@ -19,27 +21,44 @@ const fileSchema = vmListSchema.extend({ format: z.literal(1) });
 export const vmListsFolder = async (host: Host): Promise<string> =>
   join(host.paths.state, 'vm-lists', encodeURIComponent((await configOf(host)).clusterId));
 
-/** Empty if it is missing or damaged. */
-export const readVmList = async (host: Host, of: string): Promise<ListedVm[]> =>
-  (await readJsonIfExists(join(await vmListsFolder(host), `${of}.json`), fileSchema))?.vms ?? [];
-
-export async function saveVmList(host: Host, of: string, vms: ListedVm[]): Promise<void> {
-  const folder = await vmListsFolder(host);
-  if (isSameJson((await readJsonIfExists(join(folder, `${of}.json`), fileSchema))?.vms, vms)) return;
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms });
+/** Undefined if it is missing or damaged. */
+export async function storedVmList(host: Host, of: string): Promise<VmList | undefined> {
+  const found = await readJsonIfExists(join(await vmListsFolder(host), `${of}.json`), fileSchema);
+  return found && { vms: found.vms, stamp: found.stamp };
 }
+
+export const readVmList = async (host: Host, of: string): Promise<ListedVm[]> =>
+  (await storedVmList(host, of))?.vms ?? [];
+
+async function saveVmList(host: Host, of: string, { vms, stamp }: VmList): Promise<void> {
+  if (isSameJson(await storedVmList(host, of), { vms, stamp })) return;
+  const folder = await vmListsFolder(host);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms, stamp });
+}
+
+export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> {
+  const self = await nodeNameOf(host);
+  const before = await storedVmList(host, self);
+  if (!isSameJson(before?.vms, vms))
+    await saveVmList(host, self, { vms, stamp: nextStamp(host.clock.now(), before?.stamp) });
+}
+
+/** The VMs that a host has started after its run record of that time, which it could not write. Never rejects. */
+export const unsavedVms = async (host: Host, of: string, recordedAt: number): Promise<WantedVm[]> =>
+  (await readVmList(host, of).catch(() => [])).flatMap(({ since, unsaved }) =>
+    since > recordedAt ? (unsaved ?? []) : [],
+  );
 
 /** After an admin has left a VM off. A host that is down cannot correct its list itself. Never rejects. */
 export async function listAsOff(host: Host, of: string, uuid: string): Promise<void> {
   try {
-    const vms = await readVmList(host, of);
+    const { vms = [], stamp = 0 } = (await storedVmList(host, of)) ?? {};
     if (vms.some((vm) => vm.uuid === uuid && vm.wanted))
-      await saveVmList(
-        host,
-        of,
-        vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm)),
-      );
+      await saveVmList(host, of, {
+        stamp,
+        vms: vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm)),
+      });
   } catch (error) {
     host.log.info({ error }, `cannot change the list of the VMs of ${of}`);
   }
@@ -48,15 +67,17 @@ export async function listAsOff(host: Host, of: string, uuid: string): Promise<v
 export const listedHosts = async (host: Host): Promise<string[]> =>
   (await namesIn(await vmListsFolder(host))).flatMap((name) => /^(.+)\.json$/.exec(name)?.[1] ?? []).sort();
 
-/** A list that another host passes on never replaces one that this host has. */
+/** A list that another host passes on replaces only an older one, and never this host's own. */
 export async function receiveVmLists(
   host: Host,
   sender: string,
-  { vms, absent }: DispatchCallParams<'host.vms'>,
+  { absent, ...own }: DispatchCallParams<'host.vms'>,
 ): Promise<void> {
-  await saveVmList(host, sender, vms);
-  const known = [await nodeNameOf(host), ...(await listedHosts(host))];
-  for (const list of absent) if (!known.includes(list.host)) await saveVmList(host, list.host, list.vms);
+  await saveVmList(host, sender, own);
+  const self = await nodeNameOf(host);
+  for (const list of absent)
+    if (list.host !== self && list.stamp > ((await storedVmList(host, list.host))?.stamp ?? -1))
+      await saveVmList(host, list.host, list);
 }
 
 export interface LastSeenVm extends ListedVm {

@@ -1,10 +1,17 @@
 import { isAlone } from '../../contract/host-api/manifest.ts';
 import type { WantedVm } from '../../contract/host-api/survey.ts';
-import type { ListedVm } from '../../contract/host-api/vmList.ts';
+import type { ListedVm, VmList } from '../../contract/host-api/vmList.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { kvmCopyId } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
-import { lastSeenVms, listedHosts, readVmList, saveVmList } from '../copies/vmLists.ts';
+import {
+  lastSeenVms,
+  listedHosts,
+  readVmList,
+  saveOwnVmList,
+  storedVmList,
+  unsavedVms,
+} from '../copies/vmLists.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { nextSample } from '../load/usage.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -32,7 +39,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
     if (await hasFlag(host, 'shutting-down')) return;
     const self = await nodeNameOf(host);
     // A single host needs none, and may have one left from its cluster.
-    if (isAlone(await host.config())) return await saveVmList(host, self, []);
+    if (isAlone(await host.config())) return await saveOwnVmList(host, []);
     const before = new Map((await readVmList(host, self)).map((vm) => [vm.uuid, vm]));
     const vms = splitMoved(all ?? (await host.hypervisor.vms()), moved).vms.filter(
       ({ persistent }) => persistent,
@@ -76,7 +83,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Sync
       )
         listed.push({ ...old, movedTo, unsaved: undefined });
     }
-    await saveVmList(host, self, await withReturned(host, self, listed, vms));
+    await saveOwnVmList(host, await withReturned(host, self, listed, vms));
   } catch (error) {
     host.log.info({ error }, 'cannot write the list of the VMs of this host');
   }
@@ -110,9 +117,7 @@ const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[
 /** UUIDs of VMs that the rejoin starts although the run record lacks them. One that another host has may have failed over. */
 export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<string[]> {
   const self = await nodeNameOf(host);
-  const unsaved = (await readVmList(host, self))
-    .filter(({ since }) => since > recordedAt)
-    .flatMap((vm) => vm.unsaved?.uuid ?? []);
+  const unsaved = (await unsavedVms(host, self, recordedAt)).map(({ uuid }) => uuid);
   if (unsaved.length === 0) return [];
   const others = await poll(host, 'members', async (name) =>
     name === self
@@ -129,14 +134,16 @@ export async function sendOwnList(
   sent?: ReadonlyMap<string, string>,
 ): Promise<Map<string, string>> {
   const self = await nodeNameOf(host);
-  const vms = await readVmList(host, self);
-  const text = JSON.stringify(vms);
+  const list = await storedVmList(host, self);
+  // An empty list would replace what the others know from before this host was deployed again.
+  if (list === undefined) return new Map();
+  const text = JSON.stringify(list.vms);
   const { answers } = await poll(host, 'members', async (other) => {
     if (other !== self && sent?.get(other) !== text)
       await host.peers.call(
         other,
         'host.vms',
-        { vms, absent: sent === undefined || sent.has(other) ? [] : await listsOfAbsent(host) },
+        { ...list, absent: sent === undefined || sent.has(other) ? [] : await listsOfAbsent(host) },
         { timeoutMs: 5000 },
       );
     return text;
@@ -145,8 +152,10 @@ export async function sendOwnList(
 }
 
 /** For a member that may be new: hosts that are down or have left send it none. */
-async function listsOfAbsent(host: Host): Promise<{ host: string; vms: ListedVm[] }[]> {
+async function listsOfAbsent(host: Host): Promise<(VmList & { host: string })[]> {
   const members = await onlineMembers(host.engine).catch((): string[] => []);
   const absent = (await listedHosts(host)).filter((name) => !members.includes(name));
-  return await Promise.all(absent.map(async (name) => ({ host: name, vms: await readVmList(host, name) })));
+  return await Promise.all(
+    absent.map(async (name) => ({ host: name, vms: [], stamp: 0, ...(await storedVmList(host, name)) })),
+  );
 }

@@ -1,6 +1,7 @@
 import { isOutdatedOnKvm } from '../../copies/entry.ts';
 import { startWishes } from '../../copies/order.ts';
 import { knownCopies } from '../../copies/store.ts';
+import { unsavedVms } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import { noteCpu } from '../../load/cpuSamples.ts';
 import { nextSample, readSample, writeSample } from '../../load/usage.ts';
@@ -63,6 +64,8 @@ export async function presentRecord(
   for (const { uuid, state } of moved) if (state === 'leaving') unfinished.add(uuid);
   for (const uuid of await startWishes(host)) unfinished.add(uuid);
   const copies = await knownCopies(host);
+  // One of these may have crashed since. After a boot, the rejoin asks the other hosts about them first.
+  const unsaved = (await hasFlag(host, 'rejoined')) ? await unsavedVms(host, disk.home, before?.at ?? 0) : [];
   return {
     format: 1,
     bootId,
@@ -74,7 +77,7 @@ export async function presentRecord(
       portability,
       unfinished,
       vms: vms.filter((vm) => !stale.has(vm.uuid) && !isOutdatedOnKvm(copies, vm)),
-      before: before?.vms ?? [],
+      before: [...unsaved, ...(before?.vms ?? [])],
     }),
   };
 }
