@@ -90,6 +90,17 @@ describe('what the cluster engine noticed', () => {
     expect(shown(digested(failing))).toEqual([{ kind: 'fencing-failed', about: 'n2', count: 3 }]);
   });
 
+  it('notes a failure to fence anew if the host was lost again', () => {
+    const failing = (s: number): EngineEvent => ({
+      kind: 'fencing-failed',
+      host: 'n2',
+      at: start + s * 1000,
+      detail: '',
+    });
+    const events = digested([lost(1), failing(2), lost(8), failing(9)]);
+    expect(events.filter(({ kind }) => kind === 'fencing-failed')).toHaveLength(2);
+  });
+
   it('is noted once, and only after it has settled', () => {
     const happenings = [lost(1), lost(30, 'n3')];
     const now = start + 40_000;

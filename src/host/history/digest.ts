@@ -136,8 +136,11 @@ function add(
         }),
       );
     case 'fencing-failed': {
-      const before = events.find(({ kind, host }) => kind === 'fencing-failed' && host === one.host);
-      if (before !== undefined && at - before.changedAt <= foldMs) {
+      // Each loss of a host has its own event, and so its own notification.
+      const before = events.find(
+        ({ kind, host }) => (kind === 'fencing-failed' || kind === 'host-lost') && host === one.host,
+      );
+      if (before?.kind === 'fencing-failed' && at - before.changedAt <= foldMs) {
         const again = { ...before, changedAt: at, count: (before.count ?? 1) + 1 };
         return events.map((event) => (event === before ? again : event));
       }

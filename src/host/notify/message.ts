@@ -46,10 +46,12 @@ export function begunMessage(record: FailoverRecord): Message {
 export function endedMessage(record: FailoverRecord): Message {
   const { total, running, down, refused } = summaryOf(record).counts;
   const lost = down + refused;
+  const isUnsure = record.findings.some(({ id }) => id === 'run-record-unusable');
+  const allRun = isUnsure ? 'it is not known whether all its VMs run' : 'all its VMs are running';
   return {
     kind: 'failover-ended',
     title: `The failover of ${listed(record.failed)} has ended: ${
-      lost === 0 ? 'all its VMs are running' : `${lost} of ${vms(total)} ${lost === 1 ? 'is' : 'are'} down`
+      lost === 0 ? allRun : `${lost} of ${vms(total)} ${lost === 1 ? 'is' : 'are'} down`
     }.`,
     lines: [
       `${running} of ${vms(total)} running.`,
@@ -95,10 +97,12 @@ export const runAgainMessage = (record: FailoverRecord): Message => ({
   record,
 });
 
-export const backMessage = (host: string): Message => ({
+export const backMessage = (host: string, hasRunRecord = true): Message => ({
   kind: 'vms-run-again',
-  title: `${host} is back, and its VMs are running.`,
-  lines: [],
+  title: hasRunRecord
+    ? `${host} is back, and its VMs are running.`
+    : `${host} is back, but it is not known which of its VMs should run.`,
+  lines: hasRunRecord ? [] : ['Its quorum disk has no run record. Start those that should run.'],
 });
 
 const fencingLines = ({ fencing, seen }: FailoverRecord): string[] =>

@@ -174,7 +174,8 @@ class Rejoin {
     const idle = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
     const isBack = async (): Promise<void> => {
       await onSettled();
-      if (await endAlarm(world, world.self)) world.notify(backMessage(world.self));
+      if (await endAlarm(world, world.self))
+        world.notify(backMessage(world.self, view.record.state === 'good'));
       if (!back) await this.#noteBack(world, unknown);
       // If the quorum disk failed during an earlier rejoin, that rejoin could not report its end.
       await closeOrphans(world, world.self, undefined, await onlineMembers(world.engine));

@@ -207,7 +207,9 @@ export class Handover {
 }
 
 const reasonOf = (error: unknown): string =>
-  error instanceof Error && !('info' in error) ? `${error.message}.` : toErrorInfo(error).message;
+  error instanceof Error && !('info' in error)
+    ? error.message.replace(/\.?$/, '.')
+    : toErrorInfo(error).message;
 
 const tellMs = 10_000;
 const againMs = 10_000;
