@@ -65,6 +65,7 @@ export class Judge {
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
+    if (scene.isHalfDeployed) this.guestsEnd(host);
     scene.disturb(host);
   }
 
