@@ -12,6 +12,7 @@ import { withHost } from '../vmware/hosts/reach.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from './entry.ts';
 import { poll, unconfirmed } from './poll.ts';
+import { readVmList } from './vmLists.ts';
 /** Where the copies of a VM are, on both platforms. */
 
 export interface Located {
@@ -56,18 +57,26 @@ async function lastSightings(host: Host, name: string, uuid: string): Promise<Si
   return (state?.vms ?? []).flatMap((vm) => (uuids?.get(vm.vmx) === uuid ? vmwareSighting(name, vm) : []));
 }
 
-/** If libvirt does not answer, the processes still tell whether the VM runs. */
+/** If libvirt does not answer, the processes still tell whether the VM runs, and the list of VMs which copy it is. */
 export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting[]> {
   const isStarting = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
   const [self, vms, processes, ofVmware] = await Promise.all([
     nodeNameOf(host),
-    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => []),
+    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => undefined),
     host.hypervisor.processes(),
     vmwareSightings(host),
   ]);
-  const vm = vms.find((each) => each.uuid === uuid);
+  const vm = vms?.find((each) => each.uuid === uuid);
+  const listed =
+    vms === undefined
+      ? (await readVmList(host, self).catch(() => [])).find((each) => each.uuid === uuid)
+      : undefined;
   const isOn = isStarting || processes.includes(uuid) || (vm !== undefined && !isOff(vm.state));
-  const own: Sighting = { id: kvmCopyId(vm?.spec.copyMark), host: self, power: isOn ? 'on' : 'off' };
+  const own: Sighting = {
+    id: listed?.copyId ?? kvmCopyId(vm?.spec.copyMark),
+    host: self,
+    power: isOn ? 'on' : 'off',
+  };
   return [...(isOn || vm !== undefined ? [own] : []), ...ofVmware.filter((each) => each.uuid === uuid)];
 }
 

@@ -115,7 +115,10 @@ async function situationOf(host: Host, copy: NamedCopy): Promise<Situation> {
 async function mustBeAlone(host: Host, copy: NamedCopy, found: Located): Promise<string[]> {
   if (found.copies.some((each) => each.id === copy.id && each.host === copy.host && each.power === 'unknown'))
     throw refusal(`${copy.host} cannot read the files of this copy of ${copy.name}.`, 'Check its datastore.');
-  const others = { ...found, copies: found.copies.filter(({ id }) => id !== copy.id) };
+  // On KVM, the same ID on another host may be any copy that has no mark.
+  const isOther = (each: Sighting): boolean =>
+    each.id !== copy.id || (vmxOfCopy(copy.id) === undefined && each.host !== copy.host);
+  const others = { ...found, copies: found.copies.filter(isOther) };
   mustAllBeOff(
     copy,
     '',

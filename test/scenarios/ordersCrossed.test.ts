@@ -1,0 +1,65 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { MinimeError } from '../../src/contract/errors.ts';
+import { setDiskFault } from '../../src/embedded/breakage.ts';
+import { EmbeddedPeers } from '../../src/embedded/ports/embeddedPeers.ts';
+import * as steps from '../../src/embedded/testing/moveSteps.ts';
+import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { decideCopy } from '../../src/host/vm-actions/decideCopy.ts';
+import { onEsxi, redefine, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
+import { previewOn } from './run/chores.ts';
+import { beginRestore, expectDone, kill, ofWeb, power, restore, running, withWeb } from './run/web.ts';
+
+test('a restore fails if the VM has returned meanwhile and is off again, and can be repeated', () =>
+  withWeb({ local: true }, async (site) => {
+    await kill(site, 'n3');
+    const task = await beginRestore(site, 'n1');
+    await site.wait(10);
+    site.cluster.powerOn('n3');
+    await site.wait(20);
+    site.write('web');
+    await power(site, 'n3', 'shut-down');
+    expect((await site.task('n1', task)).error?.message).toContain('was started on n3 during its restore');
+    expectDone(await restore(site, 'n1'));
+    expect(running(site)).toEqual([{ host: 'n1', data: [1] }]);
+  }));
+
+test('without a keeper, a restore still minds an ESXi host whose management hangs', () =>
+  VmwareSite.run(onEsxi, async (site) => {
+    await site.backUp('web');
+    await site.wait(20);
+    setDiskFault(site.cluster, 'n1', 'gone');
+    await site.wait(40);
+    site.esxi.set('e1', { hostdHangs: true });
+    await expect(previewOn(site, 'n2')).rejects.toThrow('web may still run on e1');
+  }));
+
+test('a VM does not go back while its host has a release that would undefine it first', () =>
+  VmwareSite.run(onEsxi, async (site) => {
+    await steps.moved(site);
+    const real = Reflect.get(EmbeddedPeers.prototype, 'call');
+    const older = vi.spyOn(EmbeddedPeers.prototype, 'call').mockImplementation(function (
+      this: EmbeddedPeers,
+      ...call
+    ) {
+      return call[0] === 'n2' && call[1].startsWith('copies.')
+        ? Promise.reject(new MinimeError({ kind: 'unsupported', message: 'unknown' }))
+        : real.apply(this, call);
+    });
+    onTestFinished(() => older.mockRestore());
+    await expect(steps.order(site, { kind: 'go-back' })).rejects.toThrow('n2 has an older host program');
+    expect(steps.runsOn(site)).toEqual(['n2']);
+  }));
+
+test.each([
+  ['its libvirt is dead', (site: VmwareSite) => void (site.cluster.host('n1').hypervisorAnswers = false)],
+  ['it has lost its mark', (site: VmwareSite) => redefine(site, 'n1', withoutMetadata)],
+])('the old original cannot be chosen while the restored VM runs and %s', (_, fault) =>
+  withWeb({ local: true }, async (site) => {
+    await withOutdatedOnN3(site);
+    fault(site);
+    const copy = { ...ofWeb.vm, id: 'kvm:', host: 'n3' };
+    await expect(site.outcome(decideCopy(site.host('n3'), { copy, what: 'choose' }))).rejects.toThrow(
+      'runs on n1',
+    );
+  }),
+);
