@@ -31,12 +31,14 @@ export interface Synced {
   /** The VMs in the run record, if that could be written. */
   recorded?: readonly WantedVm[] | undefined;
   moved?: readonly MovedVm[];
+  /** True at the beginning of a shutdown, after which the list stays as it is. */
+  isLast?: boolean;
 }
 
 /** The caller holds the sync lock. Never rejects. */
-export async function noteOwnVms(host: Host, { all, recorded, moved = [] }: Synced): Promise<void> {
+export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast }: Synced): Promise<void> {
   try {
-    if (await hasFlag(host, 'shutting-down')) return;
+    if (isLast !== true && (await hasFlag(host, 'shutting-down'))) return;
     const self = await nodeNameOf(host);
     // A single host needs none, and may have one left from its cluster.
     if (isAlone(await host.config())) return await saveOwnVmList(host, []);

@@ -12,6 +12,8 @@ interface Order {
 
 /** A host whose guests are well must not lose its power for a fault of its management that is shorter. */
 const managementPatienceMs = 120_000;
+/** Nobody sees a crash while there is no keeper, and its failover may have to wait for a host. */
+const unnoticedCrashMs = 600_000;
 const restingPhases = ['ready', 'moved', 'failed'];
 
 /** Judges a site by what happens in it and by what its admin is shown, never by what Minime has recorded. */
@@ -61,7 +63,8 @@ export class Judge {
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
     const isNeeded = hasReason || suspects.some((each) => scene.wasDisturbed(each));
-    const hasLostLock = scene.troubles.has(`unplug ${host}`) && scene.wasDisturbed(`a guest of ${host}`);
+    const hasLostLock =
+      scene.troubles.has(`unplug ${host}`) && scene.wasDisturbed(`a guest of ${host}`, unnoticedCrashMs);
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);

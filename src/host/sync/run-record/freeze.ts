@@ -4,24 +4,31 @@ import { ownDisk } from '../../quorum-disk/ownDisk.ts';
 import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
 import { hasFlag, setFlag } from '../../run-files/flags.ts';
+import { noteOwnVms } from '../ownList.ts';
 import { presentRecord } from './noteRunning.ts';
 
 /**
  * Call this before a host shutdown stops the first VM. It records for the last time which VMs run, and then
  * keeps sync from updating the record: VMs that stop from now on should still run later. If the quorum disk
- * is not mounted here, the record stays as it is.
+ * is not mounted here, only the list of VMs is written.
  */
 export async function freezeRunRecord(host: Host): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
     const frozen = await hasFlag(host, 'shutting-down');
     await setFlag(host, 'shutting-down');
-    if (disk === undefined || frozen) return;
+    if (frozen) return;
+    if (disk === undefined) return await noteOwnVms(host, { isLast: true });
     const before = await trustedRunRecord(disk);
     // Until the rejoin, the record has the VMs of the last boot, which should still run.
     const record = (await hasFlag(host, 'rejoined')) ? await lastRecord(host, disk, before) : before;
     if (record === undefined) return;
-    await writeRunRecord(disk, { ...record, shutdown: { begunAt: host.clock.now() } });
+    await writeRunRecord(disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
+      async (error: unknown) => {
+        await noteOwnVms(host, { isLast: true });
+        throw error;
+      },
+    );
   });
 }
 

@@ -55,7 +55,7 @@ export async function presentRecord(
   await Promise.all([writeSample(host.paths.run, usage), noteCpu(host)]).catch((error: unknown) =>
     host.log.warn({ error }, 'cannot record the CPU use of this host and its VMs'),
   );
-  const { bootId } = await host.machine.identity();
+  const { bootId, bootedAt } = await host.machine.identity();
   const portability = await new PortabilityReader(host).view();
   const moved = await movedOrNone(disk);
   const { stale } = splitMoved(vms, moved);
@@ -64,8 +64,8 @@ export async function presentRecord(
   for (const { uuid, state } of moved) if (state === 'leaving') unfinished.add(uuid);
   for (const uuid of await startWishes(host)) unfinished.add(uuid);
   const copies = await knownCopies(host);
-  // One of these may have crashed since. After a boot, the rejoin asks the other hosts about them first.
-  const unsaved = (await hasFlag(host, 'rejoined')) ? await unsavedVms(host, disk.home, before?.at ?? 0) : [];
+  // One of these may have crashed since. Those of the last boot may have failed over, which the rejoin finds out.
+  const unsaved = await unsavedVms(host, disk.home, Math.max(before?.at ?? 0, bootedAt));
   return {
     format: 1,
     bootId,
