@@ -15,7 +15,7 @@ import {
   web,
 } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
-import { rememberedAutostart } from '../../src/host/sync/autostart.ts';
+import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
 import { removeVmwareHost } from '../../src/host/vmware/admin.ts';
 
 describe('a switch after a failover, while the first host is dead', () => {

@@ -20,6 +20,7 @@ import { readManifest } from '../../src/host/backup/targets/repository/points/ma
 import { pointsOf } from '../../src/host/backup/targets/repository/points/points.ts';
 import { disposable } from '../../src/host/backup/targets/repository/prune.ts';
 import type { Repository } from '../../src/host/backup/targets/repository/repository.ts';
+import { rememberAutostart } from '../../src/host/copies/rememberedAutostart.ts';
 import { noteEvent } from '../../src/host/history/note.ts';
 import { getRecord, storeRecord } from '../../src/host/history/store.ts';
 import type { Host } from '../../src/host/host.ts';
@@ -37,7 +38,6 @@ import { writeGuest } from '../../src/host/quorum-disk/guests.ts';
 import { changeMoved, readMoved } from '../../src/host/quorum-disk/movedVms.ts';
 import { type SealedKind, seal } from '../../src/host/quorum-disk/signed.ts';
 import { keepTrials } from '../../src/host/run-files/trials.ts';
-import { rememberAutostart } from '../../src/host/sync/autostart.ts';
 import { changeOwnMoved } from '../../src/host/sync/lateMoves.ts';
 import { sync } from '../../src/host/sync/sync.ts';
 import { FakeHost } from '../../src/host/testing/fakeHost.ts';

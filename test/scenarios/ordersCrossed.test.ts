@@ -4,10 +4,11 @@ import { setDiskFault } from '../../src/embedded/breakage.ts';
 import { EmbeddedPeers } from '../../src/embedded/ports/embeddedPeers.ts';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
 import { decideCopy } from '../../src/host/vm-actions/decideCopy.ts';
 import { onEsxi, redefine, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
 import { previewOn } from './run/chores.ts';
-import { beginRestore, expectDone, kill, ofWeb, power, restore, running, withWeb } from './run/web.ts';
+import { beginRestore, expectDone, kill, ofWeb, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 test('a restore fails if the VM has returned meanwhile and is off again, and can be repeated', () =>
   withWeb({ local: true }, async (site) => {
@@ -63,3 +64,23 @@ test.each([
     );
   }),
 );
+
+test('a move hands autostart to Minime, never to libvirt, and a failover takes it along', () =>
+  VmwareSite.run(onEsxi, async (site) => {
+    await steps.ready(site);
+    await steps.order(site, { kind: 'switch' });
+    await site.wait(120, () => {
+      expect(site.cluster.host('n2').domains.get(uuid)?.autostart).not.toBe(true);
+      return false;
+    });
+    await kill(site, 'n2');
+    expect([...(await rememberedAutostart(site.host(site.runsOn('web')[0]))).values()]).toEqual(['web']);
+  }));
+
+test('autostart that is switched on later follows the VM in a failover', () =>
+  withWeb({}, async (site) => {
+    await site.outcome(site.host('n3').hypervisor.setAutostart(uuid, true));
+    await site.wait(130);
+    await kill(site, 'n3');
+    expect([...(await rememberedAutostart(site.host(site.runsOn('web')[0]))).values()]).toEqual(['web']);
+  }));

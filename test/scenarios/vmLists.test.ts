@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { setDiskFault } from '../../src/embedded/breakage.ts';
 import { stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository, type VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
 import { missingVms } from '../../src/host/copies/vmLists.ts';
-import { rememberedAutostart } from '../../src/host/sync/autostart.ts';
 import { startUnrecorded } from './run/chores.ts';
 import { boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 

@@ -1,6 +1,8 @@
 import { MinimeError } from '../../contract/errors.ts';
+import { isAlone } from '../../contract/host-api/manifest.ts';
 import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
 import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
+import { pause } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import type { Reached } from '../vmware/hosts/reach.ts';
@@ -17,6 +19,7 @@ import {
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, mustHaveNoOrder, noteStart } from './order.ts';
+import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
@@ -100,8 +103,9 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
   const entry = await mustBeStartable(host, vm);
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
-  // A failover waits for no write.
-  if (entry !== undefined) void noteStart(host, entry, await nodeNameOf(host));
+  // The VM runs by now. This process may end with the call, but the next tier must not wait for a slow host.
+  if (entry?.order !== undefined)
+    await pause(host.clock, 2000, { woken: noteStart(host, entry, await nodeNameOf(host)) });
 }
 
 /** Asks no other host: a VM that storage has paused must go on without a majority too. */
@@ -118,6 +122,13 @@ export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
 export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
   await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
   await host.hypervisor.setAutostart(vm.uuid, true);
+}
+
+/** For a copy that has just become the VM. In a cluster libvirt must not have it for a moment: this host may fail in it. */
+export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
+  const config = await host.config();
+  if (config === undefined || isAlone(config)) await autostartOnKvm(host, vm);
+  else await rememberAutostart(host, vm.uuid, vm.name);
 }
 
 /**

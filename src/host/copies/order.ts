@@ -167,8 +167,8 @@ export async function isInProgress(host: Host, uuid: string, order: CopyOrder): 
 }
 
 /** After a start on `at`. Keeps another host's order from discarding what the VM writes there. Never rejects. */
-export async function noteStart(host: Host, entry: CopyEntry | undefined, at: string): Promise<void> {
-  if (entry?.order === undefined) return;
+export async function noteStart(host: Host, entry: CopyEntry, at: string): Promise<void> {
+  if (entry.order === undefined) return;
   const { id, host: orderedOn, interruptedAt } = entry.order;
   if (orderedOn === at || id === entry.current?.id || interruptedAt !== undefined) return;
   await changeOrder(host, entry, id, (now, order) => ({ ...now, order: { ...order, ranOn: at } })).catch(

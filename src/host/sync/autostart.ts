@@ -1,13 +1,11 @@
 import { join } from 'node:path';
 import pMap from 'p-map';
-import { z } from 'zod';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
-import { NewerError, readStored } from '../../contract/stored/stored.ts';
-import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { autostartOnKvm } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
+import { changeRemembered, rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import type { Host } from '../host.ts';
 import { nodeNameOf } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -18,54 +16,7 @@ import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir, rm } from '../util/files.ts';
-import { namesIn, readIfExists } from '../util/filesIfThere.ts';
-import { parseJson } from '../util/json.ts';
-import { writeStored } from '../util/storedFile.ts';
-
-/**
- * VMs whose autostart was on, by uuid, with their names. The hypervisor's autostart is switched off in a
- * cluster, because it would start a VM that has failed over or was restored elsewhere. Instead, the rejoin starts the VMs in
- * this file.
- */
-const rememberedSchema = z.object({ format: z.literal(1), vms: z.record(z.string(), z.string()) });
-const pathOf = (host: Host): string => join(host.paths.state, 'autostart.json');
-
-/** Names by uuid of the VMs that VMCL starts because the hypervisor's autostart was on. */
-export async function rememberedAutostart(host: Host): Promise<Map<string, string>> {
-  const text = await readIfExists(pathOf(host));
-  if (text === undefined) return new Map();
-  const found = readStored(parseJson(text), rememberedSchema);
-  if (found.state === 'good') return new Map(Object.entries(found.value.vms));
-  if (found.state === 'newer') throw new NewerError(pathOf(host), found.cause);
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: `${pathOf(host)} cannot be understood.`,
-    cause: 'It is damaged, or was changed by hand.',
-    remedy: 'Remove it, and switch autostart on again for the VMs that should have it.',
-  });
-}
-
-async function changeRemembered(
-  host: Host,
-  change: (vms: ReadonlyMap<string, string>) => ReadonlyMap<string, string>,
-): Promise<void> {
-  await host.exclusively('autostart', async () => {
-    const before = await rememberedAutostart(host);
-    const after = change(before);
-    if (isSameJson(contentOf(before), contentOf(after))) return;
-    await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
-    await writeStored(pathOf(host), rememberedSchema, contentOf(after));
-  });
-}
-
-const contentOf = (vms: ReadonlyMap<string, string>): z.infer<typeof rememberedSchema> => ({
-  format: 1,
-  vms: Object.fromEntries([...vms].sort(([a], [b]) => (a < b ? -1 : 1))),
-});
-
-/** Remembers a VM that came from another host, where its autostart was on. */
-export const rememberAutostart = (host: Host, uuid: string, name: string): Promise<void> =>
-  changeRemembered(host, (known) => new Map([...known, [uuid, name]]));
+import { namesIn } from '../util/filesIfThere.ts';
 
 /**
  * Replaces the hypervisor's autostart. Remembers the VMs before switching it off, so that the setting cannot

@@ -1,9 +1,9 @@
 import type { PassedDevice } from '../../contract/vm/passedDevice.ts';
 import { isActive, type VmState } from '../../contract/vm/vm.ts';
+import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import type { Definition } from '../quorum-disk/format.ts';
-import { rememberedAutostart } from './autostart.ts';
 
 /**
  * The current definition of a VM of this host (`nodeName`), from its hypervisor. Rejects if the hypervisor

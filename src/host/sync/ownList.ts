@@ -4,6 +4,7 @@ import type { ListedVm, VmList } from '../../contract/host-api/vmList.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { kvmCopyId } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
+import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import {
   lastSeenVms,
   listedHosts,
@@ -20,7 +21,7 @@ import type { MovedVm } from '../quorum-disk/movedVms.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { readMoves } from '../run-files/moves.ts';
 import { onlineMembers } from '../survey/members.ts';
-import { keptAutostart, rememberedAutostart } from './autostart.ts';
+import { keptAutostart } from './autostart.ts';
 import { splitMoved } from './moved.ts';
 import { wantedOf } from './run-record/running.ts';
 /** This host's own list of VMs: see `copies/vmLists.ts`. */

@@ -3,6 +3,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import { type HostConfig, isAlone } from '../../contract/host-api/manifest.ts';
 import { NewerError } from '../../contract/stored/stored.ts';
+import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -196,15 +197,25 @@ class SyncRun {
     for (const { uuid } of stored) {
       if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
     }
+    const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
+    // Autostart travels with the definition, but is not in its hash.
+    const version = (hash: string, autostart: boolean): string => `${hash} ${remembered && autostart}`;
     const view = {
-      present: vms.map(({ uuid, definitionHash, persistent, unreadable }) => ({
+      present: vms.map(({ uuid, definitionHash, persistent, unreadable, autostart }) => ({
         uuid,
-        hash: unreadable === undefined ? definitionHash : undefined,
+        hash:
+          unreadable === undefined
+            ? version(definitionHash, autostart || remembered?.has(uuid) === true)
+            : undefined,
         persistent,
       })),
       stored: stored.map((each) =>
         each.state === 'good'
-          ? { uuid: each.uuid, state: each.state, hash: each.definition.hash }
+          ? {
+              uuid: each.uuid,
+              state: each.state,
+              hash: version(each.definition.hash, each.definition.autostart),
+            }
           : { uuid: each.uuid, state: each.state },
       ),
       hidden,

@@ -6,6 +6,7 @@ import { isActive } from '../../contract/vm/vm.ts';
 import { withTimeout } from '../../util/time.ts';
 import { copyIdOf } from '../copies/entry.ts';
 import { mustBeTheVm } from '../copies/gate.ts';
+import { rememberAutostart } from '../copies/rememberedAutostart.ts';
 import { saveOutdatedHere } from '../copies/saveDefinition.ts';
 import type { Host } from '../host.ts';
 import { nodeNameOf } from '../host.ts';
@@ -22,7 +23,6 @@ import {
   startingVms,
 } from '../run-files/starting.ts';
 import { dropCopy } from '../stale-copies/dropCopy.ts';
-import { rememberAutostart } from '../sync/autostart.ts';
 import { reasonToKeepArriving } from './arriving.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';

@@ -1,18 +1,14 @@
 import type { Command } from 'commander';
 import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
+import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { orderAgent } from '../../linux/machine/agentSocket.ts';
 import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import {
-  endAutostart,
-  giveBackAutostart,
-  leaveAutostartToHypervisor,
-  rememberedAutostart,
-} from '../../sync/autostart.ts';
+import { endAutostart, giveBackAutostart, leaveAutostartToHypervisor } from '../../sync/autostart.ts';
 import { keepDocuments } from '../../sync/keptDocuments.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';

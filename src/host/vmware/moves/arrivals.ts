@@ -2,11 +2,12 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
-import { autostartOnKvm } from '../../copies/gate.ts';
+import { handOnAutostart } from '../../copies/gate.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
+import { sync } from '../../sync/sync.ts';
 import { dropRestarts } from '../hosts/restarts.ts';
 import { advance, Lane, Lanes, tell } from './advance.ts';
 import { currentCopyHere, leaveHere, power } from './kvmCopy.ts';
@@ -121,9 +122,11 @@ export class Arrivals {
         ? Math.round((host.clock.now() - move.offAt) / 100) / 10
         : undefined;
     if (move.was?.autostart === true && (await currentCopyHere(host, move)) !== undefined)
-      await autostartOnKvm(host, move);
+      await handOnAutostart(host, move);
     await dropRestarts(host, [move.uuid]);
     await advance(host, move, { ...change, phase: 'moved', downtimeS, stuck: undefined });
+    if (move.was?.autostart === true)
+      void sync(host).catch((error: unknown) => host.log.warn({ error }, 'cannot sync; retrying later'));
     await noteEvent(host, {
       kind: 'vmware',
       severity: 'info',

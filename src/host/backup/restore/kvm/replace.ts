@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOutdatedOnKvm, kvmCopyId } from '../../../copies/entry.ts';
-import { autostartOnKvm } from '../../../copies/gate.ts';
+import { autostartOnKvm, handOnAutostart } from '../../../copies/gate.ts';
 import { keptAutostartNotes } from '../../../copies/notes.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
@@ -200,7 +200,7 @@ export async function planReplacement(
     } catch (error) {
       throw notStarted(vm.name, result.replaced, error);
     } finally {
-      if (hasAutostart) await autostartOnKvm(host, vm);
+      if (hasAutostart) await (present?.autostart === true ? autostartOnKvm : handOnAutostart)(host, vm);
     }
     const why = await whyUnsecured(host, vm.uuid, securedMs);
     if (why !== undefined)

@@ -1,11 +1,11 @@
 import type { Finding } from '../../../../contract/finding.ts';
 import { isOutdatedOnKvm } from '../../../copies/entry.ts';
+import { rememberedAutostart } from '../../../copies/rememberedAutostart.ts';
 import { knownCopies } from '../../../copies/store.ts';
 import type { Host } from '../../../host.ts';
 import { encodeDefinition } from '../../../quorum-disk/format.ts';
 import { goodDefinition } from '../../../quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
-import { rememberedAutostart } from '../../../sync/autostart.ts';
 import { ownDefinition } from '../../../sync/ownDefinition.ts';
 import { unsavedOwnVms } from '../../../sync/ownList.ts';
 import { downButWanted } from '../../../sync/run-record/wantedDown.ts';
