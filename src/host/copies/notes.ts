@@ -19,7 +19,7 @@ export async function oldHostNotes(
   const listed = off.length === 0 ? [] : await listedHosts(host);
   const fateOn = (other: string): string => {
     if (!listed.includes(other))
-      return `${other} may have an older host program, and then starts it at its next boot.`;
+      return `${other} has never reported its VMs. It may have an older host program, or libvirt's autostart, and then starts it at its next boot.`;
     if (seen?.host === other && seen.startsByItself === true)
       return `Its autostart was left to libvirt, so it runs twice once ${other} boots.`;
     return 'It is kept, and does not start unless libvirt still has its autostart.';

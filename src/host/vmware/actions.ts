@@ -119,7 +119,10 @@ async function start(reached: Reached, vm: VmwareVm): Promise<void> {
   await mustBeStartable(reached, vm);
   if (vm.power === 'on') return;
   await startOnVmware(reached, vm, { thorough: true });
-  await dropRestarts(reached.host, [vm.uuid]);
+  // Without a keeper, nobody would learn that it should run. The next one drops the entry once it sees that.
+  const isUnseen =
+    reached.known.protected === true && (await readVmwareStatus(reached.host)).keeper === undefined;
+  await (isUnseen ? recordRestart(reached, { ...vm, power: 'off' }) : dropRestarts(reached.host, [vm.uuid]));
   await mustBeSeenRunning(reached, vm);
 }
 
