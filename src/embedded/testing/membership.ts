@@ -13,6 +13,8 @@ import type { Boot } from '../world/boot.ts';
 import { bootOf, isUp, onHost } from './consoleCall.ts';
 
 const lookMs = 500;
+/** The verification starts a trial VM on each host, and takes longer than this. */
+const verifyMs = 1500;
 const stepMs = 180_000;
 
 const refusal = (message: string): MinimeError => new MinimeError({ kind: 'conflict', message });
@@ -81,6 +83,8 @@ export class Membership {
     const { engine, installations, agents } = cluster;
     const hosts = [...new Set([...this.hosts, ...added])];
     const boots = hosts.map((name) => bootOf(cluster, name));
+    const unfit = hosts.find((name) => !cluster.host(name).hypervisorAnswers);
+    if (unfit !== undefined) throw refusal(`libvirt on ${unfit} does not answer.`);
     for (const boot of boots.filter(({ host }) => isAlone(installations.of(host)?.config))) {
       await onHost(cluster, boot.host, () => agents.stop(boot));
       await this.#deleteRunFiles(boot.host, ['homes', aloneFolder]);
@@ -99,6 +103,8 @@ export class Membership {
     await this.#until('all quorum disks are mounted', () =>
       hosts.every((name) => engine.groups.placement(name)?.state === 'started'),
     );
+    await sleepOn(cluster.options.clock, verifyMs);
+    this.#quorate(hosts);
     cluster.tell('', `the cluster has grown to ${hosts.join(' ')}`);
   }
 

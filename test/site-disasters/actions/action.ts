@@ -64,9 +64,12 @@ export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void 
   for (const host of scene.machines.filter((each) => !scene.isOff(each)))
     if (notes.some((note) => note.startsWith(`${host} `) && /make sure/i.test(note)))
       throw refusal(`The admin does not go on, since ${host} is not off.`);
-  // Nothing else keeps a VM off on a host that is off and has left the cluster.
+  // Nothing else keeps a VM off on a host that is off, and has left the cluster or never quite joined it.
   for (const host of scene.machines)
-    if (notes.some((note) => note.startsWith(`${host} has left`))) scene.scrapped.add(host);
+    if (
+      notes.some((note) => note.startsWith(`${host} has left`) || note.includes(`${host} has never reported`))
+    )
+      scene.scrapped.add(host);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {
     scene.note(`the preview says: ${note}`);
     for (const host of scene.esxiHosts) if (note.includes(host)) vm.announced.add(host);

@@ -143,7 +143,8 @@ export class Judge {
   guestsEnd(host: string, vms = this.vms): void {
     const { members, protectedHosts } = this.scene;
     const isCluster = members.length > 1 && !this.scene.isHalfDeployed;
-    if (protectedHosts.has(host) || (isCluster && members.includes(host))) return;
+    const isHalfRemoved = this.scene.site.cluster.installations.of(host)?.hasUnits === false;
+    if (protectedHosts.has(host) || (isCluster && members.includes(host) && !isHalfRemoved)) return;
     for (const vm of vms.filter(({ last, isWanted }) => isWanted && last.host === host)) {
       this.verdict.excused.add('unprotected');
       vm.isWanted = false;

@@ -102,7 +102,19 @@ export class Scene {
       this.troubles.size === 0 &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length > this.members.length / 2 &&
-      [...this.esxiHosts, ...this.leftNoWord].every((host) => this.isUp(host) || this.declaredOff.has(host))
+      [...this.esxiHosts, ...this.leftNoWord, ...this.#unwitnessed].every(
+        (host) => this.isUp(host) || this.declaredOff.has(host),
+      )
+    );
+  }
+
+  /** Hosts that were fenced before any engine that runs now had started. Nobody can know that they stayed off. */
+  get #unwitnessed(): string[] {
+    const { cluster, clock } = this.site;
+    const starts = this.online.map((host) => cluster.host(host).boot?.engineSince ?? 0);
+    const oldest = clock.now() - this.now + Math.min(...starts);
+    return this.members.filter(
+      (host) => cluster.engine.wasFencedSince(host, 0) && !cluster.engine.wasFencedSince(host, oldest),
     );
   }
 

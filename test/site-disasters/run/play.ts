@@ -202,10 +202,11 @@ class Game {
     const { scene, admin } = this.judge;
     for (const trouble of scene.troubles.keys()) scene.mend(trouble);
     for (const host of scene.machines) if (scene.isOff(host)) scene.powerOn(host);
-    const move = admin.moveOf('web');
-    const waitsForGuest = scene.traits.has('no-tools') || move?.stuck?.message.includes('has not shut down');
-    const [host] = scene.site.esxi.runsOn('web');
-    if (move?.phase === 'switching' && waitsForGuest && host !== undefined)
-      scene.site.esxi.shutDownVm('web', host);
+    for (const { name, phase, stuck } of admin.moves) {
+      const waitsForGuest = scene.traits.has('no-tools') || stuck?.message.includes('has not shut down');
+      const [host] = scene.site.esxi.runsOn(name);
+      if (phase === 'switching' && waitsForGuest && host !== undefined)
+        scene.site.esxi.shutDownVm(name, host);
+    }
   }
 }
