@@ -43,7 +43,7 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
         const info = error instanceof Error ? toErrorInfo(error) : undefined;
         if (isVerbose)
           note(host, `  ${level}: ${message} ${JSON.stringify({ ...rest, error: info ?? error })}`);
-        if (error instanceof TypeError || error instanceof RangeError)
+        if (info?.kind === 'internal')
           game?.judge.verdict.fail('defect', message, `${host}: ${info?.details}`);
       },
     },

@@ -78,7 +78,8 @@ export function check(
     // The owner that started it there may have died before it journaled the result.
     const comesUp = best.one.starting && last?.outcome !== 'running';
     const ours = vm.attempts.some(({ host, outcome }) => host === best.host && outcome !== 'failed');
-    return comesUp && vm.phase === 'to-check' && ours
+    // A round has no definition of a VM that its living home reports as active, so it cannot ask again.
+    return comesUp && vm.phase === 'to-check' && ours && vm.definition !== undefined
       ? { kind: 'coming-up', host: best.host }
       : { kind: 'runs', host: best.host, ours };
   }

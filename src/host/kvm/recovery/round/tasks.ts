@@ -19,12 +19,17 @@ export class Tasks {
   }
 
   add(work: Promise<void>): void {
-    const task = work
-      .catch((error: unknown) => this.failed(error))
-      .then(() => {
+    const task = work.then(
+      () => {
         this.#running.delete(task);
         this.#state.bell.ring();
-      });
+      },
+      // Waits for the next tick: a step that fails at once would otherwise keep the agent from all else.
+      (error: unknown) => {
+        this.#running.delete(task);
+        this.failed(error);
+      },
+    );
     this.#running.add(task);
   }
 
