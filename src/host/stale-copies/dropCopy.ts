@@ -2,6 +2,7 @@ import type { Host } from '../host.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
 import { DefinitionStore } from '../quorum-disk/store.ts';
 import { forgetAutostart } from '../sync/autostart.ts';
+import { isMissing } from '../util/filesIfThere.ts';
 
 /** Removes a VM from this host and its quorum disk. The caller must hold the sync lock. */
 export async function dropCopy(host: Host, uuid: string): Promise<void> {
@@ -17,7 +18,8 @@ async function removeDefinition(host: Host, uuid: string): Promise<void> {
   try {
     await new DefinitionStore(disk).remove(uuid);
   } catch (error) {
-    // Either none was saved, or the disk failed and the next sync removes it.
+    if (isMissing(error)) return;
+    // The disk has failed, and the next sync removes it.
     host.log.info({ error, uuid }, 'cannot remove the definition of a stale VM');
   }
 }
