@@ -86,7 +86,10 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
       )
         listed.push({ ...old, movedTo, unsaved: undefined });
     }
-    await saveOwnVmList(host, await withReturned(host, self, listed, vms));
+    const after = new Map(listed.map((vm) => [vm.uuid, vm]));
+    // The last list only adds: a migration that the shutdown cuts off looks like a VM that was shut down.
+    if (isLast === true) for (const old of before.values()) if (old.wanted) after.set(old.uuid, old);
+    await saveOwnVmList(host, await withReturned(host, self, [...after.values()], vms));
   } catch (error) {
     host.log.info({ error }, 'cannot write the list of the VMs of this host');
   }
