@@ -76,7 +76,7 @@ export async function endWithHost({ host, move }: Step, gone: string): Promise<v
   const error = {
     kind: 'conflict' as const,
     message: `${gone} has left the cluster with ${move.name}.`,
-    remedy: `Start it there if it is off. If ${gone} is gone for good, choose Go back, or restore the VM.`,
+    remedy: `Start it there if it is off. If ${gone} is gone for good, restore the VM from a backup.`,
   };
   await advance(host, move, { phase: 'moved', error, stuck: undefined });
   tell(host, `The move of ${move.name} has ended. It may be down.`, error);
