@@ -101,6 +101,9 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
       await rm(join(disk.folder, name), { recursive: true, force: true });
 }
 
+const signedCopyOf = async (host: Host, name: string): Promise<string> =>
+  (await host.peers.call(name, 'vmware.keeperState', { known: '' }, { timeoutMs: askMs })).signed ?? '';
+
 const stampOf = ({ journal }: KeeperState): number => (journal === undefined ? -1 : (journal.stamp ?? 0));
 
 const newestFirst = (a: KeeperState, b: KeeperState): number =>
@@ -116,13 +119,7 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
   const copyOf = async (name: string): Promise<KeeperState[]> => {
     try {
       if (name === self) return [await readKeeperState(await localCopy(host), names)];
-      const { signed } = await host.peers.call(
-        name,
-        'vmware.keeperState',
-        { known: '' },
-        { timeoutMs: askMs },
-      );
-      return signed === undefined ? [] : [copyIn(signed, disk.key, names)];
+      return [copyIn(await signedCopyOf(host, name), disk.key, names)];
     } catch (error) {
       host.log.info({ error }, `cannot get the state of the VMware hosts from ${name}`);
       return [];
@@ -146,12 +143,7 @@ export async function renewLocalCopy(host: Host): Promise<void> {
   const [names, key] = await Promise.all([hostNames(host), host.clusterKey()]);
   if (names.length === 0) return;
   const { answers } = await poll(host, 'members', async (name) => {
-    const { signed = '' } = await host.peers.call(
-      name,
-      'vmware.keeperState',
-      { known: '' },
-      { timeoutMs: askMs },
-    );
+    const signed = await signedCopyOf(host, name);
     return { signed, state: copyIn(signed, key, names) };
   });
   const [newest] = [...answers.values()].sort((a, b) => newestFirst(a.state, b.state));

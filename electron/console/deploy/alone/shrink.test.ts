@@ -1,10 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';
 import { shrink } from './shrink.ts';
 
 /** The message with which it ends. Any command after its checks cancels it. */
-async function shrinkToN1(quorate: string[], agent = 'active') {
+async function shrinkToN1(quorate: string[], agent = 'active', { code = 0, finding = vi.fn() } = {}) {
   const { design, hosts } = deployedCluster(specOf(3));
   const abort = new AbortController();
   for (const host of hosts)
@@ -14,6 +14,7 @@ async function shrinkToN1(quorate: string[], agent = 'active') {
           ? { stdout: 'Nodes: 2\nQuorate:          Yes\n' }
           : { code: 2, stdout: 'Nodes: 1\nQuorate:          No\n' };
       if (argv.join(' ') === 'systemctl is-active minime-agent.service') return { stdout: `${agent}\n` };
+      if (argv[1] === 'keep-vmware-state') return { code };
       abort.abort();
       return undefined;
     };
@@ -22,7 +23,7 @@ async function shrinkToN1(quorate: string[], agent = 'active') {
     hosts: new Map(hosts.map((host) => [host.label, host])),
     resources: design.resources,
     signal: abort.signal,
-    reporter: { step: () => undefined, finding: () => undefined },
+    reporter: { step: () => undefined, finding },
   }).catch((error: Error) => (abort.signal.aborted ? 'it began' : error.message));
 }
 
@@ -33,4 +34,15 @@ it('refuses to keep a host that is cut off from the others', async () => {
 it('keeps a host with quorum, and continues an attempt that was cut short', async () => {
   expect(await shrinkToN1(['n1', 'n2', 'n3'])).toBe('it began');
   expect(await shrinkToN1(['n2', 'n3'], 'inactive')).toBe('it began');
+});
+
+it.each([
+  [0, 0],
+  [1, 1],
+  [2, 0],
+  [5, 1],
+])('goes on if fetching the state of VMware ends with %i, with %i warnings', async (code, warnings) => {
+  const finding = vi.fn();
+  expect(await shrinkToN1(['n1', 'n2', 'n3'], 'active', { code, finding })).toBe('it began');
+  expect(finding).toHaveBeenCalledTimes(warnings);
 });

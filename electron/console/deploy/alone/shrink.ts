@@ -17,8 +17,7 @@ export async function shrink(cluster: ClusterRef, keep: string, context: DeployC
   if (node === undefined)
     throw new MinimeError({ kind: 'not-found', message: `${keep} is not a host of this cluster.` });
   await mustNotBeBehind(node, nodes, context.signal);
-  // Fails in a repeated attempt, without the engine. The host then has its regular copy.
-  await probeOf(node.remote, context.signal).exec(hostPaths.command, 'keep-vmware-state');
+  await keepVmwareState(node, context);
   await removeCluster(cluster, context, { continuesAlone: keep });
   await setUpAlone(node, context, { wasMember: true });
 }
@@ -28,9 +27,7 @@ export async function shrink(cluster: ClusterRef, keep: string, context: DeployC
  * earlier attempt has stopped Minime's units on all hosts before the first engine, so it may go on.
  */
 async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: AbortSignal): Promise<void> {
-  const hasQuorum = async ({ remote }: Node): Promise<boolean> =>
-    /^Quorate:\s+Yes/m.test((await probeOf(remote, signal).exec('corosync-quorumtool', '-s')).stdout);
-  if (await hasQuorum(keep)) return;
+  if (await hasQuorum(keep, signal)) return;
   for (const other of nodes) {
     const hasAgent = await allAre(
       probeOf(other.remote, signal),
@@ -38,7 +35,7 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
       ['minime-agent.service'],
       'active',
     );
-    if (!hasAgent || !(await hasQuorum(other))) continue;
+    if (!hasAgent || !(await hasQuorum(other, signal))) continue;
     throw new MinimeError({
       kind: 'conflict',
       message: `${keep.name} cannot continue alone: it has no quorum, and ${other.name} has.`,
@@ -46,4 +43,25 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
       remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep ${other.name}.`,
     });
   }
+}
+
+const hasQuorum = async ({ remote }: Node, signal: AbortSignal): Promise<boolean> =>
+  /^Quorate:\s+Yes/m.test((await probeOf(remote, signal).exec('corosync-quorumtool', '-s')).stdout);
+
+/** Of `vmcl`, also for a command that its release lacks. */
+const usageCode = 2;
+
+/** A failure does not stop the change: the host has its regular copy, which is some seconds old as a rule. */
+async function keepVmwareState(node: Node, { signal, reporter }: DeployContext): Promise<void> {
+  const { code, stderr } = await probeOf(node.remote, signal).exec(hostPaths.command, 'keep-vmware-state');
+  // A repeated attempt has no engine, and has done this before.
+  if (code === 0 || code === usageCode || !(await hasQuorum(node, signal))) return;
+  reporter.finding({
+    id: 'vmware-journal-not-saved',
+    severity: 'warning',
+    host: node.name,
+    title: `${node.name} could not fetch the last state of the VMware hosts.`,
+    cause: stderr.trim().slice(0, 1000),
+    remedy: 'If you have any, check that their VMs run: one that has just gone down may not be restarted.',
+  });
 }
