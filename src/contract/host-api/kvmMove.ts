@@ -79,6 +79,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   force: z.boolean().optional(),
   /** Before the shutdown: the restore point with which `to` is asked to preview its restore. */
   rehearse: z.string().optional(),
+  /** Set if it ran without Tools when the switch was ordered: the admin shuts it down, perhaps before the switch waits for that. */
+  ranWithoutTools: z.literal(true).optional(),
   /** How it was on VMware when the switch began. */
   was: z.object({ running: z.boolean(), autostart: z.boolean() }).optional(),
   /** When it was found off, in Unix milliseconds. */

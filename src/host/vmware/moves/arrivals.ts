@@ -122,7 +122,12 @@ export class Arrivals {
         ? Math.round((host.clock.now() - move.offAt) / 100) / 10
         : undefined;
     if (move.was?.autostart === true && (await currentCopyHere(host, move)) !== undefined)
-      await handOnAutostart(host, move);
+      await handOnAutostart(host, move).catch((error: unknown) => {
+        const info = toErrorInfo(error);
+        // Any other failure may pass, so this step is repeated.
+        if (info.kind !== 'invalid-input') throw error;
+        tell(host, `${move.name} has lost its autostart.`, info);
+      });
     await dropRestarts(host, [move.uuid]);
     await advance(host, move, { ...change, phase: 'moved', downtimeS, stuck: undefined });
     if (move.was?.autostart === true)

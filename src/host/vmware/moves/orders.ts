@@ -16,7 +16,13 @@ import { mustHaveProved } from '../hosts/reach.ts';
 import { dropRestarts, pendingRestarts } from '../hosts/restarts.ts';
 import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
 import { tell } from './advance.ts';
-import { mustBeSwitchable, mustHaveBridges, mustHaveWayBack, refuse } from './preconditions.ts';
+import {
+  mustBeSwitchable,
+  mustHaveBridges,
+  mustHaveWayBack,
+  refuse,
+  runsWithoutTools,
+} from './preconditions.ts';
 import { kvmCopyOf } from './record.ts';
 
 const phaseWords: Record<MovePhase, string> = {
@@ -40,7 +46,7 @@ const orderWords: Record<MoveOrder['kind'], string> = {
 
 /** Takes an admin's order for all its VMs, or for none. The agents carry it out. */
 export async function orderMoves(host: Host, order: MoveOrder, by: string | undefined): Promise<void> {
-  const copies = order.kind === 'prepare' ? undefined : await checkDecision(host, order.kind, order.uuids);
+  const found = order.kind === 'prepare' ? undefined : await checkDecision(host, order.kind, order.uuids);
   const stamp = { since: host.clock.now(), by };
   const added = order.kind === 'prepare' ? await newMoves(host, order, stamp) : [];
   let names: string[] = [];
@@ -52,7 +58,7 @@ export async function orderMoves(host: Host, order: MoveOrder, by: string | unde
         throw refuse('One of these VMs is not being moved.', 'Look at the list of moves.');
       return {
         moves: moves.flatMap((move) =>
-          chosen.includes(move) ? decided(move, order, stamp, copies?.get(move.uuid)) : move,
+          chosen.includes(move) ? decided(move, order, stamp, found?.get(move.uuid)) : move,
         ),
       };
     }
@@ -83,34 +89,40 @@ const isPossible = (move: KvmMove, kind: MoveDecision): boolean =>
   (kind === 'switch' && move.phase === 'switching') ||
   (kind === 'cancel' && move.phase === 'failed');
 
-/** Checks what the decision needs. Resolves with the copies on KVM that it gives up, by UUID. */
+/** `copy`: the one on KVM that the decision gives up. */
+type Checked = Pick<KvmMove, 'ranWithoutTools'> & { copy?: string };
+
+/** Checks what the decision needs. The result is by UUID. */
 async function checkDecision(
   host: Host,
   kind: MoveDecision,
   uuids: readonly string[],
-): Promise<Map<string, string>> {
+): Promise<Map<string, Checked>> {
   const { moves } = await kvmMoves.read(host.engine);
-  const copies = new Map<string, string>();
+  const found = new Map<string, Checked>();
   const check = async (move: KvmMove): Promise<void> => {
-    if (kind === 'switch') await mustBeSwitchable(host, move);
+    if (kind === 'switch') {
+      await mustBeSwitchable(host, move);
+      if (await runsWithoutTools(host, move)) found.set(move.uuid, { ranWithoutTools: true });
+    }
     if (kind !== 'go-back') return;
     await mustHaveWayBack(host, move);
-    copies.set(move.uuid, await kvmCopyOf(host, move));
+    found.set(move.uuid, { copy: await kvmCopyOf(host, move) });
   };
   await pMap(
     moves.filter((move) => uuids.includes(move.uuid) && isPossible(move, kind)),
     check,
     { concurrency: 4 },
   );
-  return copies;
+  return found;
 }
 
-/** Empty if it leaves the list. `copy`: see `checkDecision`. */
+/** Empty if it leaves the list. */
 function decided(
   move: KvmMove,
   order: MoveOrder & { kind: MoveDecision },
   stamp: Pick<KvmMove, 'since' | 'by'>,
-  copy: string | undefined,
+  { copy, ranWithoutTools }: Checked = {},
 ): KvmMove[] {
   const { name, phase, was, back } = move;
   if (isUnderWay(move, order.kind)) return [move];
@@ -122,7 +134,14 @@ function decided(
   const next = { ...move, ...stamp, error: undefined, stuck: undefined };
   switch (order.kind) {
     case 'switch':
-      return [{ ...next, phase: 'switching', force: order.force }];
+      return [
+        {
+          ...next,
+          phase: 'switching',
+          force: order.force,
+          ranWithoutTools: (phase === 'switching' && move.ranWithoutTools) || ranWithoutTools,
+        },
+      ];
     case 'go-back': {
       if (copy === undefined) throw notNow;
       const running = phase === 'starting' ? was?.running : undefined;

@@ -12,6 +12,7 @@ import { mayRunThere } from '../../copies/words.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { diskFilesOf } from '../hosts/diskFiles.ts';
+import { lastStateOf } from '../hosts/lastState.ts';
 import { withHost } from '../hosts/reach.ts';
 import { vmwareSettings } from '../hosts/settings.ts';
 import { isKvmCopy } from './record.ts';
@@ -172,4 +173,14 @@ export async function mustHaveWayBack(host: Host, move: KvmMove): Promise<Locate
       'Shut that one down first.',
     );
   return found;
+}
+
+export async function runsWithoutTools(host: Host, move: KvmMove): Promise<boolean> {
+  const { state } =
+    (await vmwareHosts(host)).find(({ name }) => name === move.from) ??
+    (await lastStateOf(host, move.from)) ??
+    {};
+  return (
+    state?.vms.some(({ vmx, power, hasTools }) => vmx === move.vmx && power === 'on' && !hasTools) === true
+  );
 }

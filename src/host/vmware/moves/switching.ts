@@ -43,7 +43,8 @@ export async function switchOver(step: Step): Promise<void> {
         const vm = await vmNow();
         if (vm.power === 'suspended') throw refuse(`${vm.name} is suspended.`, 'Resume it.');
         was = {
-          running: vm.power === 'on' || (await isWantedByFailover(host, vm.vmx)),
+          running:
+            vm.power === 'on' || move.ranWithoutTools === true || (await isWantedByFailover(host, vm.vmx)),
           autostart: await hasAutostart(host, vm),
         };
         await advance(host, move, { was, vmx: vm.vmx, rehearse: undefined });
