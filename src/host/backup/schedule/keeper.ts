@@ -66,12 +66,11 @@ export class BackupKeeper {
   static async begin(host: Host): Promise<BackupKeeper> {
     const journal = await RestoreJournal.open(host);
     const others = (await tasksOfPreviousAgent(host)).filter(({ id }) =>
-      journal.interrupted.every((task) => task.id !== id),
+      journal.left.every((task) => task.id !== id),
     );
-    return new BackupKeeper(host, await BackupMemory.read(host), journal, [
-      ...journal.interrupted,
-      ...others,
-    ]);
+    const now = host.clock.now();
+    const left = [...journal.left, ...others].sort((a, b) => (b.endedAt ?? now) - (a.endedAt ?? now));
+    return new BackupKeeper(host, await BackupMemory.read(host), journal, left);
   }
 
   /** Starts what is due. Must be called every minute, and after each request. */

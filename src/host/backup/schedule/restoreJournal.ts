@@ -10,31 +10,39 @@ import { mkdir } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { writeStored } from '../../util/storedFile.ts';
 
-const journalSchema = z.object({ tasks: z.array(backupTaskSchema) });
+const journalSchema = z.object({
+  tasks: z.array(backupTaskSchema),
+  ended: z.array(backupTaskSchema).optional(),
+});
+
+const versionOf = (tasks: readonly BackupTask[]): string =>
+  tasks.map(({ id, endedAt }) => `${id} ${endedAt}`).join();
 
 const pathOf = (host: Host): string => join(host.paths.state, 'restores.json');
 
 /**
- * The restores and imports that were ordered here and have not ended, in a file that outlasts a power cut. They are reported,
+ * The restores and imports that were ordered here, in a file that outlasts a power cut. Those that it cuts off are reported,
  * not continued: when the host is back, the order may be days old.
  */
 export class RestoreJournal {
-  /** Those that the previous agent has left. */
-  readonly interrupted: readonly BackupTask[];
+  /** Those that the previous agent has left, ended or not. */
+  readonly left: readonly BackupTask[];
   readonly #host: Host;
   readonly #queue = oneAtATime();
-  #saved: readonly BackupTask[];
+  #saved: readonly BackupTask[] = [];
+  #written: string;
 
-  private constructor(host: Host, interrupted: readonly BackupTask[]) {
+  private constructor(host: Host, left: readonly BackupTask[]) {
     this.#host = host;
-    this.interrupted = interrupted;
-    this.#saved = interrupted;
+    this.left = left;
+    this.#written = versionOf(left);
   }
 
   /** Notifies the admins of what was interrupted. Never rejects. */
   static async open(host: Host): Promise<RestoreJournal> {
-    const { tasks = [] } = (await readJsonIfExists(pathOf(host), journalSchema).catch(() => undefined)) ?? {};
-    const journal = new RestoreJournal(host, tasks);
+    const { tasks = [], ended = [] } =
+      (await readJsonIfExists(pathOf(host), journalSchema).catch(() => undefined)) ?? {};
+    const journal = new RestoreJournal(host, [...tasks, ...ended]);
     const self = await nodeNameOf(host);
     for (const { vm, isImport } of tasks) {
       // An order that has died is reported from the record of copies. One whose process outlives the agent ends unreported.
@@ -49,13 +57,13 @@ export class RestoreJournal {
         ],
       });
     }
-    await journal.save([], false);
+    await journal.save(ended, false);
     return journal;
   }
 
   /** `isStopping`: what is cancelled now was not cancelled by an admin. Never rejects: a full disk must not prevent a restore. */
   save(all: readonly BackupTask[], isStopping: boolean): Promise<void> {
-    // It may have taken hours, and the list of tasks does not outlast a boot.
+    // It may have taken hours, so nobody watches.
     for (const { id, vm, state, error, isImport } of all)
       if (state === 'failed' && this.#saved.some((task) => task.id === id))
         notifyInBackground(this.#host, {
@@ -70,14 +78,15 @@ export class RestoreJournal {
       ...cutOff,
       ...all.filter(({ kind, endedAt }) => kind === 'restore' && endedAt === undefined),
     ];
-    const isSame =
-      tasks.length === this.#saved.length &&
-      tasks.every((task) => this.#saved.some(({ id }) => id === task.id));
+    const ended = all.filter(({ id, kind }) => kind === 'restore' && !tasks.some((task) => task.id === id));
+    const version = versionOf([...tasks, ...ended]);
+    const isSame = version === this.#written;
+    this.#written = version;
     this.#saved = tasks;
     const write = async (): Promise<void> => {
       if (isSame) return;
       await mkdir(this.#host.paths.state, { recursive: true, mode: 0o755 });
-      await writeStored(pathOf(this.#host), journalSchema, { tasks });
+      await writeStored(pathOf(this.#host), journalSchema, { tasks, ended });
     };
     return this.#queue(write).catch((error: unknown) =>
       this.#host.log.warn({ error }, 'cannot save the list of ordered restores'),
