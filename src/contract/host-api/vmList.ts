@@ -17,6 +17,8 @@ const listedVmSchema = z.object({
   startsByItself: z.literal(true).optional(),
   /** Its entry for the run record, while that cannot be written. */
   unsaved: wantedVmSchema.optional(),
+  /** Of one that is off: for that entry, if libvirt fails right after starting it. */
+  needs: wantedVmSchema.pick({ memory: true, vcpus: true }).optional().catch(undefined),
 });
 export type ListedVm = z.infer<typeof listedVmSchema>;
 

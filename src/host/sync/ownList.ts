@@ -1,10 +1,12 @@
 import { isAlone } from '../../contract/host-api/manifest.ts';
 import type { WantedVm } from '../../contract/host-api/survey.ts';
+import { memoryNeeded } from '../../contract/host-api/survey.ts';
 import type { ListedVm, VmList } from '../../contract/host-api/vmList.ts';
 import { isActive } from '../../contract/vm/vm.ts';
-import { kvmCopyId } from '../copies/entry.ts';
+import { kvmCopyId, standingOf } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
 import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
+import { knownCopies } from '../copies/store.ts';
 import {
   lastSeenVms,
   listedHosts,
@@ -16,6 +18,7 @@ import {
 import { type Host, nodeNameOf } from '../host.ts';
 import { nextSample } from '../load/usage.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { ordinaryMemory } from '../ports/hypervisor.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
 import type { MovedVm } from '../quorum-disk/movedVms.ts';
 import { hasFlag } from '../run-files/flags.ts';
@@ -71,6 +74,9 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
         autostart: isOwn || autostart.has(uuid),
         startsByItself: (isOwn && kept.includes(uuid)) || undefined,
         unsaved: wanted && !saved.has(uuid) ? entry : undefined,
+        needs: wanted
+          ? undefined
+          : { memory: memoryNeeded(ordinaryMemory(spec), undefined), vcpus: spec.vcpus },
       };
     });
     for (const old of before.values()) {
@@ -90,6 +96,28 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
     // The last list only adds: a migration that the shutdown cuts off looks like a VM that was shut down.
     if (isLast === true) for (const old of before.values()) if (old.wanted) after.set(old.uuid, old);
     await saveOwnVmList(host, await withReturned(host, self, [...after.values()], vms));
+  } catch (error) {
+    host.log.info({ error }, 'cannot write the list of the VMs of this host');
+  }
+}
+
+/** While libvirt does not answer, processes tell which VMs were started since the last list. The caller holds the sync lock. Never rejects. */
+export async function noteOwnProcesses(host: Host): Promise<void> {
+  try {
+    const self = await nodeNameOf(host);
+    const [listed, running] = await Promise.all([readVmList(host, self), host.hypervisor.processes()]);
+    const isNew = ({ uuid, wanted }: ListedVm): boolean => !wanted && running.includes(uuid);
+    const started = ({ needs, ...vm }: ListedVm): ListedVm => ({
+      ...vm,
+      wanted: true,
+      since: host.clock.now(),
+      unsaved: needs && { ...needs, uuid: vm.uuid, name: vm.name },
+    });
+    if (listed.some(isNew))
+      await saveOwnVmList(
+        host,
+        listed.map((vm) => (isNew(vm) ? started(vm) : vm)),
+      );
   } catch (error) {
     host.log.info({ error }, 'cannot write the list of the VMs of this host');
   }
@@ -125,11 +153,15 @@ export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<str
   const self = await nodeNameOf(host);
   const unsaved = (await unsavedVms(host, self, recordedAt)).map(({ uuid }) => uuid);
   if (unsaved.length === 0) return [];
-  const others = await poll(host, 'members', async (name) =>
-    name === self
-      ? []
-      : ((await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 })).defined ?? unsaved),
-  );
+  const record = await knownCopies(host);
+  const others = await poll(host, 'members', async (name) => {
+    if (name === self) return [];
+    const { defined = unsaved, copyMarks } = await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 });
+    return defined.filter(
+      (uuid) =>
+        copyMarks === undefined || standingOf(record.get(uuid), kvmCopyId(copyMarks[uuid])) !== 'outdated',
+    );
+  });
   const elsewhere = [...others.answers.values()].flat();
   return unsaved.filter((uuid) => !elsewhere.includes(uuid));
 }

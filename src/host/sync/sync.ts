@@ -33,7 +33,7 @@ import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
 import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
-import { noteOwnVms, type Synced } from './ownList.ts';
+import { noteOwnProcesses, noteOwnVms, type Synced } from './ownList.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
@@ -104,7 +104,7 @@ class SyncRun {
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
     }
-    if (this.#seen !== undefined) await noteOwnVms(this.#host, this.#seen);
+    await (this.#seen === undefined ? noteOwnProcesses(this.#host) : noteOwnVms(this.#host, this.#seen));
     return {
       at: this.#host.clock.now(),
       written: this.#written,
