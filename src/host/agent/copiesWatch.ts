@@ -8,9 +8,10 @@ import { catchUp } from '../copies/majority.ts';
 import { changeOrder, dropStartWish, isInProgress } from '../copies/order.ts';
 import { entryPath, ownRecord } from '../copies/store.ts';
 import type { Host } from '../host.ts';
+import { clusterHosts } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { activityWriter } from '../run-files/activity.ts';
-import { hasFlag } from '../run-files/flags.ts';
+import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { powerVms } from '../vm-actions/power.ts';
 import { otherCopies } from './otherCopies.ts';
@@ -18,6 +19,8 @@ import { otherCopies } from './otherCopies.ts';
 const catchUpEveryMs = 5 * minuteMs;
 /** A guest that was asked to shut down has done so by then, or has ignored it. */
 const shutdownMs = 30 * minuteMs;
+/** A member that cannot be called for so long has not just failed, and that must not prevent its failover later. */
+const unansweredMs = minuteMs;
 const interruptionShownMs = dayMs;
 
 /** Keeps this host's record of copies current, finishes interrupted orders, and reports outdated copies. */
@@ -29,6 +32,8 @@ export class CopiesWatch {
   #caughtUpAt = Number.NEGATIVE_INFINITY;
   /** The members at that time. */
   #members = '';
+  /** When this host was last without another member. Undefined before the first poll. */
+  #aloneAt: number | undefined;
   /** Titles of the last poll. A copy is reported at its second, since the keeper's view is some seconds old. */
   #seen: ReadonlySet<string> = new Set();
   #notified: ReadonlySet<string> = new Set();
@@ -43,6 +48,7 @@ export class CopiesWatch {
 
   async poll(): Promise<void> {
     const host = this.#host;
+    if (this.#aloneAt === undefined) await this.#markAfterBoot();
     const members = await onlineMembers(this.#shown.engine).catch((): string[] => []);
     await this.#catchUp(members);
     const { entries, unreadable } = await ownRecord(host);
@@ -65,10 +71,19 @@ export class CopiesWatch {
     );
   }
 
+  async #markAfterBoot(): Promise<void> {
+    const host = this.#host;
+    const isOfTwo = (await clusterHosts(host))?.hosts.length === 2;
+    if (isOfTwo && !(await hasFlag(host, 'rejoined')) && !(await hasFlag(host, 'copies-current')))
+      await setFlag(host, 'copies-unchecked');
+  }
+
   async #catchUp(members: readonly string[]): Promise<void> {
     const now = this.#host.clock.elapsed();
+    if (members.length < 2 || this.#aloneAt === undefined) this.#aloneAt = now;
     const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
     if (isRecent && (await hasFlag(this.#host, 'copies-current'))) return;
+    if (now - this.#aloneAt > unansweredMs) await clearFlag(this.#host, 'copies-unchecked');
     if (!(await catchUp(this.#host))) return;
     this.#caughtUpAt = now;
     this.#members = members.join();

@@ -56,11 +56,20 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
     await learn(host, entry).catch((error: unknown) =>
       host.log.warn({ error }, 'cannot write the record of copies'),
     );
+  const isUnchecked = await hasMissedPartner(host, asked);
   // Each change begins with an order, which this host would have stored.
   const isSettled = isCurrent && asked.answers.has(self) && entry?.order === undefined;
-  if (isMajority(asked) || isSettled) return entry;
+  if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
   const unasked = asked.members.filter((other) => other !== self && asked.silent.has(other));
   const indirect = await surveyThroughEngine(host, unasked, { vms: [uuid], timeoutMs: throughEngineMs });
+  if (isUnchecked && indirect.length === 0)
+    throw new MinimeError({
+      kind: 'busy',
+      message: `It is not known which copy of ${name} is the VM: the other Linux host has not answered since ${self} booted.`,
+      // The record of a failover keeps no remedy.
+      cause: `It may have restored VMs meanwhile. If it is off and has not, run "vmcl confirm-off ${[...asked.silent.keys()].join()}" on ${self}.`,
+      remedy: 'Otherwise bring it back.',
+    });
   const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > (entry?.ballot.epoch ?? 0));
   const counted = [...asked.answers.keys(), ...indirect.map((answer) => answer.host)];
   if (!isBehind && ((entry === undefined && asked.answers.has(self)) || isMajority(asked, counted)))
@@ -75,6 +84,10 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
     });
   throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
 }
+
+/** Corosync gives one of two hosts quorum as soon as they have met, and the other may fail before it was asked. */
+const hasMissedPartner = async (host: Host, { silent, answers, members }: Poll<unknown>): Promise<boolean> =>
+  members.length > 0 && answers.size === 1 && silent.size === 1 && (await hasFlag(host, 'copies-unchecked'));
 
 /** Fetches what this host has missed. True if it is current now. */
 export async function catchUp(host: Host): Promise<boolean> {
@@ -93,6 +106,8 @@ export async function catchUp(host: Host): Promise<boolean> {
     return answer.isCurrent;
   });
   const { members, silent, answers } = asked;
+  if (silent.size === 0 || answers.size > 1) await clearFlag(host, 'copies-unchecked');
+  if (await hasMissedPartner(host, asked)) return false;
   // Without quorum the others may take this host for off, and write without it.
   const isMember = members.includes(self) || answers.size + silent.size === 1;
   // A majority is not enough: hosts that were just added may be one, and know nothing.

@@ -6,6 +6,7 @@ import type { NewEvent } from '../history/outages.ts';
 import type { Host } from '../host.ts';
 import { noteFenceTest } from '../policy/notes.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { clearFlag } from '../run-files/flags.ts';
 import { findingOf } from '../util/findingOf.ts';
 import { memberCalled } from './target.ts';
 
@@ -64,6 +65,7 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
   await host.engine.confirmFenced(target);
+  await clearFlag(host, 'copies-unchecked');
   host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
 
   await noteEvent(host, {
