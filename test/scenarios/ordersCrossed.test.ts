@@ -8,7 +8,18 @@ import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.t
 import { decideCopy } from '../../src/host/vm-actions/decideCopy.ts';
 import { onEsxi, redefine, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
 import { previewOn } from './run/chores.ts';
-import { beginRestore, expectDone, kill, ofWeb, power, restore, running, uuid, withWeb } from './run/web.ts';
+import {
+  beginRestore,
+  boot,
+  expectDone,
+  kill,
+  ofWeb,
+  power,
+  restore,
+  running,
+  uuid,
+  withWeb,
+} from './run/web.ts';
 
 test('a restore fails if the VM has returned meanwhile and is off again, and can be repeated', () =>
   withWeb({ local: true }, async (site) => {
@@ -84,3 +95,73 @@ test('autostart that is switched on later follows the VM in a failover', () =>
     await kill(site, 'n3');
     expect([...(await rememberedAutostart(site.host(site.runsOn('web')[0]))).values()]).toEqual(['web']);
   }));
+
+test('a roll-back is refused if another has ended since its preview', () =>
+  withWeb({}, async (site) => {
+    const rollBack = async (generation?: string) => {
+      const to = { kind: 'in-place', start: 'when-complete' } as const;
+      const point = site.points('web')[0]?.name ?? '';
+      return await site.task(
+        'n3',
+        await site.ask('n3', { kind: 'restore', ...ofWeb, point, to, generation }),
+      );
+    };
+    const { generation } = await previewOn(site, 'n3');
+    expectDone(await rollBack(generation));
+    site.write('web');
+    expect((await rollBack(generation)).error?.message).toContain('has become the VM since you looked');
+    expect(running(site)).toEqual([{ host: 'n3', data: [1, 3] }]);
+    expectDone(await rollBack((await previewOn(site, 'n3')).generation));
+  }));
+
+test('the result of a restore outlasts a power cut', () =>
+  withWeb({}, async (site) => {
+    const task = await restore(site, 'n3');
+    await kill(site, 'n3');
+    await boot(site, 'n3');
+    expect(await site.task('n3', task.id)).toEqual(task);
+    expect(site.mails.join()).not.toContain('interrupted');
+  }));
+
+test('a VM fails over although libvirt died as it started', () =>
+  withWeb({}, async (site) => {
+    await power(site, 'n3', 'shut-down');
+    await site.wait(30);
+    void site.host('n3').hypervisor.start(uuid);
+    await site.wait(0.5);
+    site.cluster.host('n3').hypervisorAnswers = false;
+    await site.wait(20);
+    await kill(site, 'n3');
+    expect(running(site)).toHaveLength(1);
+  }));
+
+test.each([
+  ['until it is confirmed off', 0, 0],
+  ['unless that has been a member for minutes', 120, 1],
+])('one of two hosts that never got the record of the other starts nothing %s', (_, togetherS, started) =>
+  withWeb({}, async (site) => {
+    const removed = site.membership.remove('n1');
+    await site.wait(30);
+    await removed;
+    const real = Reflect.get(EmbeddedPeers.prototype, 'call');
+    const silent = vi.spyOn(EmbeddedPeers.prototype, 'call').mockImplementation(function (
+      this: EmbeddedPeers,
+      ...call
+    ) {
+      return call[0] === 'n3' && call[1].startsWith('copies.')
+        ? Promise.reject(new MinimeError({ kind: 'unreachable', message: 'n3 does not answer.' }))
+        : real.apply(this, call);
+    });
+    onTestFinished(() => silent.mockRestore());
+    await kill(site, 'n2');
+    site.cluster.powerOn('n2');
+    await site.wait(15 + togetherS);
+    await kill(site, 'n3');
+    await site.wait(600);
+    expect(running(site)).toHaveLength(started);
+    expect(site.letters.some(({ text }) => /web.*vmcl confirm-off n3/s.test(text))).toBe(started === 0);
+    await site.order('n2', 'fence.confirm', { target: 'n3' });
+    await site.wait(600);
+    expect(running(site)).toEqual([{ host: 'n2', data: [1, 2] }]);
+  }),
+);

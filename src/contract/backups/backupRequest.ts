@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { seenGenerationSchema } from '../vm/copies.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { vmImportSchema } from '../vmware/vmImport.ts';
 import { restoreTargetSchema } from './backupWork.ts';
@@ -18,7 +19,12 @@ export const backupRequestSchema = z.discriminatedUnion('kind', [
   /** `point`: the only one to verify. Absent to verify all points of the VM. */
   ofVm.extend({ kind: z.literal('verify'), point: pointNameSchema.optional() }),
   ofVm.extend({ kind: z.literal('test-boot'), point: pointNameSchema }),
-  ofVm.extend({ kind: z.literal('restore'), point: pointNameSchema, to: restoreTargetSchema }),
+  ofVm.extend({
+    kind: z.literal('restore'),
+    point: pointNameSchema,
+    to: restoreTargetSchema,
+    generation: seenGenerationSchema,
+  }),
   /** `vm`: as its preview has named it. */
   ofVm.omit({ repository: true }).extend({ kind: z.literal('import'), from: vmImportSchema }),
 ]);

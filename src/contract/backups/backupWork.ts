@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
+import { seenGenerationSchema } from '../vm/copies.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { probeReportSchema } from '../vmware/probe.ts';
 import { importedVmSchema, vmImportSchema } from '../vmware/vmImport.ts';
@@ -320,7 +321,11 @@ export const backupWork = {
   screen: { params: ofPoint, result: z.object({ png: z.string() }) },
   restore: {
     /** `wasAbsent`: this host did not have the VM when the restore was ordered. */
-    params: ofPoint.extend({ to: restoreTargetSchema, wasAbsent: z.boolean().optional() }),
+    params: ofPoint.extend({
+      to: restoreTargetSchema,
+      wasAbsent: z.boolean().optional(),
+      generation: seenGenerationSchema,
+    }),
     result: z.object({
       vm: z.object({ uuid: z.string(), name: z.string() }),
       disks: z.array(z.string()),
@@ -336,7 +341,7 @@ export const backupWork = {
   /** The notes of that restore. Changes nothing. `ofMove`: a move to KVM asks, while the VM still runs on VMware. */
   'preview-restore': {
     params: ofPoint.extend({ to: restoreTargetSchema, ofMove: z.boolean().optional() }),
-    result: z.object({ notes: z.array(z.string()) }),
+    result: z.object({ notes: z.array(z.string()), generation: seenGenerationSchema }),
   },
   /** Makes a VM from files of VMware, and leaves it off. `newUuid`: for one that does not keep its own. */
   import: { params: vmImportSchema.extend({ newUuid: vmUuidSchema.optional() }), result: importedVmSchema },
@@ -388,3 +393,7 @@ export type BackupWorkResult<K extends BackupWorkName> = z.infer<(typeof backupW
  */
 export const workProgressSchema = z.object({ share: z.number().min(0).max(1), read: bytes });
 export type WorkProgress = z.infer<typeof workProgressSchema>;
+
+/** True if the restored VM has the UUID of the original. */
+export const replacesVm = (to: RestoreTarget): boolean =>
+  to.kind === 'in-place' || (to.kind === 'vmware' && to.name === undefined);

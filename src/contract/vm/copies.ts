@@ -32,12 +32,14 @@ export const isOutdated = ({ copy }: { copy?: CopyLabel | undefined }): boolean 
 export const copyStopSchema = z.object({ copy: namedCopySchema, action: z.enum(['shut-down', 'force-off']) });
 export type CopyStop = z.infer<typeof copyStopSchema>;
 
+/** The generation that was the VM when the admin looked; empty if it had none. Work is refused if another has come since. */
+export const seenGenerationSchema = z.string().max(36).optional();
+
 /** `choose`: make it the VM. `discard`: undefine or unregister it, which leaves its disks. */
 export const copyDecisionSchema = z.object({
   copy: namedCopySchema,
   what: z.enum(['choose', 'discard']),
-  /** From the preview. The decision is refused if another copy has become the VM since. */
-  generation: z.string().max(36).optional(),
+  generation: seenGenerationSchema,
 });
 export type CopyDecision = z.infer<typeof copyDecisionSchema>;
 

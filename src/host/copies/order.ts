@@ -8,7 +8,7 @@ import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
 import { lastSeenVms } from './vmLists.ts';
-import { hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
+import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
 /** Orders: the only work that makes another copy the VM. */
 
 export interface CopySwitch {
@@ -32,6 +32,16 @@ export interface HeldOrder {
   switchTo(change: CopySwitch): Promise<void>;
 }
 
+/** `generation`: from `seenGeneration`, before the preview. */
+type SeenVm = NamedVm & { generation?: string | undefined };
+
+/** Undefined while that is not known. */
+export const seenGeneration = (host: Host, vm: NamedVm): Promise<string | undefined> =>
+  readEntry(host, vm).then(
+    (entry) => entry?.current?.id ?? '',
+    () => undefined,
+  );
+
 /** A host of no cluster has no key to sign a record with, and nothing there starts a VM by itself. */
 const unrecorded = (): HeldOrder => ({
   mark: randomUUID(),
@@ -45,7 +55,7 @@ const unrecorded = (): HeldOrder => ({
  */
 export async function withOrder<T>(
   host: Host,
-  vm: NamedVm,
+  vm: SeenVm,
   cause: string,
   work: (order: HeldOrder) => Promise<T>,
 ): Promise<T> {
@@ -119,7 +129,7 @@ export async function withOrder<T>(
 }
 
 /** Enters the order, in place of one that was interrupted. The caller holds this host's lock. */
-async function takeOver(host: Host, vm: NamedVm, own: CopyOrder): Promise<void> {
+async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
   const left = (await readEntry(host, vm))?.order;
   if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
     throw hasOrder(vm.name, left);
@@ -127,6 +137,17 @@ async function takeOver(host: Host, vm: NamedVm, own: CopyOrder): Promise<void> 
   const enter = (entry: CopyEntry): CopyEntry => {
     if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
       throw hasOrder(vm.name, entry.order);
+    if (
+      entry.order?.id !== own.id &&
+      vm.generation !== undefined &&
+      vm.generation !== (entry.current?.id ?? '')
+    )
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `Another copy of ${vm.name} has become the VM since you looked.`,
+        cause: entry.current && generationText(entry.current),
+        remedy: 'Nothing was changed. Look again.',
+      });
     return { ...settled(entry, adopt), name: vm.name, order: own };
   };
   await changeEntry(host, vm, enter, { everywhere: true });

@@ -46,6 +46,8 @@ export async function mustBeOff(host: Host, vm: NamedVm, consequence: string): P
 export interface Replacing {
   to: 'kvm' | 'vmware';
   point: { name: string; at: number };
+  /** The Linux host that had the VM at that point. */
+  backedUpOn?: string | undefined;
   /** The caller shuts down the copy on this host. */
   mayRunHere?: boolean;
   /** True if the VM was on VMware once, so that any VMware host may have it. */
@@ -61,7 +63,7 @@ export interface Replacing {
 export async function mustBeReplaceable(
   host: Host,
   vm: NamedVm,
-  { to, mayRunHere = false, isOfVmware, isMove = false, point }: Replacing,
+  { to, mayRunHere = false, isOfVmware, isMove = false, point, backedUpOn }: Replacing,
 ): Promise<{ notes: string[]; copies: Sighting[]; hadAutostart?: boolean }> {
   const self = await nodeNameOf(host);
   const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
@@ -97,9 +99,15 @@ export async function mustBeReplaceable(
     ...(await leftWithHostNotes(host, vm, entry, found)),
     ...(await silentVmwareNotes(host, vm, found)),
   ];
+  const seen = (await lastSeenVms(host)).get(vm.uuid);
+  const isUnknown =
+    !isDefinedHere && others.length === 0 && seen === undefined && entry?.current === undefined;
+  if (isUnknown && backedUpOn !== undefined && ![self, ...members].includes(backedUpOn))
+    notes.push(
+      `${backedUpOn} had ${vm.name} last, and cannot be asked from here. If it is still there, make sure that it stays off: it would run twice.`,
+    );
   await mustNotHaveLeftSince(host, vm, members);
-  const hadAutostart =
-    valid.some(({ autostart }) => autostart) || (await lastSeenVms(host)).get(vm.uuid)?.autostart === true;
+  const hadAutostart = valid.some(({ autostart }) => autostart) || seen?.autostart === true;
   return { notes, copies: found.copies, hadAutostart };
 }
 

@@ -51,17 +51,9 @@ export async function decideCopy(
   { copy, what, generation, by }: CopyDecision & { by?: string | undefined },
 ): Promise<void> {
   const { name, uuid } = copy;
-  const check = async (): Promise<Situation> => {
-    const situation = await situationOf(host, copy);
-    if (generation !== undefined && generation !== situation.entry.current?.id)
-      throw refusal(
-        `Another copy of ${name} has become the VM since you looked.`,
-        'Nothing was changed. Look again.',
-      );
-    return situation;
-  };
+  const check = (): Promise<Situation> => situationOf(host, copy);
   await check();
-  await withOrder(host, { uuid, name }, 'choice', async (order) => {
+  await withOrder(host, { uuid, name, generation }, 'choice', async (order) => {
     if (what === 'choose') {
       // All definitions without a mark have one ID, so others would become the VM with this one.
       const needsMark = copy.id === kvmCopyId(undefined);

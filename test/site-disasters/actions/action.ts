@@ -67,7 +67,11 @@ export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void 
   // Nothing else keeps a VM off on a host that is off, and has left the cluster or never quite joined it.
   for (const host of scene.machines)
     if (
-      notes.some((note) => note.startsWith(`${host} has left`) || note.includes(`${host} has never reported`))
+      notes.some(
+        (note) =>
+          new RegExp(`^${host} (has left|had \\w+ last)`).test(note) ||
+          note.includes(`${host} has never reported`),
+      )
     )
       scene.scrapped.add(host);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {

@@ -67,7 +67,12 @@ async function replace(
   const isKnown = (): boolean =>
     consent.isUsed === true || admin.messageAbout(vm.name, now, /restore of|interrupted/i) !== undefined;
   try {
-    await task(judge, host, { ...about(vm), ...what, kind: 'restore' }, isKnown);
+    await task(
+      judge,
+      host,
+      { ...about(vm), ...what, kind: 'restore', generation: preview.generation },
+      isKnown,
+    );
   } catch (error) {
     if (!vm.copies.some(({ disk }) => consent.isFor(disk)) && (error as MinimeError).kind !== 'unreachable')
       vm.consents.delete(consent);

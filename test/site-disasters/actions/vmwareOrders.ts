@@ -63,6 +63,8 @@ async function protect(judge: Judge, hosts: string[]): Promise<void> {
     );
   }
   await admin.call(admin.keeper, 'vmware.protect', { hosts, boards });
+  // Each call has the whole list, so of two at once the later one counts.
+  scene.protectedHosts.clear();
   for (const host of hosts) scene.protectedHosts.add(host);
 }
 

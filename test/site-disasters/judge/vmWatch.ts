@@ -50,6 +50,8 @@ export class VmWatch {
   readonly #validUntil = new Map<number, number>();
   /** For each state, the one that the guest had before it. */
   readonly #writtenAfter = new Map<number, number>();
+  /** The order that has made another copy the VM since the last start. The old one is outdated, even with the same data. */
+  #replacedBy: Consent | undefined;
   readonly #points = new Set<string>();
 
   constructor(name: string, scene: Scene, verdict: Verdict) {
@@ -97,7 +99,13 @@ export class VmWatch {
     if (this.forkedAt !== undefined) return;
     const rivals = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
     if (rivals.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
-    if (rivals.length > 0 || !this.#mayStart(start)) this.#condemn(start, rivals);
+    const isReplaced =
+      this.#replacedBy?.isFor(start.disk) === false &&
+      this.#consentTo(start) === undefined &&
+      isEsxi(start.host) &&
+      this.#hasStartedByItself(start.host);
+    this.#replacedBy = undefined;
+    if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) this.#condemn(start, rivals);
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;
     for (const each of this.consents) if (each === used || each.endsWithStart) this.consents.delete(each);
@@ -126,8 +134,10 @@ export class VmWatch {
     this.consents.delete(consent);
     if (consent.isUsed === true || this.forkedAt !== undefined) return;
     const running = this.copies.find(({ runsOn }) => runsOn.some((host) => !this.#isWithoutStorage(host)));
-    if (running === undefined) this.#become(consent.state);
-    else if (!consent.isFor(running.disk) && !this.#excuseAutostart(running.runsOn[0] ?? ''))
+    if (running === undefined) {
+      this.#become(consent.state);
+      this.#replacedBy = consent;
+    } else if (!consent.isFor(running.disk) && !this.#excuseAutostart(running.runsOn[0] ?? ''))
       this.#verdict.fail(
         'outdated-start',
         'replaced while it runs',

@@ -7,10 +7,12 @@ import {
 } from '../../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { widest } from '../../../contract/backups/retention.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { seenGeneration } from '../../copies/order.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { backupWarningsMessage, olderPointsDamagedMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
@@ -79,14 +81,20 @@ export class TaskFactory {
           (all) => all.every(({ uuid }) => uuid !== vm.uuid) || undefined,
           () => undefined,
         );
+        const { point, to } = request;
+        const seen =
+          request.generation ??
+          absent.then((isAbsent) =>
+            isAbsent && replacesVm(to) ? seenGeneration(this.#host, vm) : undefined,
+          );
         return async (signal, onProgress) => {
-          const { point, to } = request;
           const params = {
             folder: this.#folderOf(repository),
             vm: vm.uuid,
             point,
             to,
             wasAbsent: to.kind === 'in-place' ? await absent : undefined,
+            generation: await seen,
           };
           const restored = await this.#host.backupWork.do('restore', params, { signal, onProgress });
           const text = to.kind === 'images' ? imagesText : restoredText;

@@ -9,11 +9,13 @@ import type {
   RestoreTarget,
   WorkProgress,
 } from '../../../contract/backups/backupWork.ts';
+import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { seenGeneration } from '../../copies/order.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
@@ -220,14 +222,14 @@ export function workers(platform: Platform): Workers {
         png: (await withExplainedErrors(point.repository, () => readScreen(point))).toString('base64'),
       };
     },
-    restore: async ({ to, wasAbsent, ...at }, { signal, onProgress }) => {
+    restore: async ({ to, wasAbsent, generation, ...at }, { signal, onProgress }) => {
       const source = { ...(await sourceOf(at)), signal };
-      if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { onProgress });
+      if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { generation, onProgress });
       const {
         vm = source.point.manifest.vm,
         replaced = [],
         ...done
-      } = await restore(host, source, to, { ...optionsOf(to), wasAbsent, onProgress });
+      } = await restore(host, source, to, { ...optionsOf(to), wasAbsent, generation, onProgress });
       const result = { vm, disks: done.disks.map(({ path }) => path), replaced, notes: done.notes };
       if (to.kind === 'images') return { ...result, started: false };
       const isOn = (await host.hypervisor.vms()).some(
@@ -250,14 +252,12 @@ export function workers(platform: Platform): Workers {
     },
     'preview-restore': async ({ to, ofMove, ...at }, options) => {
       const source = { ...(await sourceOf(at)), signal: options.signal };
-      if (to.kind === 'vmware')
-        return {
-          notes: (await restoreToVmware(host, source, to, { ...options, preview: true })).notes ?? [],
-        };
-      return {
-        notes: (await restore(host, source, to, { ...optionsOf(to), ...options, preview: true, ofMove }))
-          .notes,
-      };
+      const generation =
+        replacesVm(to) && ofMove !== true ? await seenGeneration(host, source.point.manifest.vm) : undefined;
+      const { notes = [] } = await (to.kind === 'vmware'
+        ? restoreToVmware(host, source, to, { ...options, preview: true })
+        : restore(host, source, to, { ...optionsOf(to), ...options, preview: true, ofMove }));
+      return { notes, generation };
     },
     import: ({ newUuid, ...wanted }, options) => importVm(platform, wanted, { ...options, newUuid }),
     'preview-import': (wanted, options) => importVm(platform, wanted, { ...options, preview: true }),

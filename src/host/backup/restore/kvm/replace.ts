@@ -47,6 +47,8 @@ export interface ReplacementOptions extends RestoreOptions {
   start?: boolean;
   /** True if this host did not have the VM when the restore was ordered. One that has come since is not rolled back. */
   wasAbsent?: boolean | undefined;
+  /** See `seenGeneration`. */
+  generation?: string | undefined;
   preview?: boolean | undefined;
   /** True if the preview is the rehearsal of a move. */
   ofMove?: boolean | undefined;
@@ -73,6 +75,7 @@ export async function planReplacement(
   const replacing = {
     to: 'kvm',
     point: summaryOf(source.point),
+    backedUpOn: isOfVmware(source.point) ? undefined : source.point.manifest.host,
     mayRunHere: turnOff,
     isOfVmware: isOfVmware(source.point),
     isMove: cause !== 'restore',
@@ -200,13 +203,20 @@ export async function planReplacement(
     } catch (error) {
       throw notStarted(vm.name, result.replaced, error);
     } finally {
-      if (hasAutostart) await (present?.autostart === true ? autostartOnKvm : handOnAutostart)(host, vm);
+      if (hasAutostart)
+        await (present?.autostart === true ? autostartOnKvm : handOnAutostart)(host, vm).catch(
+          (error: unknown) =>
+            result.notes.push(`Switch its autostart on again. ${toErrorInfo(error).message}`),
+        );
     }
     const why = await whyUnsecured(host, vm.uuid, securedMs);
     if (why !== undefined)
       result.notes.push(`It is not protected yet: if ${to.host} fails now, it stays down. ${why}`);
   };
-  return { result, carryOut: () => withOrder(host, vm, cause, replace) };
+  return {
+    result,
+    carryOut: () => withOrder(host, { ...vm, generation: options.generation }, cause, replace),
+  };
 }
 
 const hasVm = async ({ hypervisor }: Host, uuid: string): Promise<boolean> =>

@@ -38,6 +38,8 @@ type Target = Extract<RestoreTarget, { kind: 'vmware' }>;
 interface Options {
   /** Only says what it would do. */
   preview?: boolean | undefined;
+  /** See `seenGeneration`. */
+  generation?: string | undefined;
   onProgress: (progress: WorkProgress) => void;
 }
 
@@ -49,7 +51,7 @@ export async function restoreToVmware(
   host: Host,
   source: Source,
   to: Target,
-  { preview = false, onProgress }: Options,
+  { preview = false, generation, onProgress }: Options,
 ): Promise<BackupWorkResult<'restore'>> {
   const { point, points } = source;
   const { manifest } = point;
@@ -134,7 +136,7 @@ export async function restoreToVmware(
           make,
         }) ?? make());
       });
-    await (copy === undefined ? withOrder(host, vm, 'restore', create) : create());
+    await (copy === undefined ? withOrder(host, { ...vm, generation }, 'restore', create) : create());
     const held = (await heldAutostartOf(host, vm.uuid)) ?? (others?.hadAutostart === true ? made : undefined);
     if (held !== undefined) await holdAutostart(host, { ...held, vmx: made.vmx });
     await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));

@@ -136,7 +136,14 @@ export function RestoreDialog(props: RestoreDialogProps) {
     const changed = hasNetworks ? networks.read() : {};
     if (changed === undefined) return false;
     if (Object.keys(changed).length > 0) await call('vmware.networks', { clusterId, networks: changed });
-    const request = { kind: 'restore' as const, vm, repository, point: point.name, to: read.value };
+    const request = {
+      kind: 'restore' as const,
+      vm,
+      repository,
+      point: point.name,
+      to: read.value,
+      generation: preview.generation,
+    };
     await call('backups.ask', { clusterId, node, request });
     return true;
   };

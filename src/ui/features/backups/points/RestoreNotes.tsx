@@ -16,6 +16,7 @@ const typingMs = 400;
 
 interface Answer {
   notes: readonly string[];
+  generation?: string | undefined;
   error?: ErrorInfo;
 }
 
