@@ -4,7 +4,11 @@ import { specOf } from '../testing/specs.ts';
 import { shrink } from './shrink.ts';
 
 /** The message with which it ends. Any command after its checks cancels it. */
-async function shrinkToN1(quorate: string[], agent = 'active', { code = 0, finding = vi.fn() } = {}) {
+async function shrinkToN1(
+  quorate: string[],
+  agent = 'active',
+  { code = 0, finding = vi.fn<() => void>() } = {},
+) {
   const { design, hosts } = deployedCluster(specOf(3));
   const abort = new AbortController();
   for (const host of hosts)
@@ -42,7 +46,7 @@ it.each([
   [2, 0],
   [5, 1],
 ])('goes on if fetching the state of VMware ends with %i, with %i warnings', async (code, warnings) => {
-  const finding = vi.fn();
+  const finding = vi.fn<() => void>();
   expect(await shrinkToN1(['n1', 'n2', 'n3'], 'active', { code, finding })).toBe('it began');
   expect(finding).toHaveBeenCalledTimes(warnings);
 });
