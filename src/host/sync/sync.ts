@@ -119,6 +119,9 @@ class SyncRun {
     const disk = (await this.#host.quorumDisks.mounted()).find(({ home }) => home === nodeName);
     if (disk === undefined) {
       this.#problem(notHere(nodeName));
+      // The disk may never come, and the other hosts already count on this one to start nothing by itself.
+      if (!isAlone(this.#config))
+        await this.#takeAutostartOver(await this.#host.hypervisor.vms().catch(() => []));
       return;
     }
     const key = await this.#host.clusterKey();
