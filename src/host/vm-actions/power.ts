@@ -1,11 +1,14 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
+import { isAlone } from '../../contract/host-api/manifest.ts';
 import { isOff, isStuck, pauseRemedy, pauseText } from '../../contract/vm/vm.ts';
 import { isDone, type PowerAction, type VmResult } from '../../contract/vm/vmPower.ts';
+import { firstOf } from '../../util/words.ts';
 import { resumeOnKvm } from '../copies/gate.ts';
 import { dropStartWish } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { waitUntilStopped } from '../migration/shutdown.ts';
+import { notifyInBackground } from '../notify/send.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
@@ -53,7 +56,7 @@ export async function powerVms(
   }
   for (const [uuid, problem] of await carryOut(host, action, due, signal)) problems.set(uuid, problem);
   const done = due.filter(({ uuid }) => !problems.has(uuid));
-  if (action === 'start' && done.length > 0) await keepRunning(host);
+  if (action === 'start' && done.length > 0) await keepRunning(host, done);
   if (action === 'shut-down' || action === 'force-off') await keepOff(host, done);
   await noteAction(host, action, due, problems, by);
   return uuids.map((uuid) => {
@@ -93,7 +96,8 @@ async function carryOut(
  * Records at once what runs here now. The next sync would do so too, but it waits while VMs are starting. If this host
  * died before, no other one would start the new VMs.
  */
-async function keepRunning(host: Host): Promise<void> {
+async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<void> {
+  let isRecorded = false;
   try {
     await host.exclusively('sync', async () => {
       const all = await host.hypervisor.vms();
@@ -102,6 +106,7 @@ async function keepRunning(host: Host): Promise<void> {
         const disk = await ownDisk(host);
         if (disk === undefined) return;
         await noteRunning(host, disk, all);
+        isRecorded = true;
         synced = { all, recorded: (await trustedRunRecord(disk))?.vms, moved: await movedOrNone(disk) };
       } finally {
         await noteOwnVms(host, synced);
@@ -110,9 +115,22 @@ async function keepRunning(host: Host): Promise<void> {
   } catch (error) {
     host.log.warn({ error }, 'cannot record that VMs are to run; the next sync does');
   }
-  await sendOwnList(host).catch((error: unknown) =>
+  const sent = await sendOwnList(host).catch((error: unknown) =>
     host.log.info({ error }, 'cannot send the list of VMs; the agent does'),
   );
+  const config = await configOf(host);
+  const self = config.nodeName;
+  if (isRecorded || isAlone(config) || [...(sent?.keys() ?? [])].some((name) => name !== self)) return;
+  notifyInBackground(host, {
+    kind: 'vms-down',
+    title: `No other host knows that ${self} has started ${firstOf(
+      started.map(({ name }) => name),
+      100,
+    )}.`,
+    lines: [
+      `${self} reaches neither its quorum disk nor another member. If it fails or is fenced before it does, no failover restarts these VMs.`,
+    ],
+  });
 }
 
 /**
