@@ -5,6 +5,7 @@ import { EmbeddedPeers } from '../../src/embedded/ports/embeddedPeers.ts';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
+import { writeAtomically } from '../../src/host/util/atomicFile.ts';
 import { decideCopy } from '../../src/host/vm-actions/decideCopy.ts';
 import { onEsxi, redefine, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
 import { previewOn } from './run/chores.ts';
@@ -165,3 +166,15 @@ test.each([
     expect(running(site)).toEqual([{ host: 'n2', data: [1, 2] }]);
   }),
 );
+
+test('a restore on a host whose list of autostarts is damaged runs, and says that its autostart is missing', () =>
+  withWeb({ local: true }, async (site) => {
+    await site.outcome(site.host('n3').hypervisor.setAutostart(uuid, true));
+    await site.wait(130);
+    await kill(site, 'n3');
+    await site.outcome(writeAtomically(`${site.host('n1').paths.state}/autostart.json`, '{'));
+    const task = await restore(site, 'n1');
+    expectDone(task);
+    expect(JSON.stringify(task)).toContain('Switch its autostart on again.');
+    expect(running(site)).toEqual([{ host: 'n1', data: [1] }]);
+  }));

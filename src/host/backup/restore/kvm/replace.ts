@@ -198,17 +198,21 @@ export async function planReplacement(
       if (await whileOff(host, vm, order, switchOver)) toStart = true;
     });
     // From here on the restored disks are those of the VM, so they stay even if it does not start.
-    try {
-      if (toStart) await startUnlessOn(host, vm);
-    } catch (error) {
-      throw notStarted(vm.name, result.replaced, error);
-    } finally {
-      if (hasAutostart)
-        await (present?.autostart === true ? autostartOnKvm : handOnAutostart)(host, vm).catch(
-          (error: unknown) =>
-            result.notes.push(`Switch its autostart on again. ${toErrorInfo(error).message}`),
-        );
-    }
+    const failure = toStart
+      ? await startUnlessOn(host, vm).then(
+          () => undefined,
+          (error: unknown) => notStarted(vm.name, result.replaced, error).info,
+        )
+      : undefined;
+    const withoutAutostart = hasAutostart
+      ? await (present?.autostart === true ? autostartOnKvm : handOnAutostart)(host, vm).then(
+          () => [],
+          (error: unknown) => [`Switch its autostart on again. ${toErrorInfo(error).message}`],
+        )
+      : [];
+    if (failure !== undefined)
+      throw new MinimeError({ ...failure, remedy: [failure.remedy, ...withoutAutostart].join(' ') });
+    result.notes.push(...withoutAutostart);
     const why = await whyUnsecured(host, vm.uuid, securedMs);
     if (why !== undefined)
       result.notes.push(`It is not protected yet: if ${to.host} fails now, it stays down. ${why}`);
