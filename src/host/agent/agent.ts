@@ -15,7 +15,12 @@ import { forgetAnnounced } from '../run-files/announced.ts';
 import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { isStartingVms } from '../run-files/starting.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
-import { type VmwareStatus, vmwareStatusFile, vmwareStatusName } from '../run-files/vmwareStatus.ts';
+import {
+  standbyStatusName,
+  type VmwareStatus,
+  vmwareStatusFile,
+  vmwareStatusName,
+} from '../run-files/vmwareStatus.ts';
 import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
 import { EngineQuestions } from '../survey/throughEngine.ts';
 import { bringDocuments } from '../sync/keptDocuments.ts';
@@ -23,6 +28,7 @@ import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, rm, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { keepVmware } from '../vmware/keepVmware.ts';
+import { KeeperStandby } from '../vmware/standby.ts';
 import { watchLosses } from './failoverAhead.ts';
 import { heldHomesFolder } from './heldHomes.ts';
 import { HomeSupervisor } from './homeSupervisor.ts';
@@ -30,6 +36,7 @@ import { OwnListSender } from './ownListSender.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { regularSync } from './regularSync.ts';
 import { RetryLoop } from './retryLoop.ts';
+import { withoutAgent } from './waitsFor.ts';
 import { beginWatches } from './watches.ts';
 
 export interface AgentOptions {
@@ -57,6 +64,7 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #sync: PeriodicLoop;
   readonly #ownList: OwnListSender;
+  readonly #standby: KeeperStandby;
   readonly #moves: RetryLoop;
   #load: PeriodicLoop | undefined;
   #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
@@ -76,6 +84,7 @@ export class Agent {
     const { host, shown = host, die } = options;
     this.#options = options;
     this.#vmwareStatus = vmwareStatusFile(host);
+    this.#standby = new KeeperStandby(host, options.self, (state) => withoutAgent(state, host.clock.now()));
     const strays = new StrayKeeper(host);
     this.#ownList = new OwnListSender(host);
     this.#sync = new PeriodicLoop({
@@ -116,6 +125,7 @@ export class Agent {
     this.#lookouts = beginWatches(host, {
       shown,
       self,
+      standby: this.#standby,
       startOwnVms: () => void this.startOwnVms(),
       requestSync: () => this.#sync.request(),
       failures: () =>
@@ -148,7 +158,8 @@ export class Agent {
     if (await this.#ownList.isMissing()) this.#sync.request();
     await forgetAnnounced(host);
     // The quorum disk may have moved since the previous agent was the keeper.
-    await rm(join(host.paths.run, vmwareStatusName), { force: true });
+    for (const name of [vmwareStatusName, standbyStatusName])
+      await rm(join(host.paths.run, name), { force: true });
     await this.#look();
     void this.#answer();
     for (const folder of [host.paths.state, host.paths.history]) {
@@ -222,6 +233,7 @@ export class Agent {
     await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
     // Until then, this host may still be starting VMs, and silence would mean that it starts none.
     this.#questions?.stop();
+    if (!this.#leaving) await this.#standby.end();
   }
 
   #beginLoadLog(): void {

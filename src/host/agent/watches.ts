@@ -1,18 +1,18 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
-import { KeeperStandby } from '../vmware/standby.ts';
+import type { KeeperStandby } from '../vmware/standby.ts';
 import { CopiesWatch } from './copiesWatch.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
-import { withoutAgent } from './waitsFor.ts';
 
 export interface WatchOptions {
   /** May answer from its last known state. */
   shown: Host;
   self: string;
+  standby: KeeperStandby;
   startOwnVms: () => void;
   requestSync: () => void;
   /** By home: why its failover or rejoin keeps failing. */
@@ -23,7 +23,7 @@ export interface WatchOptions {
 /** The loops that look out for trouble. They run apart from the sync, which may wait for storage. */
 export function beginWatches(
   host: Host,
-  { shown, self, startOwnVms, requestSync, failures, die }: WatchOptions,
+  { shown, self, standby, startOwnVms, requestSync, failures, die }: WatchOptions,
 ): PeriodicLoop[] {
   const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): PeriodicLoop =>
     new PeriodicLoop({
@@ -41,7 +41,6 @@ export function beginWatches(
   const copies = new CopiesWatch(host, shown, self);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
   const reports = new RoutineReports(host, self);
-  const standby = new KeeperStandby(host, self, (state) => withoutAgent(state, host.clock.now()));
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
   };

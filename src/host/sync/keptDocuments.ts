@@ -17,10 +17,12 @@ export async function bringDocuments(host: Host): Promise<void> {
     const kept = await documentsIn(folder);
     if (kept.size === 0 || isAlone(await host.config())) return;
     // Without quorum, the CIB of other hosts may yet replace this one.
-    if (!(await host.engine.state({ fresh: true })).quorate) return;
+    const state = await host.engine.state({ fresh: true });
+    if (!state.quorate) return;
     for (const [name, text] of kept)
       if (!staysBehind.test(name)) await host.engine.createDocument(name, text);
-    await rm(folder, { recursive: true, force: true });
+    // The cluster may be shrinking to this host, whose agent Pacemaker has just started once more.
+    if (state.inMaintenance !== true) await rm(folder, { recursive: true, force: true });
   } catch (error) {
     host.log.warn({ error }, 'cannot give the cluster the settings that this host had alone; retrying later');
   }

@@ -138,7 +138,7 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
   return isNewer ? newest.journal : undefined;
 }
 
-/** Before this host continues alone: the other hosts' copies are about to be removed, and one may be newer. */
+/** Before hosts leave the cluster: their copies are about to be removed, and one may be newer. */
 export async function renewLocalCopy(host: Host): Promise<void> {
   const [names, key] = await Promise.all([hostNames(host), host.clusterKey()]);
   if (names.length === 0) return;

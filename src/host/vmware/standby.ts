@@ -28,6 +28,8 @@ export class KeeperStandby {
   /** Set while there is no keeper. Times are by `clock.elapsed`. */
   #gap: { since: number; isNotified?: true; movableSince?: number | undefined } | undefined;
 
+  #hasHosts = false;
+
   constructor(host: Host, self: string, withoutAgent: (state: EngineState) => ReadonlySet<string>) {
     this.#host = host;
     this.#self = self;
@@ -44,9 +46,28 @@ export class KeeperStandby {
     }
   }
 
+  /** When the agent ends. It may be the last, as in a removal of the cluster that is cut short. Never rejects. */
+  async end(): Promise<void> {
+    if (!this.#hasHosts) return;
+    const finding: Finding = {
+      id: 'vmware-no-keeper',
+      severity: 'warning',
+      host: this.#self,
+      title: `The agent of ${this.#self} was stopped. Unless that of another host runs, VMs on VMware are neither restarted nor backed up.`,
+      remedy: `Finish any change of the cluster that was cut short, or start minime-agent. ${await this.#whatToWatch()}`,
+    };
+    await this.#status.show({ problems: [finding] });
+  }
+
+  async #whatToWatch(): Promise<string> {
+    const vms = await lastWantedVms(this.#host).catch(() => []);
+    return `Until then, watch ${firstOf(vms, 100) || 'these VMs'} in VMware.`;
+  }
+
   async #poll(): Promise<void> {
     const host = this.#host;
     const settings = await vmwareSettings.read(host.engine);
+    this.#hasHosts = settings.hosts.length > 0;
     if (settings.home === '') return;
     if (settings.hosts.length === 0) {
       if (this.#version !== undefined) await rm(localCopyFolder(host), { recursive: true, force: true });
@@ -70,8 +91,7 @@ export class KeeperStandby {
     const gap = this.#gap;
     if (now - gap.since >= reportAfterMs) {
       const title = `Nobody looks after the VMware hosts: VMs of ${names} are neither restarted nor backed up.`;
-      const vms = await lastWantedVms(host).catch(() => []);
-      const remedy = `Remove that cause: "vmcl status" shows more. Until then, watch ${firstOf(vms, 100) || 'these VMs'} in VMware.`;
+      const remedy = `Remove that cause: "vmcl status" shows more. ${await this.#whatToWatch()}`;
       const finding: Finding = { id: 'vmware-no-keeper', severity: 'error', title, cause, remedy };
       await this.#status.show({ problems: [finding] });
       if (gap.isNotified !== true && this.#working(state)[0] === this.#self) {

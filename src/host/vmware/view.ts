@@ -106,11 +106,11 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
         }
         const needs = vm.valid ? needsOf(state, vm) : undefined;
         if (needs !== undefined && watch.unlocked.get(vm.vmx) === true) needs.unlocked = true;
-        return {
-          ...viewOf(vm, findings, needs),
+        // For 2,000 VMs in each round, a spread here is a quarter of the keeper's garbage.
+        return Object.assign(viewOf(vm, findings, needs), {
           outdated,
           lastUuid: vm.valid ? undefined : watch.uuids.get(vm.vmx),
-        };
+        });
       });
     return { ...view, state: { ...state, vms } };
   });

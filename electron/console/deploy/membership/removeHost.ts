@@ -8,6 +8,7 @@ import { quorumDiskSource } from '../plan/quorumDisks.ts';
 import type { Step } from '../plan/step.ts';
 import type { DeploymentRecord } from '../record.ts';
 import { survey } from '../removal/installed.ts';
+import { keepVmwareState } from '../removal/keepVmwareState.ts';
 import { type RemoveOptions, type RemoveResult, stepsOf } from '../removal/removeCluster.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { wipeQuorumDisk } from '../removal/wipe.ts';
@@ -41,6 +42,7 @@ export async function removeHost(
   // A reinstalled host answers, but has lost its VM definitions.
   const isLost = leaving?.existing.manifest === undefined;
   const own = isLost ? undefined : await stepsOf(leaving, context, options);
+  await keepVmwareState(leader, context);
   // First stop the host's resources, while it is still a member. Then remove the host itself, then what the
   // other members know about it.
   await execute(

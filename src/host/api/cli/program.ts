@@ -213,7 +213,7 @@ export function vmclProgram(
 
   program
     .command('keep-vmware-state', { hidden: true })
-    .description('fetch the last state of the VMware hosts for when this host is alone; run by the console')
+    .description('fetch the last state of the VMware hosts before other hosts leave; run by the console')
     .action(async () => {
       await renewLocalCopy(host);
       finish(exitCodes.done);

@@ -31,7 +31,8 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
     };
   } catch (error) {
     // The section `cluster` says that the engine is down. A cluster without VMware hosts must not get a second error.
-    if (keeper === undefined && toErrorInfo(error).kind === 'unreachable') return none;
+    if (keeper === undefined && toErrorInfo(error).kind === 'unreachable')
+      return { ...none, problems: await readStandbyProblems(host) };
     throw error;
   }
 }

@@ -6,6 +6,7 @@ import type { VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts'
 import { knownCopies } from '../../copies/store.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { notifyInBackground } from '../../notify/send.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
 import { activityWriter } from '../../run-files/activity.ts';
@@ -22,6 +23,7 @@ import { Fencer } from './fencer.ts';
 import { failoverFindings } from './findings.ts';
 import { Journal } from './journal.ts';
 import { KvmOutlook } from './kvmOutlook.ts';
+import { lostStateMessage } from './lostState.ts';
 import { entryIn, hostsRunning, type Observation } from './observation.ts';
 import { observe } from './observe.ts';
 import { failoverOrders, obey } from './orders.ts';
@@ -48,6 +50,8 @@ export class EsxiFailover {
   readonly #show: ReturnType<typeof activityWriter>;
   readonly #ownUuid: string | undefined;
   readonly #began: number;
+  /** True until that is reported. Undefined before the first round. */
+  #hasLostState: boolean | undefined;
 
   private constructor(host: Host, journal: Journal, ownUuid: string | undefined, wake: () => void) {
     this.#host = host;
@@ -92,6 +96,7 @@ export class EsxiFailover {
     const { failover } = journal;
     const [copies, { vms: held }] = await Promise.all([knownCopies(host), heldAutostarts.read(host.engine)]);
     this.#autostarts.adopt(held);
+    this.#hasLostState ??= journal.isNew && settings.hosts.some((known) => known.protected);
     const isIdle = [failover.hosts, failover.stale, failover.autostart, failover.incidents, moves].every(
       ({ length }) => length === 0,
     );
@@ -135,6 +140,7 @@ export class EsxiFailover {
     )?.[0];
     this.#fencer.reconcile(observation, verdicts, runsOn);
     this.#readMarks(byName);
+    if (hasHeard && this.#hasLostState) this.#reportLostState(observation);
     if (hasHeard) this.#staleEntries.reconcile(observation, byName);
     const findings = this.#autostarts.reconcile(observation, held, byName);
     this.#reports.reconcile(failover, observation, members, plan);
@@ -165,6 +171,19 @@ export class EsxiFailover {
     this.#starter.stop();
     this.#reports.stop();
     await Promise.all([this.#journal.close(), this.#show([], [])]);
+  }
+
+  #reportLostState(observation: Observation): void {
+    this.#hasLostState = false;
+    const message = lostStateMessage(observation);
+    if (message === undefined) return;
+    notifyInBackground(this.#host, message);
+    void noteEvent(this.#host, {
+      kind: 'vmware',
+      severity: 'warning',
+      text: message.title,
+      details: [...message.lines],
+    });
   }
 
   #readMarks(watches: ReadonlyMap<string, HostWatch>): void {

@@ -6,6 +6,7 @@ import type { Host } from '../../host.ts';
 import { makeFolder } from '../../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../quorum-disk/signedFile.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { localCopy } from '../hosts/lastState.ts';
 import {
   emptyState,
   type FailoverState,
@@ -22,6 +23,8 @@ export const journalFile = '_failover.json';
 export class Journal {
   readonly failover: FailoverState;
   problem: Finding | undefined;
+  /** True if no earlier state was found. */
+  isNew = false;
   readonly #host: Host;
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
@@ -58,6 +61,7 @@ export class Journal {
       stored === undefined ? { ...emptyState(), unheard } : fromStored(stored),
     );
     if (inherited !== undefined) journal.#saved = '';
+    journal.isNew = stored === undefined;
     return journal;
   }
 
@@ -98,11 +102,20 @@ export class Journal {
     const text = JSON.stringify(toStored(this.failover));
     if (text === this.#saved || this.#isClosed) return;
     this.#stamp = nextStamp(this.#host.clock.now(), this.#stamp);
-    await makeFolder(this.#disk.folder);
-    await writeSigned(this.#disk, journalFile, 'vmware', storedStateSchema, {
-      ...(JSON.parse(text) as StoredState),
-      stamp: this.#stamp,
-    });
+    const state = { ...(JSON.parse(text) as StoredState), stamp: this.#stamp };
+    const writeTo = async (disk: DiskKey): Promise<void> => {
+      await makeFolder(disk.folder);
+      await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
+    };
+    try {
+      await writeTo(this.#disk);
+    } catch (error) {
+      // The next keeper takes the newest copy, and so learns of VMs that were started meanwhile.
+      await localCopy(this.#host)
+        .then(writeTo)
+        .catch(() => undefined);
+      throw error;
+    }
     this.#saved = text;
   }
 }
