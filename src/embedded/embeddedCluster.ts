@@ -51,6 +51,7 @@ export class EmbeddedCluster {
   /** The systems of its hosts, if they come without high availability. */
   readonly bare: BareHosts | undefined;
   readonly installations: Installations;
+  readonly #afterStop = new WeakMap<Boot, 'start' | 'stay'>();
   readonly #clusterKey: Buffer;
   readonly #powers = new Map<Boot, Power>();
   readonly #route: { stop(): void };
@@ -176,12 +177,19 @@ export class EmbeddedCluster {
 
   /** Does nothing if the engine is running, or the host has none. */
   startEngine(boot: Boot): void {
-    if (!boot.engineUp && this.installations.of(boot.host)?.hasEngine === true) this.engine.join(boot);
+    // systemd lets a start wait for a stop that has begun.
+    if (this.#afterStop.has(boot)) this.#afterStop.set(boot, 'start');
+    else if (!boot.engineUp && this.installations.of(boot.host)?.hasEngine === true) this.engine.join(boot);
   }
 
   /** Stops the engine cleanly, as for an update. */
   async stopEngine(boot: Boot): Promise<void> {
-    if (boot.engineUp) await this.engine.leave(boot);
+    if (!boot.engineUp) return;
+    this.#afterStop.set(boot, 'stay');
+    await this.engine.leave(boot);
+    const isToStart = this.#afterStop.get(boot) === 'start';
+    this.#afterStop.delete(boot);
+    if (isToStart && !boot.life.over) this.startEngine(boot);
   }
 
   /** Cuts the power of a host, which stays off until it is switched on. */

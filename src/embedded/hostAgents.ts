@@ -61,7 +61,11 @@ export class HostAgents {
       if (this.#stopped.has(boot)) return;
       this.#options.clock.after(restartMs, () => (this.#stopped.has(boot) ? undefined : this.start(boot)));
     });
-    void (isAlone(config) ? holdOwnHomeIfAlone(program.host).then(() => agent.begin()) : agent.begin());
+    const begun = isAlone(config)
+      ? holdOwnHomeIfAlone(program.host).then(() => agent.begin())
+      : agent.begin();
+    // A real process that has ended would not have come to its error.
+    void begun.catch((error: unknown) => (program.life.over ? undefined : Promise.reject(error as Error)));
   }
 
   /** Stops the agent cleanly. It is not restarted. */

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { hostDocuments, isDiskNote } from '../../contract/cluster/documents.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
-import { aloneFolder } from '../../contract/hostPaths.ts';
+import { aloneFolder, documentsFolder } from '../../contract/hostPaths.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
 import { readdir, rm } from '../../host/util/files.ts';
 import { diskOf } from '../breakage.ts';
@@ -52,6 +52,7 @@ export class Membership {
       ['member', 'unfenced'].includes(engine.lossOf(leader, name).state)
     )
       throw refusal(`${name} cannot be reached, but the cluster does not know it to be down.`);
+    await this.#vmcl(leader.host, 'keep-vmware-state').catch(() => undefined);
     engine.groups.withdraw(name);
     await this.#until(`the group of ${name} stops`, () => engine.groups.placement(name)?.on === undefined);
     if (isReached) {
@@ -134,6 +135,7 @@ export class Membership {
     cluster.heartbeats.forget(keep);
     engine.setHosts([]);
     engine.forget();
+    await cluster.agents.stop(bootOf(cluster, keep));
     installations.setSingle(keep);
     cluster.agents.start(bootOf(cluster, keep));
     cluster.tell(keep, 'continues as a single host');
@@ -155,7 +157,8 @@ export class Membership {
       await cluster.agents.stop(boot);
       if (await cluster.folders.hasState(name, 'autostart.json'))
         await this.#vmcl(name, 'autostart', 'restore');
-      if (keepsSettings && boot.engineUp) await this.#vmcl(name, 'keep-settings');
+      if (keepsSettings && (boot.engineUp || !(await cluster.folders.hasState(name, documentsFolder))))
+        await this.#vmcl(name, 'keep-settings');
     });
   }
 

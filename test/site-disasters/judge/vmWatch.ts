@@ -171,7 +171,11 @@ export class VmWatch {
 
   #mayStart(copy: Copy | Start): boolean {
     if (this.isCurrent(copy) || stateOf(copy) === this.#former || this.#consentTo(copy)) return true;
-    if (!this.mayGoToKvm || copy.platform !== 'kvm' || !isEsxi(this.last.host)) return false;
+    if (!this.mayGoToKvm || copy.platform !== 'kvm') return false;
+    // The admin has sent it to ESXi with exactly this data, and that host has died before the start.
+    const agreed = this.copies.find((each) => each.platform === 'esxi' && this.#consentTo(each));
+    if (agreed !== undefined && stateOf(agreed) === stateOf(copy)) return true;
+    if (!isEsxi(this.last.host)) return false;
     const own = new Set([0]);
     for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
     return stateOf(copy) === this.points.map(stateOf).findLast((state) => own.has(state));
