@@ -119,8 +119,10 @@ class SyncRun {
     const disk = (await this.#host.quorumDisks.mounted()).find(({ home }) => home === nodeName);
     if (disk === undefined) {
       this.#problem(notHere(nodeName));
-      // The disk may never come, and the other hosts already count on this one to start nothing by itself.
-      if (!isAlone(this.#config))
+      // The disk may never come, and the members already count on this host to start nothing by itself. After a deployment
+      // that has formed no cluster, only libvirt would start its VMs.
+      const state = await this.#host.engine.state().catch(() => undefined);
+      if (state?.quorate === true && state.alone !== true)
         await this.#takeAutostartOver(await this.#host.hypervisor.vms().catch(() => []));
       return;
     }
