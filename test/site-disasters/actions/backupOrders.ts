@@ -76,6 +76,7 @@ async function replace(
   } catch (error) {
     if (!vm.copies.some(({ disk }) => consent.isFor(disk)) && (error as MinimeError).kind !== 'unreachable')
       vm.consents.delete(consent);
+    consent.isInDoubt = true;
     throw error;
   }
   vm.carriedOut(consent);

@@ -17,7 +17,7 @@ export class Scene {
   readonly scrapped = new Set<string>();
   /** Hosts that the admin has declared off since they went off. */
   readonly declaredOff = new Set<string>();
-  /** Linux hosts that were shut down without their quorum disk, on which they would have noted that. */
+  /** Linux hosts that went off unfenced, and without their quorum disk, on which they would have noted a shutdown. */
   readonly leftNoWord = new Set<string>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
@@ -88,7 +88,9 @@ export class Scene {
   mend(trouble: string): void {
     this.troubles.get(trouble)?.end();
     this.troubles.delete(trouble);
-    this.disturb(trouble.split(' ')[1] ?? '');
+    const [kind, host = ''] = trouble.split(' ');
+    if (kind === 'stop-engine' && this.isOff(host)) this.leftNoWord.add(host);
+    this.disturb(host);
   }
 
   /** How many things are broken. */

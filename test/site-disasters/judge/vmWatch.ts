@@ -18,6 +18,8 @@ export interface Consent {
   /** Given for a VM that was lost, so it does not cover what the VM writes if it turns up again. */
   endsWithStart?: boolean;
   isUsed?: boolean;
+  /** Its order has ended, and may or may not have taken effect. */
+  isInDoubt?: boolean;
 }
 
 /** The time in the name of a restore point may be that much before or after its snapshot. */
@@ -124,6 +126,7 @@ export class VmWatch {
       await order();
     } catch (error) {
       if (toErrorInfo(error).kind !== 'unreachable') this.consents.delete(consent);
+      else consent.isInDoubt = true;
       throw error;
     }
   }
@@ -182,7 +185,8 @@ export class VmWatch {
   }
 
   #consentTo(copy: Copy | Start): Consent | undefined {
-    return [...this.consents].find(({ state, isFor }) => state === stateOf(copy) && isFor(copy.disk));
+    const all = [...this.consents].filter(({ state, isFor }) => state === stateOf(copy) && isFor(copy.disk));
+    return all.find(({ isInDoubt }) => isInDoubt !== true) ?? all[0];
   }
 
   #condemn(start: Start, rivals: readonly string[]): void {
