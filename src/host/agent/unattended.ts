@@ -11,12 +11,14 @@ import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
 import { readRecord } from '../quorum-disk/syncMark.ts';
 import { raiseAlarm } from '../recovery/alarm.ts';
 import { hasFlag } from '../run-files/flags.ts';
-import { cannotLookAfter, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
+import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
 const longerMs = 90_000;
 /** After this further time, any host speaks up if the one that should have has not. */
 const standInMs = 30_000;
+/** A failed fencing is notified of once, within three minutes, by a host that may itself fail in that time. */
+const unfencedMs = 225_000;
 
 /**
  * Looks after what no failover or rejoin can, since these need a quorum disk: starts a cluster engine again that has failed
@@ -28,6 +30,7 @@ export class UnattendedNotifier {
   readonly #failures: () => ReadonlyMap<string, ErrorInfo>;
   readonly #waits: WaitNotifier;
   readonly #standIn: WaitNotifier;
+  readonly #unfenced: WaitNotifier;
   #lastNotCopied = '';
   #isInService = true;
   /** True if the admins were notified while the cluster could not note that, and not yet that the VMs run. */
@@ -46,6 +49,7 @@ export class UnattendedNotifier {
     const world = { clock, engine, log, notify, missingVms: () => missingVms(host) };
     // One wait often turns into another. The admins must hear of it after two minutes in all.
     this.#waits = new WaitNotifier(world, longerMs, { isOneWait: true });
+    this.#unfenced = new WaitNotifier(world, unfencedMs);
     this.#standIn = new WaitNotifier(world, longerMs + standInMs);
   }
 
@@ -58,6 +62,7 @@ export class UnattendedNotifier {
       this.#isInService = hasEngine && state.quorate;
       await this.#waits.reconcile(await this.#problems(state, hasEngine));
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
+      await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
       if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
       if (!this.#isInService || !this.#toldAlone) return false;
       this.#toldAlone = false;

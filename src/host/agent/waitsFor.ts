@@ -24,15 +24,12 @@ export function whatVmsWaitFor(
   state: EngineState,
   { self, hasEngine, waitsForDisk, now }: OwnState,
 ): Finding[] {
-  const { engine, quorate, members } = state;
+  const { engine, quorate } = state;
   if (engine === 'none') return [];
   if (!hasEngine) return [noEngine(state, self)];
   if (!quorate) return [noQuorum(state, self)];
-  const online = members.filter((member) => member.online);
   const agentless = withoutAgent(state, now);
-  const working = online
-    .filter(({ name, pacemaker }) => pacemaker?.state === 'online' && !agentless.has(name))
-    .map(({ name }) => name);
+  const working = workingHosts(state, now);
   const isMine = (home: string): boolean => home === self || (working[0] === self && !working.includes(home));
   const unmounted = unmountedDisks(state).filter(({ host = '' }) => isMine(host));
   const isNamed = unmounted.some(({ host }) => host === self);
@@ -135,3 +132,24 @@ export const cannotLookAfter = (
   cause: message,
   remedy: remedy ?? `On ${self}, see vmcl status, and journalctl -u minime-agent.`,
 });
+
+/** Lost hosts that are not fenced, if this host is the one to speak for them. Pure. */
+export function unfencedHosts(state: EngineState, self: string, now: number): Finding[] {
+  if (!state.quorate || workingHosts(state, now)[0] !== self) return [];
+  return state.members
+    .filter(({ online, pacemaker }) => !online && pacemaker?.state === 'unclean')
+    .map(({ name }) => ({
+      id: 'member-unclean',
+      severity: 'error',
+      host: name,
+      title: `${name} is still not fenced: its VMs stay down.`,
+      remedy: `Check the fencing. If you are sure that ${name} is off, confirm it.`,
+    }));
+}
+
+function workingHosts(state: EngineState, now: number): string[] {
+  const agentless = withoutAgent(state, now);
+  return state.members
+    .filter(({ name, online, pacemaker }) => online && pacemaker?.state === 'online' && !agentless.has(name))
+    .map(({ name }) => name);
+}
