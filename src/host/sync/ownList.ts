@@ -3,6 +3,7 @@ import type { WantedVm } from '../../contract/host-api/survey.ts';
 import { memoryNeeded } from '../../contract/host-api/survey.ts';
 import type { ListedVm, VmList } from '../../contract/host-api/vmList.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { firstOf } from '../../util/words.ts';
 import { kvmCopyId, standingOf } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
 import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
@@ -17,6 +18,7 @@ import {
 } from '../copies/vmLists.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { nextSample } from '../load/usage.ts';
+import { notifyInBackground } from '../notify/send.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { ordinaryMemory } from '../ports/hypervisor.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
@@ -151,18 +153,36 @@ const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[
 /** UUIDs of VMs that the rejoin starts although the run record lacks them. One that another host has may have failed over. */
 export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<string[]> {
   const self = await nodeNameOf(host);
-  const unsaved = (await unsavedVms(host, self, recordedAt)).map(({ uuid }) => uuid);
+  const vms = await unsavedVms(host, self, recordedAt);
+  const unsaved = vms.map(({ uuid }) => uuid);
   if (unsaved.length === 0) return [];
   const record = await knownCopies(host);
+  const runningElsewhere = new Set<string>();
   const others = await poll(host, 'members', async (name) => {
     if (name === self) return [];
-    const { defined = unsaved, copyMarks } = await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 });
+    const {
+      defined = unsaved,
+      copyMarks,
+      running,
+    } = await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 });
+    for (const { uuid } of running) runningElsewhere.add(uuid);
     return defined.filter(
       (uuid) =>
         copyMarks === undefined || standingOf(record.get(uuid), kvmCopyId(copyMarks[uuid])) !== 'outdated',
     );
   });
   const elsewhere = [...others.answers.values()].flat();
+  const left = vms.flatMap(({ uuid, name }) =>
+    elsewhere.includes(uuid) && !runningElsewhere.has(uuid) ? name : [],
+  );
+  if (left.length > 0)
+    notifyInBackground(host, {
+      kind: 'vms-down',
+      title: `VMs that ran on ${self} before its boot may be down: ${firstOf(left, 100)}.`,
+      lines: [
+        'Their start was not saved on its quorum disk, and another host has them too. Start those that are off and should run.',
+      ],
+    });
   return unsaved.filter((uuid) => !elsewhere.includes(uuid));
 }
 
