@@ -91,6 +91,8 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   failover: z.literal(true).optional(),
   /** Set by `to` before it creates the VM. From then on the VM may have run there. */
   claimed: z.literal(true).optional(),
+  /** Set with `claimed` by a host that writes the record of copies before it creates the VM. Release 0.3.0 does not. */
+  recordsCopy: z.literal(true).optional(),
   /** Seconds from `offAt` to its start on KVM. */
   downtimeS: z.number().optional(),
   /** Set if its disks were compared whole while it was copied, and change tracking had missed nothing. */

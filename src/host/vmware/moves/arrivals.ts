@@ -70,7 +70,10 @@ export class Arrivals {
       return await this.#arrived(move, { error: problem?.info });
     }
     if (move.claimed === true && (await this.#isElsewhere(move))) return await this.#arrived(move, {});
-    await advance(host, move, { claimed: true });
+    await advance(host, move, {
+      claimed: true,
+      recordsCopy: move.claimed === true ? move.recordsCopy : true,
+    });
     try {
       const to = { kind: 'in-place', folder: move.folder, start: isRunning ? 'at-once' : 'no' } as const;
       const params = {

@@ -47,7 +47,8 @@ export async function awaitArrival(step: Step): Promise<void> {
   await host.clock.sleep(arrivalMs, signal);
   const { moves } = await kvmMoves.read(host.engine);
   const message = `${move.to} has not started ${move.name} within a minute.`;
-  if (moves.find(({ uuid }) => uuid === move.uuid)?.claimed !== true) {
+  const latest = moves.find(({ uuid }) => uuid === move.uuid);
+  if (latest?.claimed !== true) {
     const error = {
       kind: 'timeout' as const,
       message,
@@ -62,13 +63,33 @@ export async function awaitArrival(step: Step): Promise<void> {
   const running = copies.find((copy) => isKvmCopy(copy) && copy.power === 'on');
   if (running !== undefined)
     return await advance(host, move, { phase: 'moved', to: running.host, stuck: undefined });
-  if ((await clusterHosts(host))?.hosts.includes(move.to) === false) return await endWithHost(step, move.to);
+  if ((await clusterHosts(host))?.hosts.includes(move.to) === false)
+    return await afterTargetLeft(step, latest);
   throw new MinimeError({
     kind: 'timeout',
     message,
     cause: 'It may have run there for a moment, so it does not go back by itself.',
     remedy: `Bring ${move.to} back, which continues the move. Or choose Go back, or restore the VM on another host.`,
   });
+}
+
+/** The VM returns only if the record proves that the host which has left never had it. */
+async function afterTargetLeft(step: Step, { recordsCopy }: KvmMove): Promise<void> {
+  const { host, move } = step;
+  const entry = await readEntry(host, move);
+  if (
+    recordsCopy !== true ||
+    entry?.order?.next !== undefined ||
+    standingOf(entry, oldCopyOf(move).id) !== 'current'
+  )
+    return await endWithHost(step, move.to);
+  const error = {
+    kind: 'conflict' as const,
+    message: `${move.to} has left the cluster before it had ${move.name}.`,
+    remedy: 'Begin the move again, with another host.',
+  };
+  await advance(host, move, { phase: afterFailedArrival(move), error, stuck: undefined });
+  if (move.failover !== true) tell(host, `${move.name} goes back to ${move.from}.`, error);
 }
 
 /** Ends a move whose VM may run on a host that has left the cluster. */
