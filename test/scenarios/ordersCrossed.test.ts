@@ -178,3 +178,18 @@ test('a restore on a host whose list of autostarts is damaged runs, and says tha
     expect(JSON.stringify(task)).toContain('Switch its autostart on again.');
     expect(running(site)).toEqual([{ host: 'n1', data: [1] }]);
   }));
+
+test('a VM that is deleted during a sync is not brought back', () =>
+  withWeb({}, async (site) => {
+    const { hypervisor, agent } = site.host('n3');
+    // The sync has listed the VMs by then.
+    const late = vi.spyOn(Object.getPrototypeOf(hypervisor), 'usage').mockImplementationOnce(async () => {
+      await hypervisor.destroy(uuid);
+      await hypervisor.undefine(uuid);
+      return await hypervisor.usage();
+    });
+    onTestFinished(() => late.mockRestore());
+    await site.outcome(agent.startOwnVms());
+    await site.wait(30);
+    expect(running(site)).toEqual([]);
+  }));

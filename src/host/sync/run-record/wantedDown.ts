@@ -8,7 +8,7 @@ import { ownDisk } from '../../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../../quorum-disk/runRecord.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
-import { shutDownVms } from '../../run-files/starting.ts';
+import { shutDownVms, unfinishedStarts } from '../../run-files/starting.ts';
 
 /**
  * VMs of this host that are down but should run, according to the run record on its quorum disk. Leaves out
@@ -33,6 +33,13 @@ export async function downButWanted(host: Host): Promise<WantedVm[]> {
     (await movedOrNone(disk)).flatMap(({ uuid, state }) => (state === 'leaving' ? [uuid] : [])),
   );
   for (const uuid of await shutDownVms(host, vms)) if (!leaving.has(uuid)) busy.add(uuid);
+  // Nor do those that were deleted since the last sync, which a start would define again.
+  const kept = new Set([
+    ...vms.map(({ uuid }) => uuid),
+    ...leaving,
+    ...(await unfinishedStarts(host, new Set())),
+  ]);
+  for (const { uuid } of record.vms) if (!kept.has(uuid)) busy.add(uuid);
   if (moves !== undefined && moves.endedAt === undefined)
     for (const { uuid, state } of moves.vms) if (state === 'moving') busy.add(uuid);
   return record.vms.filter(({ uuid }) => !busy.has(uuid));
