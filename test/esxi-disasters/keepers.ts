@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { Policy } from '../../src/contract/cluster/policy.ts';
 import type { Finding } from '../../src/contract/finding.ts';
 import type { ProbeReport } from '../../src/contract/vmware/probe.ts';
@@ -10,6 +11,7 @@ import { Life, never } from '../../src/embedded/world/life.ts';
 import type { Host } from '../../src/host/host.ts';
 import { setNotifications } from '../../src/host/notify/settings.ts';
 import { setPolicy } from '../../src/host/policy/policy.ts';
+import { type DiskKey, writeSigned } from '../../src/host/quorum-disk/signedFile.ts';
 import { setFlag } from '../../src/host/run-files/flags.ts';
 import type { StatusFile } from '../../src/host/run-files/statusFile.ts';
 import type { VmwareStatus } from '../../src/host/run-files/vmwareStatus.ts';
@@ -17,7 +19,9 @@ import { routeFiles } from '../../src/host/util/files.ts';
 import { withHost } from '../../src/host/vmware/hosts/reach.ts';
 import { vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
 import { keepVmware } from '../../src/host/vmware/keepVmware.ts';
+import { keeperDisk } from '../../src/host/vmware/keptFiles.ts';
 import { protect } from '../../src/host/vmware/recovery/admin.ts';
+import { emptyState, storedStateSchema, toStored } from '../../src/host/vmware/recovery/state.ts';
 import { oneAtATime } from '../../src/util/queue.ts';
 
 const root = '/keepers';
@@ -94,6 +98,10 @@ export class Keepers {
     await setNotifications(admin, { email, webhook: null }, { revision: 0, by: 'admin' });
     const boards = Object.fromEntries(withBoards.map((name) => [name, esxi.boardOf(name)]));
     await protect(admin, { hosts, boards });
+    // On a real site a keeper runs before any host is protected, so the first one here has not lost its state.
+    const disk = (await keeperDisk(admin, 'n1')) as DiskKey;
+    await this.#files.mkdir(disk.folder, { recursive: true });
+    await writeSigned(disk, basename(journalFile), 'vmware', storedStateSchema, toStored(emptyState()));
   }
 
   /** Does nothing while a keeper runs. */

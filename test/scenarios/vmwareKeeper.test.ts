@@ -74,6 +74,24 @@ describe('a VM that goes off on a host that is well', () => {
       expect([esxi.runsOn('web'), problems()]).toEqual([[], []]);
     }));
 
+  it.each([
+    ['crashVm', {}, ['e1'], []],
+    ['powerOffVm', {}, [], []],
+    ['crashVm', { marksPowerOff: false }, [], ['vmware-vms-down']],
+  ] as const)('is judged after %s with %o once its .vmx can be read', (end, switches, hosts, left) =>
+    withSite({ switches }, async ({ esxi, wait, problems }) => {
+      esxi.set('e1', { sshOn: false });
+      esxi[end]('web');
+      await wait(50);
+      esxi.set('e1', { sshOn: true });
+      await wait(45);
+      expect([esxi.runsOn('web'), problems().filter((id) => id === 'vmware-vms-down')]).toEqual([
+        hosts,
+        left,
+      ]);
+    }),
+  );
+
   it('is not reported if it was forced off through Minime', () =>
     withSite({ switches: { marksPowerOff: false } }, async ({ esxi, keepers, wait, mails }) => {
       await Promise.all([actOnVmware(keepers.admin, { host: 'e1', uuids, action: 'force-off' }), wait(30)]);

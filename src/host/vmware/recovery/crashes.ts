@@ -1,13 +1,19 @@
 import { hasPassed } from '../../../contract/vmware/probe.ts';
 import { pause } from '../../../util/time.ts';
 import { nextRestartAt, rememberedMs } from '../../recovery/crashes.ts';
-import { type HostWatch } from '../hostWatch.ts';
+import type { HostWatch } from '../hostWatch.ts';
 import { markOf } from './attempt.ts';
 import { entryIn, type Observation } from './observation.ts';
+import { close, setPhase } from './phase.ts';
 import type { Ended, FailoverState, PendingVm } from './state.ts';
 
 /** The `.vmx` of a VM that went off is asked for this long. */
 const markMs = 30_000;
+
+const unreadOn = (host: string): string =>
+  `It has stopped, and Minime cannot read on ${host} whether it was shut down.`;
+
+export const isUnread = ({ held, from }: PendingVm): boolean => held === unreadOn(from);
 
 /**
  * What becomes of a VM that went off without the mark of a clean shutdown. That means a crash only on a host whose probe
@@ -18,8 +24,7 @@ export function afterEnd(
   { now, policy, statuses }: Observation,
   { host, vm: { vmx }, mark }: Ended,
 ): Pick<PendingVm, 'held' | 'crashed' | 'nextTry'> {
-  if (mark === 'unread')
-    return { held: `It has stopped, and Minime cannot read on ${host} whether it was shut down.` };
+  if (mark === 'unread') return { held: unreadOn(host) };
   if (mark === 'none') return { held: 'It has stopped, and its .vmx does not say whether it was shut down.' };
   const { known, state } = statuses.get(host) ?? {};
   if (known?.probe?.build !== state?.build || !hasPassed(known?.probe, 'mark'))
@@ -52,4 +57,25 @@ export async function readMark(
     if (clock.now() - ended.at > markMs) ended.mark = 'unread';
     else await pause(clock, 5000, { signal });
   }
+}
+
+/** For a VM that is held because its mark could not be read. Rejects while that lasts. */
+export async function readMarkAgain(
+  failover: FailoverState,
+  observation: Observation,
+  vm: PendingVm,
+  watch: HostWatch,
+): Promise<void> {
+  const mark = await markOf(watch, vm);
+  if (entryIn(await watch.refresh(), vm.vmx)?.power !== 'off' || !isUnread(vm)) return;
+  if (mark === 'clean')
+    return close(failover, observation, vm, 'not-wanted', { reasons: ['It was shut down.'] });
+  const { held, ...restart } = afterEnd(failover, observation, { host: vm.from, vm, at: vm.since, mark });
+  Object.assign(vm, restart);
+  setPhase(
+    observation,
+    vm,
+    held === undefined ? 'to-plan' : 'held',
+    held ?? `${vm.from} shows that it has crashed`,
+  );
 }

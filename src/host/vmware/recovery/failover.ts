@@ -16,7 +16,7 @@ import { kvmMoves, vmwareSettings } from '../hosts/settings.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { inheritKeeperState } from '../keeperState.ts';
 import { Autostarts } from './autostart.ts';
-import { readMark } from './crashes.ts';
+import { isUnread, readMark, readMarkAgain } from './crashes.ts';
 import { decide } from './decide.ts';
 import { FailureDetector } from './failureDetector.ts';
 import { Fencer } from './fencer.ts';
@@ -139,7 +139,7 @@ export class EsxiFailover {
       state?.vms.some(({ uuid, power }) => uuid === this.#ownUuid && power === 'on'),
     )?.[0];
     this.#fencer.reconcile(observation, verdicts, runsOn);
-    this.#readMarks(byName);
+    this.#readMarks(observation, byName);
     if (hasHeard && this.#hasLostState) this.#reportLostState(observation);
     if (hasHeard) this.#staleEntries.reconcile(observation, byName);
     const findings = this.#autostarts.reconcile(observation, held, byName);
@@ -186,8 +186,16 @@ export class EsxiFailover {
     });
   }
 
-  #readMarks(watches: ReadonlyMap<string, HostWatch>): void {
+  #readMarks(observation: Observation, watches: ReadonlyMap<string, HostWatch>): void {
     const { failover } = this.#journal;
+    for (const vm of failover.down.filter(isUnread)) {
+      const watch = watches.get(vm.from);
+      const what = `read ${vm.vmx}`;
+      if (watch?.live !== undefined)
+        this.#steps.run({ key: what, what, pauseMs: 30_000 }, () =>
+          readMarkAgain(failover, observation, vm, watch),
+        );
+    }
     for (const ended of failover.ended) {
       const watch = watches.get(ended.host);
       const what = `read ${ended.vm.vmx}`;
