@@ -121,7 +121,12 @@ export const hostOrders: Actions = {
       judge.guestsEnd(host);
       if (!isEsxi(host) && scene.site.cluster.host(host).boot?.mounts.has(host) !== true)
         scene.leftNoWord.add(host);
-      if (!isEsxi(host)) return void scene.site.cluster.shutDown(host);
+      if (!isEsxi(host)) {
+        // A guest whose start has begun ends too.
+        if (scene.members.length === 1)
+          scene.site.cluster.host(host).boot?.life.onEnd(() => judge.guestsEnd(host));
+        return void scene.site.cluster.shutDown(host);
+      }
       // On ESXi it is the admin who shuts the guests down.
       for (const vm of vms) if (vm.runsOn.includes(host)) vm.isWanted = false;
       return scene.site.esxi.shutDown(host);
