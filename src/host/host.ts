@@ -49,6 +49,7 @@ export type ExclusiveWork =
   | 'trial'
   | 'copies'
   | `order-${string}`
+  | `power-on-${string}`
   | 'test-boot'
   | `start-${string}`
   | `backup-${string}`

@@ -136,7 +136,7 @@ export class Keepers {
       log(fields, text);
       if (fields.error?.message.startsWith('A VM cannot go from')) this.crashes.push(text);
     };
-    const inTurn = oneAtATime();
+    const locks = new Map<string, ReturnType<typeof oneAtATime>>();
     const parts = {
       clock: {
         now: () => clock.now(),
@@ -166,7 +166,11 @@ export class Keepers {
       config: () => now(() => config),
       clusterKey: () => now(() => key),
       agent: { lookAtBackups: async () => undefined },
-      exclusively: <T>(_what: string, work: () => Promise<T>) => inTurn(work),
+      exclusively: <T>(what: string, work: () => Promise<T>) => {
+        const inTurn = locks.get(what) ?? oneAtATime();
+        locks.set(what, inTurn);
+        return inTurn(work);
+      },
       paths: {
         state: `${root}/${name}/state`,
         run: `${root}/${name}/run`,

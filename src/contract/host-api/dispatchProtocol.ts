@@ -232,8 +232,11 @@ export const dispatchCalls = {
   },
   /** The copies of a VM on this host, and on the VMware hosts that it looks after. */
   'copies.find': { params: uuid, result: z.object({ copies: z.array(sightingSchema).max(1000) }) },
-  /** Whether a process of this host carries out an order for this VM. */
-  'copies.working': { params: uuid, result: z.object({ working: z.boolean() }) },
+  /** Whether a process of this host carries out an order for this VM, or waits for VMware to power it on. */
+  'copies.working': {
+    params: uuid,
+    result: z.object({ working: z.boolean(), poweringOn: z.boolean().optional() }),
+  },
   /** The VMs of the calling host, whenever they have changed. `absent`: its lists of hosts that are no members now. */
   'host.vms': {
     params: vmListSchema.extend({ absent: z.array(vmListSchema.extend({ host: nodeNameSchema })).max(1000) }),

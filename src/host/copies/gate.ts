@@ -19,6 +19,7 @@ import {
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, mustHaveNoOrder, noteStart } from './order.ts';
+import { whilePoweringOn } from './poweringOn.ts';
 import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { knownCopies } from './store.ts';
@@ -191,6 +192,12 @@ export async function startOnVmware(
   vm: Registered,
   { thorough = false }: StartOptions = {},
 ): Promise<void> {
+  const start = (): Promise<void> => checkAndPowerOn(at, vm, thorough);
+  // Without an entry, it has no other copy to choose.
+  await ((await knownCopies(at.host)).has(vm.uuid) ? whilePoweringOn(at.host, vm.uuid, start) : start());
+}
+
+async function checkAndPowerOn(at: VmwareAt, vm: Registered, thorough: boolean): Promise<void> {
   const entry = await mustBeTheVm(at.host, vm, copyAt(at, vm), 'started').catch(asConflict);
   // A power-on may wait minutes for a lock, during which an order would take the VM for off.
   if (entry?.order !== undefined && entry.order.id !== entry.current?.id)

@@ -3,7 +3,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
-import { exclusivelyOr } from '../util/exclusively.ts';
+import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
 import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
@@ -171,10 +171,7 @@ export async function wasDefinedHere(host: Host, uuid: string, { id, copy }: Gen
   return (await host.hypervisor.vms()).some((vm) => vm.uuid === uuid && vm.spec.copyMark === id);
 }
 
-export const isOrderedHere = (host: Host, uuid: string): Promise<boolean> =>
-  host
-    .exclusively(`order-${uuid}`, () => Promise.resolve(false), 0)
-    .catch((error: unknown) => (toErrorInfo(error).kind === 'busy' ? true : Promise.reject(error)));
+export const isOrderedHere = (host: Host, uuid: string): Promise<boolean> => isLocked(host, `order-${uuid}`);
 
 /** True unless its host says that it has ended, is confirmed to run nothing, or has left the cluster. */
 export async function isInProgress(host: Host, uuid: string, order: CopyOrder): Promise<boolean> {

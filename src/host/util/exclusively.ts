@@ -1,4 +1,4 @@
-import { MinimeError } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { ExclusiveWork, Host } from '../host.ts';
 
 /**
@@ -22,3 +22,9 @@ export async function exclusivelyOr<T>(
     throw !begun && error instanceof MinimeError && error.kind === 'busy' ? occupied : error;
   }
 }
+
+/** True while a process of this host holds the lock. */
+export const isLocked = (host: Pick<Host, 'exclusively'>, what: ExclusiveWork): Promise<boolean> =>
+  host
+    .exclusively(what, () => Promise.resolve(false), 0)
+    .catch((error: unknown) => (toErrorInfo(error).kind === 'busy' ? true : Promise.reject(error)));

@@ -5,6 +5,7 @@ import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../cop
 import { type Located, locateCopies } from '../copies/locate.ts';
 import { readEntry } from '../copies/majority.ts';
 import { withOrder } from '../copies/order.ts';
+import { mustNotBePoweringOn } from '../copies/poweringOn.ts';
 import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
 import { saveDefinition, savedFolder } from '../copies/saveDefinition.ts';
 import { utcTime } from '../copies/words.ts';
@@ -58,6 +59,7 @@ export async function decideCopy(
       // All definitions without a mark have one ID, so others would become the VM with this one.
       const needsMark = copy.id === kvmCopyId(undefined);
       const make = async (): Promise<void> => {
+        await mustNotBePoweringOn(host, copy);
         await mustBeAlone(host, copy, (await check()).found);
         if (needsMark) await host.hypervisor.setCopyMark(uuid, order.mark);
       };

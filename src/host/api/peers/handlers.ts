@@ -9,6 +9,7 @@ import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
 import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
+import { isPoweringOn } from '../../copies/poweringOn.ts';
 import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
 import { receiveVmLists } from '../../copies/vmLists.ts';
 import { drillContents } from '../../drill/contents.ts';
@@ -108,7 +109,10 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     'copies.list': ({ digest }) => answerList(host, digest),
     'copies.write': ({ signed }) => answerWrite(host, signed),
     'copies.find': async ({ uuid }) => ({ copies: await copiesSeenHere(host, uuid) }),
-    'copies.working': async ({ uuid }) => ({ working: await isOrderedHere(host, uuid) }),
+    'copies.working': async ({ uuid }) => ({
+      working: await isOrderedHere(host, uuid),
+      poweringOn: await isPoweringOn(host, uuid),
+    }),
     'vmware.keeperState': ({ known }) => answerKeeperState(host, known),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'backup.status': async () => {
