@@ -183,11 +183,13 @@ test('a VM that is deleted during a sync is not brought back', () =>
   withWeb({}, async (site) => {
     const { hypervisor, agent } = site.host('n3');
     // The sync has listed the VMs by then.
-    const late = vi.spyOn(Object.getPrototypeOf(hypervisor), 'usage').mockImplementationOnce(async () => {
-      await hypervisor.destroy(uuid);
-      await hypervisor.undefine(uuid);
-      return await hypervisor.usage();
-    });
+    const late = vi
+      .spyOn(Object.getPrototypeOf(hypervisor) as typeof hypervisor, 'usage')
+      .mockImplementationOnce(async () => {
+        await hypervisor.destroy(uuid);
+        await hypervisor.undefine(uuid);
+        return await hypervisor.usage();
+      });
     onTestFinished(() => late.mockRestore());
     await site.outcome(agent.startOwnVms());
     await site.wait(30);
