@@ -51,6 +51,7 @@ export class EmbeddedCluster {
   /** The systems of its hosts, if they come without high availability. */
   readonly bare: BareHosts | undefined;
   readonly installations: Installations;
+  readonly shuttingDown = new WeakSet<Boot>();
   readonly #afterStop = new WeakMap<Boot, 'start' | 'stay'>();
   readonly #clusterKey: Buffer;
   readonly #powers = new Map<Boot, Power>();
@@ -237,6 +238,7 @@ export class EmbeddedCluster {
     const { boot } = this.host(name);
     if (boot === undefined) return undefined;
     this.tell(name, how);
+    this.shuttingDown.add(boot);
     if (this.installations.servesCluster(name)) {
       await this.agents.of(boot)?.leave();
       await shutDownHost(this.program(boot, patienceInShutdown(clock)).host);

@@ -84,6 +84,9 @@ export class Membership {
     const { engine, installations, agents } = cluster;
     const hosts = [...new Set([...this.hosts, ...added])];
     const boots = hosts.map((name) => bootOf(cluster, name));
+    // systemd starts no unit during a shutdown.
+    const leaving = boots.find((boot) => added.includes(boot.host) && cluster.shuttingDown.has(boot));
+    if (leaving !== undefined) throw refusal(`${leaving.host} is shutting down.`);
     const unfit = hosts.find((name) => !cluster.host(name).hypervisorAnswers);
     if (unfit !== undefined) throw refusal(`libvirt on ${unfit} does not answer.`);
     for (const boot of boots.filter(({ host }) => isAlone(installations.of(host)?.config))) {
