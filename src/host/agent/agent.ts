@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { coalesce } from '../../util/queue.ts';
+import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
 import { BackupKeeper } from '../backup/schedule/keeper.ts';
 import { epochsOf } from '../copies/store.ts';
@@ -233,7 +234,8 @@ export class Agent {
     await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
     // Until then, this host may still be starting VMs, and silence would mean that it starts none.
     this.#questions?.stop();
-    if (!this.#leaving) await this.#standby.end();
+    // An engine that hangs must not delay the next agent.
+    if (!this.#leaving) await pause(this.#options.host.clock, 2000, { woken: this.#standby.end() });
   }
 
   #beginLoadLog(): void {
