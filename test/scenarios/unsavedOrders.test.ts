@@ -122,3 +122,14 @@ test('the last view of a killed agent is not shown as current', () =>
     await site.wait(330);
     expect((await site.problems()).find(({ id }) => id === 'vmware-no-keeper')?.remedy).toContain('web');
   }));
+
+test('a failed move is still shown beside a killed agent', () =>
+  VmwareSite.run({ ...onE1(), linux: { hosts: ['n1'], single: true } }, async (site) => {
+    site.esxi.set('e1', { sshOn: false });
+    await steps.order(site, { ...steps.prepare, to: 'n1' });
+    await site.phase('web', 'failed');
+    const { boot } = site.cluster.host('n1');
+    if (boot !== undefined) site.cluster.agents.mask(boot);
+    await site.wait(330);
+    expect((await site.problems()).map(({ id }) => id)).toContain('vmware-move-failed');
+  }));

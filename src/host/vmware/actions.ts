@@ -80,7 +80,13 @@ export async function actOnVmware(
 async function protectAgain({ host, vmware }: Reached, results: readonly VmResult[]): Promise<void> {
   const failed = results.filter(({ problem }) => problem !== undefined && problem.kind !== 'timeout');
   if (failed.length === 0) return;
-  const { vms = [] } = (await vmware.state().catch(() => undefined)) ?? {};
+  const { vms } = await vmware.state().catch((error: unknown) => {
+    host.log.warn(
+      { error },
+      'cannot tell whether the VMs have stopped, so the order to leave them off stands',
+    );
+    return { vms: [] };
+  });
   const uuids = failed.flatMap(({ uuid, problem }) =>
     problem?.kind === 'unsupported' || vms.some((vm) => vm.uuid === uuid && vm.power === 'on') ? uuid : [],
   );

@@ -19,23 +19,18 @@ export async function readVmwareSection(host: Host): Promise<VmwareSection> {
       vmwareSettings.read(host.engine),
       kvmMoves.read(host.engine),
     ]);
+    const lasting = [
+      ...(await missingTools(host, settings)),
+      ...(keeper === undefined ? [] : moves.flatMap(moveProblems)),
+    ];
     // What a dead agent has left is no longer true.
     if (settings.hosts.length > 0 && (await isAgentDown(host, keeper !== undefined)))
-      return {
-        settings,
-        moves,
-        problems: [...(await missingTools(host, settings)), await agentDown(host, await nodeNameOf(host))],
-      };
+      return { settings, moves, problems: [...lasting, await agentDown(host, await nodeNameOf(host))] };
     return {
       settings,
       moves,
       keeper: keeper && labelledKeeper(await knownCopies(host), keeper),
-      problems: [
-        ...problems,
-        ...(await readStandbyProblems(host)),
-        ...(await missingTools(host, settings)),
-        ...(keeper === undefined ? [] : moves.flatMap(moveProblems)),
-      ],
+      problems: [...problems, ...(await readStandbyProblems(host)), ...lasting],
     };
   } catch (error) {
     // The section `cluster` says that the engine is down. A cluster without VMware hosts must not get a second error.
