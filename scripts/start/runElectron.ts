@@ -6,8 +6,11 @@ import { settle, timeLimit } from '../../src/util/time.ts';
 import { describeEnding, whyNoWindow } from './electronFailure.ts';
 import { type Ending, runInForeground, stopSignals } from './foreground.ts';
 
-/** Milliseconds for each step. Between `ready` and `shown`, the admin may have to unlock a keyring. */
-const defaultLimits = { ready: 30_000, shown: 90_000, exit: 5_000 };
+/**
+ * Milliseconds for each step. Between `ready` and `shown`, the admin may have to unlock a keyring. A crash within
+ * `steady` after `shown`, as at the first paint, is still a failed start.
+ */
+const defaultLimits = { ready: 30_000, shown: 90_000, steady: 5_000, exit: 5_000 };
 const KEPT_CHARACTERS = 20_000;
 /** The exit code of a Windows program that Ctrl+C has ended. */
 const CONTROL_C_EXIT = 0xc000013a;
@@ -24,7 +27,7 @@ export async function runElectron(
   words: readonly string[],
   limits: typeof defaultLimits = defaultLimits,
 ): Promise<Outcome> {
-  const seen = { ready: false, window: false, stop: false, hangMs: 0, text: '' };
+  const seen = { ready: false, window: false, steadyAt: 0, stop: false, hangMs: 0, text: '' };
   let limit: { cancel(): void } | undefined;
   let readRest = (): Promise<unknown> => Promise.resolve();
 
@@ -47,6 +50,7 @@ export async function runElectron(
       allow(child, limits.shown);
     } else if (line.endsWith(startReports.shown) || line.endsWith(startReports.handedOver)) {
       seen.window = true;
+      if (line.endsWith(startReports.shown)) seen.steadyAt = performance.now() + limits.steady;
       limit?.cancel();
     } else {
       seen.text = `${seen.text}${line}\n`.slice(-KEPT_CHARACTERS);
@@ -82,7 +86,8 @@ export async function runElectron(
   if ('code' in ending && ending.code === 0 && (seen.ready || seen.window || seen.stop))
     return { kind: 'ended', exitCode: 0 };
   if (seen.stop || wasStopped(ending)) return { kind: 'ended', exitCode: 1 };
-  if (seen.window) return { kind: 'crashed', how: describeEnding(ending) };
+  if (seen.window && performance.now() >= seen.steadyAt)
+    return { kind: 'crashed', how: describeEnding(ending) };
   return { kind: 'no-window', because: whyNoWindow(ending, seen.text) };
 }
 

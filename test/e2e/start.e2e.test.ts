@@ -81,15 +81,15 @@ test.each([
     { ready: 600_000, shown: 300 },
   ],
 ])('an Electron that hangs and %s has no window', async (_, commands, limits) => {
-  expect(await runElectron(script(commands), [], { ...limits, exit: 300 })).toEqual({
+  expect(await runElectron(script(commands), [], { ...limits, steady: 0, exit: 300 })).toEqual({
     kind: 'no-window',
     because: 'it did not respond within 0.3 s',
   });
 });
 
 describe('no browser opens', () => {
-  test('after a crash of the window', async () => {
-    const run = minime(script(`${report('shown')}; kill -SEGV $$`));
+  test('after a later crash of the window', async () => {
+    const run = minime(script(`${report('shown')}; sleep 10; kill -SEGV $$`));
     expect(await run.ended).toBe(1);
     expect(run.output()).toBe(
       'Starting Minime in Electron.\nElectron was ended by SIGSEGV. To start without it: minime --web\n',
