@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import pino from 'pino';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createSafeStorage } from '../../test/electron-double/main-process/safeStorage.ts';
+import { lockFolder } from '../console/files/folderLock.ts';
 import { memorySecrets } from '../console/secrets/memorySecrets.ts';
 import type { SecretStorage } from '../console/secrets/secretStorage.ts';
 import { openSecrets, type SecretsOptions } from './secretStorage.ts';
@@ -132,6 +133,32 @@ describe('a secret under the fallback key', () => {
     expect(await next.get('old')).toBe('grüezi');
     await next.delete('old');
     expect(await next.get('old')).toBeNull();
+  });
+
+  test('stays while another console has the data folder, and moves afterwards', async () => {
+    const before = await stored();
+    const keyring = withKeyring();
+    const other = await lockFolder(folder);
+    const secrets = await open(noKey, keyring);
+    await other.release();
+    expect(secrets.notices).toMatchObject([{ id: 'secrets-exposed' }]);
+    expect(await secrets.get('old')).toBe('grüezi');
+    expect(await stored()).toBe(before);
+
+    expect((await open(noKey, keyring)).notices).toMatchObject([{ id: 'secrets-moved' }]);
+    const core = await lockFolder(folder);
+    await core.release();
+    expect(core.holder).toBeNull();
+  });
+
+  test('is not deleted by a second console, whose copy of the file may be old', async () => {
+    const before = await stored();
+    const other = await lockFolder(folder);
+    const secrets = await open(noKey);
+    await other.release();
+    await secrets.delete('old');
+    expect(await secrets.get('old')).toBeNull();
+    expect(await stored()).toBe(before);
   });
 
   test('stays if the keyring has another, which stays too', async () => {

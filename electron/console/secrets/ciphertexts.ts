@@ -8,6 +8,7 @@ const fileSchema = z.object({ format: z.literal(1), secrets: z.record(z.string()
 
 /** The file of the secrets that Electron's `safeStorage` has encrypted. */
 export interface Ciphertexts {
+  dataFolder: string;
   path: string;
   /** In base64, by name of the secret. */
   byName: Map<string, string>;
@@ -26,7 +27,12 @@ export async function openCiphertexts(dataFolder: string, logger: Logger): Promi
     if (notice !== undefined) logger.warn(notice, 'stored secrets are not used');
     if (isNewer) return null;
     const byName = new Map(Object.entries(value.secrets));
-    return { path, byName, save: () => file.write({ format: 1, secrets: Object.fromEntries(byName) }) };
+    return {
+      dataFolder,
+      path,
+      byName,
+      save: () => file.write({ format: 1, secrets: Object.fromEntries(byName) }),
+    };
   } catch (error) {
     // If the whole data folder is unusable, the core reports that.
     if (existsSync(path)) logger.warn({ err: error }, 'stored secrets are not used');

@@ -1,6 +1,7 @@
 import { createDecipheriv, pbkdf2Sync } from 'node:crypto';
 import type { Logger } from 'pino';
 import type { Finding } from '../../../src/contract/finding.ts';
+import { lockFolder } from '../files/folderLock.ts';
 import type { Ciphertexts } from './ciphertexts.ts';
 import type { SecretStorage } from './secretStorage.ts';
 
@@ -10,8 +11,9 @@ import type { SecretStorage } from './secretStorage.ts';
  */
 
 /**
- * Moves exposed secrets into `storage`, and tells the admin. If it is only memory, or fails, they stay in their file
- * and keep working. For Linux only: elsewhere, the same prefix stands for a real key.
+ * Moves exposed secrets into `storage`, and tells the admin. If it is only memory, or fails, or another console has the
+ * data folder, they stay in their file and keep working. For Linux only: elsewhere, the same prefix stands for a real
+ * key. Call it before the core takes the folder. Rejects with `storage` if the folder is unusable.
  */
 export async function withExposedSecrets(
   storage: SecretStorage,
@@ -24,10 +26,11 @@ export async function withExposedSecrets(
   if (names.length === 0) return storage;
   // The notice is lost if this start fails after the move.
   logger.warn({ path: file.path }, 'passwords were stored under a publicly known key');
+  const lock = await lockFolder(file.dataFolder);
   const drop = async (name: string): Promise<void> => {
     if (exposed(name) === null) return;
     file.byName.delete(name);
-    await file.save();
+    if (lock.holder === null) await file.save();
   };
   const both: SecretStorage = {
     kind: storage.kind,
@@ -35,8 +38,9 @@ export async function withExposedSecrets(
     set: (name, secret) => storage.set(name, secret).then(() => drop(name)),
     delete: (name) => drop(name).then(() => storage.delete(name)),
   };
-  if (storage.kind !== 'memory') {
-    try {
+  try {
+    if (lock.holder !== null) return { ...both, notices: [inUse(file.path)] };
+    if (storage.kind !== 'memory') {
       for (const name of names) {
         const secret = exposed(name);
         // Of two different ones, either may be the current one.
@@ -45,9 +49,11 @@ export async function withExposedSecrets(
       const left = names.filter((name) => exposed(name) !== null);
       if (left.length > 0) return { ...both, notices: [storedTwice(file.path, left.length)] };
       return { ...storage, notices: [moved(file.path, storage.kind)] };
-    } catch (error) {
-      logger.warn({ err: error }, 'exposed secrets were not moved');
     }
+  } catch (error) {
+    logger.warn({ err: error }, 'exposed secrets were not moved');
+  } finally {
+    await lock.release();
   }
   return { ...both, notices: [stillExposed(file.path)] };
 }
@@ -77,6 +83,12 @@ const stillExposed = (path: string): Finding => ({
   cause: cause(path),
   remedy:
     'Install or unlock a keyring, such as GNOME Keyring or KWallet, and start Minime again: it moves them there. Or close it, and from now on run "minime --passphrase" (from the npm package), which moves them into an encrypted file. To forget them, close Minime and delete their file.',
+});
+
+const inUse = (path: string): Finding => ({
+  ...stillExposed(path),
+  remedy:
+    'They cannot be moved while another console has the data folder open. Close both, and start Minime again.',
 });
 
 const storedTwice = (path: string, count: number): Finding => ({
