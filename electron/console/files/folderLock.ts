@@ -1,10 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { constants, copyFile, link, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { constants, copyFile, link, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { hostname, uptime } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { MinimeError } from '../../../src/contract/errors.ts';
+import { ensureFolder } from '../../../src/files/ensureFolder.ts';
 import { localFiles } from '../../../src/files/localFiles.ts';
 import { removeSign, showLife, showsLife } from './signOfLife.ts';
 
@@ -58,7 +59,7 @@ async function takeLock(folder: string, sign: string | undefined): Promise<Folde
   };
   const text = JSON.stringify(me);
   try {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await ensureFolder(folder, 0o700);
     await writeFile(own, text, { mode: 0o600, flag: 'wx' });
     const held: FolderLock = { holder: null, release: () => releaseIfHeld(path, text) };
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

@@ -1,10 +1,10 @@
-import { mkdir } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { ZodType } from 'zod';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import { NewerError, readStored, type Stored } from '../../../src/contract/stored/stored.ts';
 import { isSameJson, withUnknownFields } from '../../../src/contract/stored/unknownFields.ts';
+import { ensureFolder } from '../../../src/files/ensureFolder.ts';
 import { localFiles } from '../../../src/files/localFiles.ts';
 import { replaceFile, stepsOn } from '../../../src/files/replaceFile.ts';
 import { oneAtATime } from '../../../src/util/queue.ts';
@@ -118,7 +118,7 @@ function jsonFileAt<T>(path: string): JsonFile<T> {
 
 async function save(path: string, text: string): Promise<void> {
   try {
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await ensureFolder(dirname(path), 0o700);
     await replaceFile(stepsOn(localFiles), path, text);
   } catch (error) {
     throw storageError(`${path} could not be written.`, error);

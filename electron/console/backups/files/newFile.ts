@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, mkdir, open, readFile, rm } from 'node:fs/promises';
+import { type FileHandle, open, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { ensureFolder } from '../../../../src/files/ensureFolder.ts';
 import { localFiles } from '../../../../src/files/localFiles.ts';
 import { cleanName, numbered } from './fileNames.ts';
 
@@ -31,7 +32,7 @@ export class NewFile {
 
   static async create(folder: string, wanted: string): Promise<NewFile> {
     try {
-      await mkdir(folder, { recursive: true });
+      await ensureFolder(folder);
       for (let number = 1; ; number++) {
         const path = join(folder, numbered(cleanName(wanted), number));
         if (!(await reserve(path))) continue;

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { limits } from '../../../../src/contract/limits.ts';
+import { ensureFolder } from '../../../../src/files/ensureFolder.ts';
 import { oneAtATime } from '../../../../src/util/queue.ts';
 import { readSmallFile } from '../../files/readSmallFile.ts';
 import { errorCode } from '../errors.ts';
@@ -61,7 +62,7 @@ export function appendKnownHost(
 
 async function appendLine(file: string, line: string): Promise<void> {
   try {
-    await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+    await ensureFolder(dirname(file), 0o700);
     const handle = await open(file, 'a+', 0o600);
     try {
       const { size } = await handle.stat();
