@@ -18,6 +18,7 @@ import { keepAddress } from './addressFile.ts';
 import { askPassphrase } from './askPassphrase.ts';
 import { showInBrowser } from './browser.ts';
 import { chooseBrowser, nextBrowser } from './chooseBrowser.ts';
+import { logStream } from './logStream.ts';
 import { type Arguments, webCommand } from './options.ts';
 import { startWebShell, type WebShell } from './webShell.ts';
 
@@ -42,7 +43,7 @@ async function main(): Promise<void> {
   const chosen = webCommand().parse().opts<Arguments>();
   const logger = pino(
     { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
-    pino.destination(2),
+    logStream(),
   );
   const { version } = z
     .object({ version: z.string() })
