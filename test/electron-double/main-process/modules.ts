@@ -5,12 +5,15 @@ import { strict } from './strict.ts';
 
 /** The small modules of the main process, limited to what the shell uses. */
 
+let hasSchemes = false;
 export const protocol = strict('protocol', {
   registerSchemesAsPrivileged(
     list: { scheme: string; privileges: { standard?: boolean; secure?: boolean } }[],
   ): void {
     if (app.reallyReady)
       throw new Error('protocol.registerSchemesAsPrivileged should be called before app is ready');
+    if (hasSchemes) throw new Error('Electron double: schemes can be registered only once');
+    hasSchemes = true;
     for (const { scheme, privileges } of list) {
       if (!privileges.standard || !privileges.secure) {
         throw new Error(
@@ -38,7 +41,10 @@ export const shell = strict('shell', {
 });
 
 export const screen = strict('screen', {
-  getAllDisplays: () => [{ id: 1, scaleFactor: 1, workArea: { x: 0, y: 0, width: 1920, height: 1040 } }],
+  getAllDisplays() {
+    if (!app.reallyReady) throw new Error('Electron double: screen before the app is ready');
+    return [{ id: 1, scaleFactor: 1, workArea: { x: 0, y: 0, width: 1920, height: 1040 } }];
+  },
 });
 
 let applicationMenu: object | null = null;
