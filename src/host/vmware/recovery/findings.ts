@@ -90,7 +90,7 @@ export function failoverFindings(
         down.map(({ name }) => name),
         10,
       )}.`,
-      cause: causeText(recordEntryOf(failover, down[0])),
+      cause: `${down.length > 1 ? `${down[0].name}: ` : ''}${causeText(recordEntryOf(failover, down[0]))}`,
       down: down.map(({ uuid, name }) => ({ uuid, name })),
     });
   }
