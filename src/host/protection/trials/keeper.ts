@@ -1,6 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { fromSurveys } from '../../../planner/fromSurveys.ts';
-import { plan } from '../../../planner/plan.ts';
+import { eachReadiness } from '../../../planner/readiness.ts';
 import { pause } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
@@ -17,7 +17,7 @@ const answerMs = 15_000;
 /** How often we ask the other hosts which VMs they have. */
 const askEveryMs = 3 * 60_000;
 /**
- * After each trial we rest this many times as long as it took, so that the guests of this host notice
+ * After each trial or plan we rest this many times as long as it took, so that the guests of this host notice
  * nothing.
  */
 const restFactor = 3;
@@ -66,7 +66,7 @@ export class TrialKeeper {
       return;
     }
     const until = host.clock.elapsed() + longestLookMs;
-    for (const vm of dueTrials({ ...view, trials, likely: await likelyHere(host) })) {
+    for (const vm of dueTrials({ ...view, trials, likely: await likelyHere(host, signal) })) {
       if (host.clock.elapsed() > until || signal.aborted || (await urgentWork(host)) !== undefined) return;
       const began = host.clock.elapsed();
       const trial = await this.#try(vm, view.hostFingerprint);
@@ -136,7 +136,7 @@ export class TrialKeeper {
 }
 
 /** UUIDs of the VMs that a failover would start here if their current host failed now. */
-async function likelyHere(host: Host): Promise<Set<string>> {
+async function likelyHere(host: Host, signal: AbortSignal): Promise<Set<string>> {
   const [self, { members }, { policy }] = await Promise.all([
     nodeNameOf(host),
     host.engine.state(),
@@ -146,9 +146,12 @@ async function likelyHere(host: Host): Promise<Set<string>> {
   const { surveys, silent } = await survey(host.peers, host.clock, online);
   const input = { ...fromSurveys(surveys, silent), policy };
   const likely = new Set<string>();
-  for (const home of online.filter((name) => name !== self)) {
-    for (const vm of plan({ ...input, failed: [home] }).vms)
-      if (vm.outcome === 'start' && vm.host === self) likely.add(vm.uuid);
+  let began = host.clock.elapsed();
+  for (const { plan } of eachReadiness(input)) {
+    for (const vm of plan.vms) if (vm.outcome === 'start' && vm.host === self) likely.add(vm.uuid);
+    // The agent answers nobody while it plans, and a large cluster needs many plans.
+    await pause(host.clock, restFactor * (host.clock.elapsed() - began), { signal });
+    began = host.clock.elapsed();
   }
   return likely;
 }

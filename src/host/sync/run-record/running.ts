@@ -3,6 +3,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { UsageSample } from '../../load/usage.ts';
 import { ordinaryMemory, type VmRecord } from '../../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
+import { requirementsOf } from '../../protection/portability/requirements.ts';
 import type { RunRecord } from '../../quorum-disk/runRecord.ts';
 
 export interface RunningView {
@@ -62,8 +63,10 @@ function fitness(vm: VmRecord, view: PortabilityView): Pick<WantedVm, 'unprotect
       .map(({ title }) => title.replace(/\.$/, ''));
   const overall = errors(view.peers);
   if (overall.length > 0) return { unprotected: overall.join('; ') };
-  // To find hosts that lack something, judge each as if it were the only other host.
+  const needs = requirementsOf(vm.spec);
+  // A host that lacks something is judged as if it were the only other one.
   const unfit = [...view.peers]
+    .filter(([, facts]) => needs.some(({ isOn }) => !isOn(facts)))
     .map(([host, facts]) => ({ host, reason: errors(new Map([[host, facts]])).join('; ') }))
     .filter(({ reason }) => reason !== '')
     .map(({ host, reason }) => ({ host, reason: reason.replace(/^No other host has/, 'It lacks') }));
