@@ -3,7 +3,6 @@ import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type HostConfig, isAlone, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { DeployContext, Node } from '../context.ts';
-import { distribution } from '../distributions/families.ts';
 import { execute } from '../execute/execute.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
@@ -12,15 +11,13 @@ import { type Probe, probeOf } from '../facts/probe.ts';
 import { ALONE_UNITS, aloneFiles, TMPFILES } from '../hostFiles.ts';
 import { clusterIdFor } from '../identity.ts';
 import { listedFiles, manifestFile, resourceFiles } from '../plan/files.ts';
-import { planPackages } from '../plan/packages/packagePlan.ts';
-import { packageSteps } from '../plan/packages/packages.ts';
 import { refuseDowngrade } from '../plan/plan.ts';
 import { agentSteps } from '../plan/program.ts';
 import { commandStep, type PlannedFile, type Step } from '../plan/step.ts';
 import { installSteps, manifestSteps } from '../plan/steps.ts';
 import { withVmcl } from '../verify/vmclSession.ts';
+import { alonePackages } from './alonePackages.ts';
 
-const needed = ['node', 'disk-images', 'xfs-tools', 'perl', 'ping'] as const;
 const READY_MS = 30_000;
 
 /** The name of a host that is alone, for Minime and for a cluster that it may grow into. */
@@ -51,10 +48,7 @@ export async function setUpAlone(
   refuseDowngrade(node.name, existing, resources.version);
   refuseForeign(node.name, existing, { clusterId });
   await mustHaveLibvirt(probe);
-  const family = distribution(release.family, node.name, release.prettyName);
-  const needs = needed.map((what) => ({ what, choices: family.packages[what], acceptsInstalled: true }));
-  const packages = await planPackages(probe, node, family, needs, signal);
-  if (packages.unavailable.length > 0) throw noPackages(node.name, packages.unavailable);
+  const packages = await alonePackages(node, release, context);
 
   const config: HostConfig = {
     format: 1,
@@ -102,7 +96,7 @@ export async function setUpAlone(
   await execute(
     [
       ...manifestSteps({ node }, manifestFile(manifest)),
-      ...packageSteps({ node, distribution: family, packages }),
+      ...packages.steps,
       ...installSteps(node, files, tmpfiles),
       ...agentSteps(node, ALONE_UNITS),
       readyStep(node, context),
@@ -138,12 +132,3 @@ function readyStep(node: Node, { resources, signal }: DeployContext): Step {
     },
   });
 }
-
-const noPackages = (host: string, names: readonly string[]): MinimeError =>
-  new MinimeError({
-    kind: 'not-found',
-    host,
-    message: `The package sources of ${host} lack what Minime needs, so nothing was installed.`,
-    cause: `No package provides: ${names.join(', ')}.`,
-    remedy: 'Check its package sources and its network, then try again.',
-  });
