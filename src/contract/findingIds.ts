@@ -3,6 +3,7 @@
 /** The checks of a deployment, before and after it. One that cannot finish is a finding of its own. */
 export type CheckName =
   | `folder${string}`
+  | 'firewall' | 'migration'
   | 'access' | 'addresses' | 'cables' | 'choices' | 'clocks' | 'devices' | 'dispatch'
   | 'distribution' | 'existing' | 'fence-agent' | 'fence-devices' | 'files' | 'heartbeat' | 'hypervisor'
   | 'identity' | 'mount' | 'packages' | 'port' | 'round-trip' | 'session' | 'space'
@@ -19,6 +20,7 @@ export type FindingId =
   | 'backup-does-not-boot' | 'backup-repository-full-soon' | 'backup-repository-unusable'
   | 'backup-settings-unreadable'
   | 'autostart-withheld'
+  | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'
   | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'
   | 'clocks' | 'corosync-conf-unparsable' | 'corosync-no-answer' | 'data-folder-in-use'

@@ -8,6 +8,7 @@ import { aloneFiles } from '../hostFiles.ts';
 import { findInterruptedInstall } from '../plan/packages/repair.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
 import type { Step } from '../plan/step.ts';
+import { guardSteps } from './guards.ts';
 import { type Installed, survey } from './installed.ts';
 import { requireDown } from './requireDown.ts';
 import {
@@ -108,6 +109,7 @@ export async function stepsOf(
     ...unmountBackupSteps(node, await mountsOf(probe)),
     ...heartbeatSteps(node, hostConfig),
     ...unloadSteps(node, driver),
+    ...(await guardSteps(node, probe, stays)),
     ...(stays
       ? leaveEngineSteps(node, manifest, aloneFiles(context.resources))
       : cleanSteps(node, manifest, { distribution, ...(await packagesToPurge(host, context, options)) })),
