@@ -128,7 +128,7 @@ function readyStep(node: Node, { resources, signal }: DeployContext): Step {
     done: () => isReady().catch(() => false),
     wait: {
       timeoutMs: READY_MS,
-      pending: async () => 'See journalctl --unit minime-agent. It needs Node.js 18 or newer.',
+      pending: async () => 'See journalctl --unit minime-agent.',
     },
   });
 }

@@ -49,11 +49,12 @@ async function runCommand(
   onFinding: (finding: Finding) => void,
 ): Promise<void> {
   await command.guard?.(probe);
+  const stdin = (await command.input?.(signal, onLine)) ?? command.stdin;
   const interruptible = command.interruptible ?? true;
   const run = async (): Promise<ExecResult> => {
     const result = await step.node.remote.exec(command.argv, {
       asRoot: true,
-      ...(command.stdin === undefined ? {} : { stdin: command.stdin }),
+      ...(stdin === undefined ? {} : { stdin }),
       ...(interruptible ? { signal } : {}),
       ...(command.timeoutMs === undefined ? {} : { timeoutMs: command.timeoutMs }),
       onLine,

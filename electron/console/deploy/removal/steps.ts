@@ -5,15 +5,14 @@ import type { HostConfig, Manifest } from '../../../../src/contract/host-api/man
 import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
-import type { Distribution, InterruptedInstall } from '../distributions/distribution.ts';
 import type { Mount } from '../facts/hostStorage.ts';
 import type { Probe } from '../facts/probe.ts';
 import { WATCHDOG_DROP_IN } from '../facts/watchdogs.ts';
 import { DROP_IN_FOLDERS } from '../hostFiles.ts';
 import { CIB_FILE } from '../plan/engine/configuration.ts';
 import { liveCib } from '../plan/inspection.ts';
-import { repairSteps } from '../plan/packages/repair.ts';
 import { allAre, commandStep, type Step } from '../plan/step.ts';
+import { type Purge, purgeSteps } from './purge.ts';
 
 /** Pacemaker first stops its resources. That may take as long as unmounting a quorum disk. */
 const STOP_TIMEOUT_MS = 180_000;
@@ -234,22 +233,12 @@ export function leaveEngineSteps(node: Node, manifest: Manifest, kept: readonly 
  * Removes everything listed in the manifest. Files are removed before packages, so that the package manager
  * finds its folders empty.
  */
-export function cleanSteps(
-  node: Node,
-  manifest: Manifest,
-  packages: { distribution: Distribution; purge: readonly string[]; cutOff: InterruptedInstall | null },
-): Step[] {
-  const { distribution, purge, cutOff } = packages;
+export function cleanSteps(node: Node, manifest: Manifest, packages: Purge): Step[] {
   const files = [...manifest.files.map((file) => file.path), CIB_FILE].filter(
     (path) => !NEEDED_TO_REPEAT.includes(path),
   );
-  const installed = async (probe: Probe) => {
-    const query = distribution.query(purge);
-    const states = query.parse((await probe.exec(...query.argv)).stdout);
-    return purge.some((name) => states.get(name)?.installed === true);
-  };
   // These also contain records of failovers and incomplete keys.
-  const stateFolders = [hostPaths.state, hostPaths.dispatch, '/run/minime'];
+  const stateFolders = [hostPaths.state, hostPaths.nodeFolder, hostPaths.dispatch, '/run/minime'];
   const emptyFolders = [
     ...[hostPaths.config, '/usr/lib/minime', hostPaths.agentFolder],
     ...[...DROP_IN_FOLDERS, dirname(WATCHDOG_DROP_IN)],
@@ -263,24 +252,7 @@ export function cleanSteps(
       verify: false,
     }),
     ...deleteSteps(node, files),
-    ...(purge.length === 0
-      ? []
-      : [
-          ...repairSteps(node, 'clean', distribution, cutOff),
-          commandStep(
-            node,
-            'clean',
-            'packages',
-            `Remove ${purge.length} packages that deployment installed`,
-            {
-              argv: distribution.purge(purge),
-              reason: distribution.reason,
-              done: async (probe) => !(await installed(probe)),
-              interruptible: false,
-              timeoutMs: 900_000,
-            },
-          ),
-        ]),
+    ...purgeSteps(node, packages),
     commandStep(node, 'clean', 'state', 'Delete the state of Minime', {
       argv: ['rm', '--recursive', '--force', '--one-file-system', '--', ...stateFolders],
       done: absent(stateFolders),
