@@ -5,7 +5,7 @@ import { unitsFor } from './socketUnit.ts';
 const socket = '/run/minime/restore-points.sock';
 
 it('gives a host without a cluster the units that deployment installs', async () => {
-  const units = Object.entries(unitsFor(socket, ['/usr/sbin/vmcl']));
+  const units = Object.entries(unitsFor(socket, ['/usr/lib/minime/vmcl-for-vms']));
   expect(units).toHaveLength(2);
   for (const [name, text] of units) {
     const deployed = await readFile(`resources/host/systemd/${name}`, 'utf8');
