@@ -90,7 +90,7 @@ export function manifestOf(
   retired: Retired = { files: [], units: [] },
 ): PlannedFile {
   const before = host.existing.manifest;
-  const installed = installedBy(plan, files);
+  const installed = installedBy(plan, host, files);
   return manifestFile({
     format: 1,
     clusterId: plan.clusterId,
@@ -116,9 +116,10 @@ export function manifestFile(manifest: Manifest): PlannedFile {
 
 export const installedBy = (
   plan: Design,
+  host: Inspection,
   files: readonly PlannedFile[],
 ): Pick<Manifest, 'files' | 'units'> => ({
-  files: [...listedFiles(files), ...hostMadeFiles],
+  files: [...listedFiles(files), ...hostMadeFiles(plan, host)],
   units: [...HOST_UNITS, ...engineUnits(plan)],
 });
 
