@@ -34,15 +34,20 @@ async function failed(probe: Probe): Promise<string[]> {
  * After these steps, Pacemaker no longer moves, restarts or fences anything. What is running keeps running.
  */
 export function quiesceSteps(leader: Node): Step[] {
-  const set = (name: string, value: string) =>
+  const set = (name: string, value: string, ifUnset?: string) =>
     commandStep(leader, 'quiesce', name, `Set ${name} to ${value}`, {
       argv: ['crm_attribute', '--type', 'crm_config', '--name', name, '--update', value],
       done: async (probe) => {
         const cib = await liveCib(probe);
-        return cib === null || property(cib, name) === value;
+        return cib === null || (property(cib, name) ?? ifUnset) === value;
       },
     });
-  return [set('maintenance-mode', 'true'), set('stonith-enabled', 'false')];
+  return [
+    set('maintenance-mode', 'true'),
+    set('stonith-enabled', 'false'),
+    // Overrides the old name, but only if it is set.
+    set('fencing-enabled', 'false', 'false'),
+  ];
 }
 
 /** The command writes a line for each VM that gets no autostart, among the JSON lines of its log. */
