@@ -1,4 +1,4 @@
-import { chown, mkdir, open, readFile, stat, statfs } from 'node:fs/promises';
+import { chmod, chown, mkdir, open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BootReport } from '../../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
@@ -80,9 +80,11 @@ async function prepare(
 ): Promise<string> {
   const { content, disks: all } = vm;
   // QEMU runs as its own user, the owner of this folder.
-  const { uid, gid } = await stat(libvirtPaths.state);
+  const { uid } = await stat(libvirtPaths.state);
   await mkdir(folder, { mode: 0o700 });
-  await chown(folder, uid, gid);
+  // virtlogd writes the serial log. It is root, but SELinux holds it to the modes of files, so root's group may enter.
+  await chown(folder, uid, 0);
+  await chmod(folder, 0o770);
   const disks = new Map<string, { path: string; format: 'qcow2'; below: ServedImage }>();
   for (const [target, { below, size, patches }] of all) {
     if (!isServed(below)) throw new Error('QEMU gets no files of a repository');
