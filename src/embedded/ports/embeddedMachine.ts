@@ -137,6 +137,10 @@ export class EmbeddedMachine implements Machine {
     return false;
   }
 
+  async denials(): Promise<[]> {
+    return [];
+  }
+
   async clockSynchronised(): Promise<boolean> {
     return true;
   }

@@ -1,5 +1,6 @@
 import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
+import { type Denial } from '../../provision/denials.ts';
 
 /** CPU time of all cores since boot, in clock ticks. */
 export interface CpuTicks {
@@ -88,6 +89,8 @@ export interface Machine {
   addresses(): Promise<{ card: string; address: string; prefixLength: number }[]>;
   /** True if something answers at this address. False also if that cannot be tested. */
   answersAt(address: string): Promise<boolean>;
+  /** What SELinux or AppArmor has denied to Minime or to VMs in the last milliseconds, newest first. Never rejects. */
+  denials(withinMs: number): Promise<Denial[]>;
   /** True if this program is installed. */
   hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */

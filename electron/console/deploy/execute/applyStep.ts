@@ -1,5 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../../src/contract/errors.ts';
 import { type Finding } from '../../../../src/contract/finding.ts';
+import { recentDenials, withDenials } from '../../../../src/provision/denials.ts';
 import type { ExecResult } from '../../ssh/remoteHost.ts';
 import { pause, throwIfAborted } from '../context.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
@@ -23,6 +24,7 @@ export async function applyStep(
   const { node, action } = step;
   const probe = probeOf(node.remote, signal);
   const readFile = (path: string) => node.remote.readFile(path, { signal });
+  const began = Date.now();
   try {
     throwIfAborted(signal);
     if (await isDone(step, probe, readFile)) return 'unchanged';
@@ -30,7 +32,10 @@ export async function applyStep(
     else await runCommand(step, action, probe, signal, onLine, onFinding);
     return 'done';
   } catch (error) {
-    throw new MinimeError({ ...toErrorInfo(error), host: node.name }, { cause: error });
+    const info = await withDenials(toErrorInfo(error), () =>
+      recentDenials((...argv) => probe.exec(...argv), Date.now() - began),
+    );
+    throw new MinimeError({ ...info, host: node.name }, { cause: error });
   }
 }
 

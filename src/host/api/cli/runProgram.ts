@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
+import { withDenials } from '../../../provision/denials.ts';
 import type { Host } from '../../host.ts';
 import { explained } from '../../linux/libvirt/explained.ts';
 import { pluginCodes } from '../monitoring/pluginCodes.ts';
@@ -56,6 +57,7 @@ export async function runProgram(
   for (const command of [program, ...program.commands, ...program.commands.flatMap((one) => one.commands)]) {
     command.exitOverride();
   }
+  const began = performance.now();
   try {
     await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
@@ -65,7 +67,12 @@ export async function runProgram(
       else finish(error.exitCode === 0 ? exitCodes.done : exitCodes.usage);
       return;
     }
-    const info = toErrorInfo(argv[0] === 'backup' ? explained(error) : error);
+    const info =
+      argv[0] === 'backup'
+        ? await withDenials(toErrorInfo(explained(error)), () =>
+            host.machine.denials(performance.now() - began),
+          )
+        : toErrorInfo(error);
     if (info.kind === 'internal') host.log.error({ details: info.details }, info.message);
     terminal.error.write(`${reasonOf(info)}\n`);
     finish(exitCodeOf(info.kind));

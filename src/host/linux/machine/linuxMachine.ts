@@ -6,6 +6,7 @@ import type { NfsMount } from '../../../contract/cluster/storageLocks.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { BlockDevice } from '../../../contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../provision/blockDevices.ts';
+import { type Denial, recentDenials } from '../../../provision/denials.ts';
 import { nfsMountOf } from '../../../provision/nfs.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../ports/machine.ts';
 import type { Runner } from '../../ports/runner.ts';
@@ -25,6 +26,7 @@ const ticksPerSecond = 100;
  */
 const readProc = (name: string): string => readFileSync(`/proc/${name}`, 'utf8');
 
+const logsTimeoutMs = 3000;
 const pingTimeoutMs = 5000;
 const spaceTimeoutMs = 2000;
 /** `lvs` reads all disks of the host, and waits for other LVM commands. */
@@ -234,6 +236,10 @@ export class LinuxMachine implements Machine {
         .filter(({ kind, type }) => ![...bridgeKinds, ...toVms].includes(kind) && type !== 'loopback')
         .map(({ name }) => name),
     };
+  }
+
+  denials(withinMs: number): Promise<Denial[]> {
+    return recentDenials((...argv) => this.#runner.run(argv, { timeoutMs: logsTimeoutMs }), withinMs);
   }
 
   async clockSynchronised(): Promise<boolean | undefined> {

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import { type BackupWorkName, backupWork } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { withDenials } from '../../../../provision/denials.ts';
 import { type OpenPoint, serveFiles } from '../../../backup/restore/files/serveFiles.ts';
 import { serveVm } from '../../../backup/restore/kvm/served/serveVm.ts';
 import { doWork } from '../../../backup/worker/doWork.ts';
@@ -33,6 +34,7 @@ export function addWorkCommand(backup: Command, { platform, terminal, finish }: 
     const lines = createInterface({ input: terminal.input });
     const request = new Promise<string>((resolve) => lines.once('line', resolve));
     lines.once('close', () => stop.abort());
+    const began = performance.now();
     let told = Number.NEGATIVE_INFINITY;
     const onProgress: WorkOptions['onProgress'] = ({ share, read }) => {
       if (performance.now() - told < progressMs) return;
@@ -52,7 +54,9 @@ export function addWorkCommand(backup: Command, { platform, terminal, finish }: 
       say({
         error: isCancelled
           ? { kind: 'cancelled', message: 'It was cancelled.' }
-          : toErrorInfo(explained(error)),
+          : await withDenials(toErrorInfo(explained(error)), () =>
+              platform.host.machine.denials(performance.now() - began),
+            ),
       });
     }
     finish(exitCodes.done);
