@@ -15,6 +15,7 @@ import { type Design, ownCluster, withNewSecrets } from './plan/design.ts';
 import { engineUnits } from './plan/files.ts';
 import type { Inspection } from './plan/inspection.ts';
 import { planOf, prepare } from './plan/plan.ts';
+import { proveOpenedPorts } from './preflight/network.ts';
 import { preflight } from './preflight/preflight.ts';
 import { verify } from './verify/verify.ts';
 
@@ -87,7 +88,7 @@ export async function verifyResult(
  */
 export async function carryOut(plan: Design, context: DeployContext): Promise<ExecutionResult> {
   try {
-    return await executePlan(plan, context);
+    return await executePlan(plan, context, undefined, () => proveOpenedPorts(plan, context));
   } catch (error) {
     // A host that was a working member keeps running the engine, since it protects VMs.
     const incomplete = plan.hosts.filter((host) => !isWorkingMember(host)).map((host) => host.node);

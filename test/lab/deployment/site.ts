@@ -29,7 +29,7 @@ export class DeploymentSite {
     this.bare = bare;
   }
 
-  static async open(wanted: Pick<UpOptions, 'name' | 'hosts' | 'release'>): Promise<DeploymentSite> {
+  static async open(wanted: Pick<UpOptions, 'name' | 'hosts' | 'release' | 'like'>): Promise<DeploymentSite> {
     execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
     const lab = await Lab.fresh(wanted);
     try {
@@ -98,7 +98,7 @@ export class DeploymentSite {
     const checks = [...report.steps].filter(([id]) => id.startsWith('verify/'));
     assert.deepEqual(
       checks.map(([, { state }]) => state),
-      Array(names.length * 6 + 1).fill('done'),
+      Array(names.length * 6 + 2).fill('done'),
     );
   };
   /** Steps that a deployment would still have to run. */

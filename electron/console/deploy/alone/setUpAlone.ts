@@ -10,6 +10,7 @@ import { describeDistribution } from '../facts/osRelease.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { ALONE_UNITS, aloneFiles, TMPFILES } from '../hostFiles.ts';
 import { clusterIdFor } from '../identity.ts';
+import { confinementOf, confinementSteps } from '../plan/confinement/confinement.ts';
 import { listedFiles, manifestFile, resourceFiles } from '../plan/files.ts';
 import { refuseDowngrade } from '../plan/plan.ts';
 import { agentSteps } from '../plan/program.ts';
@@ -98,6 +99,7 @@ export async function setUpAlone(
       ...manifestSteps({ node }, manifestFile(manifest)),
       ...packages.steps,
       ...installSteps(node, files, tmpfiles),
+      ...confinementSteps(node, await confinementOf(probe), ALONE_UNITS),
       ...agentSteps(node, ALONE_UNITS),
       readyStep(node, context),
     ],

@@ -13,12 +13,16 @@ export async function executePlan(
   plan: Design,
   context: Pick<DeployContext, 'reporter' | 'signal'>,
   choose: (steps: Step[]) => Step[] = (steps) => steps,
+  /** Runs once the firewalls are open. If it rejects, no further step starts. */
+  whenOpen?: () => Promise<void>,
 ): Promise<ExecutionResult> {
   const { signal } = context;
   const stepsOf = (design: Design) => choose(deploymentSteps(design, signal));
-  if (hasAllKeys(plan)) return await execute(stepsOf(plan), context);
   return await execute(stepsOf(plan), context, {
     after: 'keys',
-    steps: async () => stepsOf(await withMadeKeys(plan, signal)),
+    steps: async () => {
+      await whenOpen?.();
+      return stepsOf(hasAllKeys(plan) ? plan : await withMadeKeys(plan, signal));
+    },
   });
 }

@@ -102,6 +102,8 @@ function concernsProgram(step: Step, paths: ReadonlySet<string>): boolean {
   if (isRemovalOfFiles(step)) return false;
   if (action.kind === 'file') return paths.has(action.path);
   const slugs = [
+    'packages/node-own',
+    'packages/node',
     'files/folders',
     'files/tmpfiles',
     'files/daemon-reload',
@@ -110,7 +112,8 @@ function concernsProgram(step: Step, paths: ReadonlySet<string>): boolean {
     'program/dispatch',
     'program/agent',
   ];
-  return id.includes('/program/retired-unit/') || slugs.some((slug) => id.endsWith(`/${slug}`));
+  const groups = ['program/retired-unit', 'keys/firewall', 'files/confinement', 'program/firewall'];
+  return groups.some((group) => id.includes(`/${group}/`)) || slugs.some((slug) => id.endsWith(`/${slug}`));
 }
 
 /** A busy host needs many seconds to start the new program, which then reads everything again. */
@@ -143,7 +146,7 @@ function notReviewed({ steps }: UpdateReview): MinimeError {
   return new MinimeError({
     kind: 'conflict',
     message:
-      'Nothing was updated, because keys, addresses or fencing would change in a way that was not reviewed.',
+      'Nothing was updated, because keys, addresses, ports or fencing would change in a way that was not reviewed.',
     cause: [...new Set(steps.map(({ host, title }) => `${host}: ${title}.`))].join(' '),
     remedy: 'Start the update again, and look at what it would change.',
   });

@@ -7,6 +7,7 @@ import type { Design } from '../plan/design.ts';
 import { dispatchPaths } from '../plan/dispatch.ts';
 import { CIB_FILE, changesCib, configurationSteps } from '../plan/engine/configuration.ts';
 import { filesOf } from '../plan/files.ts';
+import { firewallSteps } from '../plan/firewall.ts';
 import { fileStep, type Step } from '../plan/step.ts';
 
 export interface UpdateReview {
@@ -18,7 +19,7 @@ export interface UpdateReview {
 const reviewedPaths: ReadonlySet<string> = new Set([...dispatchPaths, hostPaths.hostConfig]);
 
 /**
- * The changes to which hosts may log in, at which addresses they find each other, and how they are fenced.
+ * The changes to which hosts may log in, at which addresses and ports they find each other, and how they are fenced.
  */
 export async function reviewOf(plan: Design, signal: AbortSignal): Promise<UpdateReview> {
   const files = plan.hosts.flatMap((host) =>
@@ -28,7 +29,7 @@ export async function reviewOf(plan: Design, signal: AbortSignal): Promise<Updat
   );
   const configuration = configurationSteps(plan);
   const [changedFiles, changedCib] = await Promise.all([
-    changesOf(files, signal),
+    changesOf([...files, ...plan.hosts.flatMap((host) => firewallSteps(plan.spec, host))], signal),
     changesOf(configuration.filter(changesCib), signal),
   ]);
   // The command only names a file. This file holds the configuration that Pacemaker gets.

@@ -11,6 +11,9 @@ import { type ExistingCluster, existingCluster } from '../facts/existingCluster.
 import { describeDistribution } from '../facts/osRelease.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { type Watchdogs, watchdogsOf } from '../facts/watchdogs.ts';
+import { type Firewall, firewallsOf, migrationPortsOf } from '../firewall/firewall.ts';
+import { type Ports } from '../firewall/rules.ts';
+import { type Confinement, confinementOf } from './confinement/confinement.ts';
 import { needsOf, type PackagePlan, planPackages } from './packages/packagePlan.ts';
 
 /** What planning needs to know about a host. */
@@ -26,6 +29,9 @@ export interface Inspection {
   devices: BlockDevice[];
   dispatch: DispatchFacts;
   watchdogs: Watchdogs;
+  confinement: Confinement;
+  firewalls: Firewall[];
+  migrationPorts: Ports;
   /** Names of the VMs that libvirt starts at a boot. Absent on a member of the cluster. */
   autostart?: string[] | undefined;
   /** The live CIB. Null while Pacemaker is not running. */
@@ -45,6 +51,11 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
     dispatchFacts(probe),
     watchdogsOf(probe),
   ]);
+  const [confinement, firewalls, migrationPorts] = await Promise.all([
+    confinementOf(probe),
+    firewallsOf(probe),
+    migrationPortsOf(probe),
+  ]);
   return {
     node,
     hostname: hostname.trim(),
@@ -56,6 +67,9 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
     devices,
     dispatch,
     watchdogs,
+    confinement,
+    firewalls,
+    migrationPorts,
     autostart: existing.pacemakerRunning ? undefined : await autostartOf(probe),
     cib: existing.pacemakerRunning ? await liveCib(probe) : null,
   };

@@ -1,12 +1,14 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
-import { loadedUnits, TMPFILES } from '../hostFiles.ts';
+import { HOST_UNITS, loadedUnits, TMPFILES } from '../hostFiles.ts';
+import { confinementSteps } from './confinement/confinement.ts';
 import type { Design } from './design.ts';
 import { keySteps } from './dispatch.ts';
 import { configurationSteps, longerWaitSteps } from './engine/configuration.ts';
 import { engineSteps, membershipSteps } from './engine/engine.ts';
 import { COROSYNC_CONF, filesOf, installedBy, manifestOf, stillFree } from './files.ts';
+import { firewallSteps } from './firewall.ts';
 import type { Inspection } from './inspection.ts';
 import { packageSteps } from './packages/packages.ts';
 import { joiningSteps, programSteps } from './program.ts';
@@ -27,15 +29,17 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
   return [
     ...plan.hosts.flatMap((host) => {
       const files = filesOf(plan, host);
-      const retired = retiredOf(host.existing.manifest, installedBy(plan, files));
+      const retired = retiredOf(host.existing.manifest, installedBy(plan, host, files));
       const manifest = manifestOf(plan, host, files, retired);
       return [
         ...leftOverSteps(plan, host),
         ...manifestSteps(host, manifest),
-        ...packageSteps(host),
-        ...keySteps(host),
+        ...packageSteps(host, plan.resources.nodeArchives),
+        ...keySteps(host, plan.hosts),
+        ...firewallSteps(plan.spec, host),
         ...joiningSteps(host),
         ...installSteps(host.node, files, tmpfilesStep(host.node)),
+        ...confinementSteps(host.node, host.confinement, HOST_UNITS),
         completeManifestStep(host, manifest),
         ...poisonPill.sightSteps(plan, host.node, signal),
         ...quorumDisks.sightSteps(plan, host.node),

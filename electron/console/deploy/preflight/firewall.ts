@@ -1,7 +1,7 @@
 import type { Node } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 
-/** The commands that admit the other hosts of the cluster, for the firewall that this host runs. */
+/** How to admit the other hosts of the cluster, for the firewall that this host runs. */
 export async function firewallRemedy(
   node: Node,
   peer: string,
@@ -17,11 +17,9 @@ export async function firewallRemedy(
   ]);
   const [first, last] = [Math.min(...ports), Math.max(...ports)];
   const range = (separator: string) => (first === last ? String(first) : `${first}${separator}${last}`);
-  if (firewalld.code === 0) {
-    return `Run on ${node.name}: firewall-cmd --permanent ${protocol === 'udp' ? '--add-service=high-availability' : `--add-port=${range('-')}/tcp`}; firewall-cmd --reload`;
-  }
-  if (ufw.code === 0 && ufw.stdout.includes('Status: active')) {
-    return `Run on ${node.name}: ufw allow proto ${protocol} from ${peer} to any port ${range(':')}`;
+  if (firewalld.code === 0 || ufw.stdout.includes('Status: active')) {
+    const list = firewalld.code === 0 ? 'firewall-cmd --list-all-zones' : 'ufw status verbose';
+    return `Deployment opens ${protocol.toUpperCase()} ${range('-')} to ${peer} on ${node.name}, but your own rules come first. Look for one that blocks it, on both hosts (${list}) and between them. Then deploy again.`;
   }
   const chain = inputChain(nft.stdout);
   if (chain !== null && !chain.name.endsWith(' INPUT')) {

@@ -3,9 +3,9 @@ import type { DeploymentSpec } from '../../../../src/contract/deployment/deploym
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { inParallel, type Node } from '../context.ts';
 import { heartbeatPorts } from '../corosync-conf/format.ts';
-import { probeOf } from '../facts/probe.ts';
 import { bad, doubtful, good } from './findings.ts';
 import { firewallRemedy } from './firewall.ts';
+import { addressOf, answersPing } from './paths.ts';
 import { runProbeScript } from './probeScript.ts';
 import { UDP_PROBE } from './udpProbe.ts';
 
@@ -90,21 +90,10 @@ async function judge(
   if (testable && mine?.has(from) === true) return null;
   const source = addressOf(spec, sender.name, link);
   const target = addressOf(spec, receiver.name, link);
-  const ping = await probeOf(sender.remote, signal).exec(
-    'ping',
-    '-c',
-    '2',
-    '-i',
-    '0.3',
-    '-W',
-    '1',
-    '-I',
-    source,
-    target,
-  );
+  const answers = await answersPing({ sender, source, target }, signal);
   const about = { host: receiver.name, subject: String(link) };
   if (!testable) {
-    if (ping.code === 0) return null;
+    if (answers) return null;
     return doubtful(
       'heartbeat-not-tested',
       `Link ${link} from ${sender.name} to ${receiver.name} was not tested.`,
@@ -115,7 +104,7 @@ async function judge(
       },
     );
   }
-  if (ping.code === 0) {
+  if (answers) {
     return bad(
       'heartbeat-blocked',
       `${receiver.name} gets nothing from ${sender.name} on heartbeat link ${link}.`,
@@ -166,8 +155,4 @@ async function listen(
     if (word === 'heard') heard.get(Number(second))?.add(Number(first));
   }
   return heard;
-}
-
-function addressOf(spec: DeploymentSpec, nodeName: string, link: number): string {
-  return spec.hosts.find((host) => host.nodeName === nodeName)?.linkAddresses[link] ?? '';
 }

@@ -6,6 +6,7 @@ import { type DeployContext, type Node, throwIfAborted } from '../context.ts';
 import { networkAddresses } from '../facts/hostFacts.ts';
 import { probeOf } from '../facts/probe.ts';
 import { clusterIdOf } from '../plan/design.ts';
+import { hasPortsToOpen } from '../plan/firewall.ts';
 import { type Inspection, inspect } from '../plan/inspection.ts';
 import { hasMultipath, sbdTimes } from '../plan/sbd/sbdTimes.ts';
 import { checkCables } from './cables.ts';
@@ -28,6 +29,8 @@ import {
   checkWatchdog,
 } from './host.ts';
 import { checkIdentity } from './identity.ts';
+import { checkMigration } from './migration.ts';
+import { amongOpen, checkClosed } from './network.ts';
 import { checkSharedFolder } from './sharedFolders.ts';
 import { checkTimes } from './times.ts';
 
@@ -72,10 +75,18 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
         ),
       ),
     ),
-    check('heartbeat', null, 'Try the heartbeat links', () => checkHeartbeat(spec, nodes, signal)),
+    check('heartbeat', null, 'Try the heartbeat links', () => amongOpen(checkHeartbeat, spec, hosts, signal)),
     check('dispatch', null, 'Try the port at which hosts ask each other', () =>
-      checkDispatch(spec, nodes, signal),
+      amongOpen(checkDispatch, spec, hosts, signal),
     ),
+    check('migration', null, 'Try the ports for migration', () =>
+      amongOpen(checkMigration, spec, hosts, signal),
+    ),
+    ...hosts
+      .filter((host) => hasPortsToOpen(spec, host))
+      .map(({ node }) =>
+        check('firewall', node.name, 'Look at the firewall', () => checkClosed(spec, node, nodes, signal)),
+      ),
     check('times', null, 'Measure the poison-pill disk and the heartbeat links', () =>
       checkTimes(spec, nodes, { ...sbdTimes(spec, hosts), isMultipath: hasMultipath(spec, hosts) }, signal),
     ),

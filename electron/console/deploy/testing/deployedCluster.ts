@@ -47,6 +47,9 @@ export function deployedCluster(
       devices: [],
       dispatch: { keys: { client: key(nodeName), host: key(nodeName) }, rootLocked: false },
       watchdogs: { devices: ['/dev/watchdog'], driver: null },
+      confinement: { selinux: false },
+      firewalls: [],
+      migrationPorts: { protocol: 'tcp', first: 49152, last: 49215 },
       cib: parseCib(live),
     };
   });

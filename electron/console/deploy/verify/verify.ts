@@ -4,9 +4,12 @@ import type { CheckName } from '../../../../src/contract/findingIds.ts';
 import type { VmclClient } from '../../sessions/vmclClient.ts';
 import { type ClusterRef, type Node, type ProofContext, pause } from '../context.ts';
 import { bad, good } from '../preflight/findings.ts';
+import { denialsOn } from './denials.ts';
 import { checkDispatch } from './dispatch.ts';
 import { checkFenceDevices } from './fenceDevices.ts';
+import { judgeHeartbeats } from './heartbeats.ts';
 import { judgeStatus, judgeTrial } from './judge.ts';
+import { checkMigrationPorts } from './migration.ts';
 import { withVmcl } from './vmclSession.ts';
 
 /** After a start, it takes a moment until the last link is up: on busy hosts many seconds. */
@@ -15,7 +18,7 @@ const LOOK_EVERY_MS = 1000;
 const TRIAL_MS = 90_000;
 
 /**
- * Verifies the cluster on the real hosts: links, quorum, membership, fencing, quorum disks, a definition
+ * Verifies the cluster on the real hosts: links, heartbeats on the storage, ports, quorum, membership, fencing, quorum disks, a definition
  * written and read back, the installed files, that every host can start a VM, and that it can query every
  * other. Returns the findings. Rejects only if cancelled.
  */
@@ -23,6 +26,7 @@ export async function verify(cluster: ClusterRef, context: ProofContext): Promis
   const { reporter, signal } = context;
   const names = cluster.members.map((member) => member.nodeName);
   const all: Finding[] = [];
+  const began = Date.now();
   const check = async (
     host: string | null,
     name: CheckName,
@@ -61,7 +65,7 @@ export async function verify(cluster: ClusterRef, context: ProofContext): Promis
         if (remote === undefined) return [notReached(nodeName)];
         const node = { name: nodeName, hostId, remote };
         await withVmcl(node, context.resources.version, signal, async (client) => {
-          await check(nodeName, 'state', 'Links, quorum, members, fencing and quorum disk', () =>
+          await check(nodeName, 'state', 'Heartbeats, quorum, members, fencing and quorum disk', () =>
             settled(node, client, { clusterId: cluster.clusterId, names }, signal),
           );
           await check(nodeName, 'round-trip', 'Write a definition to the quorum disk and read it back', () =>
@@ -74,6 +78,7 @@ export async function verify(cluster: ClusterRef, context: ProofContext): Promis
       }),
     ),
     check(null, 'fence-devices', 'Ask the fence devices', () => checkFenceDevices(cluster, context)),
+    check(null, 'migration', 'Try the ports for migration', () => checkMigrationPorts(cluster, context)),
   ]);
   // One host at a time, since each makes all the others start a program.
   for (const member of cluster.members) {
@@ -81,8 +86,15 @@ export async function verify(cluster: ClusterRef, context: ProofContext): Promis
       checkDispatch(member, names, context),
     );
   }
-  return all;
+  if (all.every(({ severity }) => severity !== 'error')) return all;
+  const denials = await denialsOn(cluster, context, Date.now() - began);
+  for (const finding of denials) reporter.finding(finding);
+  return [...all, ...denials];
 }
+
+/** A heartbeat counts only once it was seen to change, which takes a second longer in one folder than in another. */
+const mayPass = ({ id, severity, subject }: Finding): boolean =>
+  severity === 'error' || (id === 'storage-heartbeat-unheard' && subject !== undefined);
 
 async function settled(
   node: Node,
@@ -93,8 +105,11 @@ async function settled(
   const deadline = Date.now() + SETTLE_MS;
   for (;;) {
     const status = await client.call('status', {}, { signal, timeoutMs: 60_000 });
-    const findings = judgeStatus(node.name, status, expected);
-    if (Date.now() >= deadline || findings.every((finding) => finding.severity !== 'error')) return findings;
+    const findings = [
+      ...judgeStatus(node.name, status, expected),
+      ...judgeHeartbeats(node.name, status.sections.cluster, expected.names),
+    ];
+    if (Date.now() >= deadline || !findings.some(mayPass)) return findings;
     await pause(LOOK_EVERY_MS, signal);
   }
 }

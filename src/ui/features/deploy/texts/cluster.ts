@@ -94,7 +94,7 @@ export const removal = {
 };
 
 export const updateReview = {
-  title: 'This update also changes keys, addresses or fencing',
+  title: 'This update also changes keys, addresses, ports or fencing',
   intro:
     'This is expected after an update of Minime, for example. Check that the addresses and hosts are yours: the other hosts will trust every host listed here.',
 };
