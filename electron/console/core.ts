@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import type { Logger } from 'pino';
@@ -100,7 +101,8 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     logger,
     environmentOf: (entry) => (entry?.embedded === true ? embedded.environment : environment),
   });
-  const hostResources = () => readHostResources(resources.hostFiles, resources.hostProgram, version);
+  const hostResources = () =>
+    readHostResources(resources.hostFiles, resources.hostProgram, version, join(options.dataFolder, 'node'));
   const sessions = createSessions({
     openLink: (entry) => links.open(entry),
     consoleVersion: version,

@@ -9,6 +9,10 @@ export const hostPaths = {
   clusterKey: '/etc/minime/cluster.key',
   program: '/usr/lib/minime/vmcl.cjs',
   command: '/usr/sbin/vmcl',
+  /** Exists only if /usr/bin/node cannot run the program. */
+  nodeFolder: '/usr/lib/minime/node',
+  /** Minime's own Node.js, or a link to one of the host. In a folder `bin`, so that SELinux labels it as a program. */
+  node: '/usr/lib/minime/node/bin/node',
   /** Connects consoles and other hosts to the agent. */
   relay: '/usr/lib/minime/relay',
   /** Starts tools for the agent and for backups. */

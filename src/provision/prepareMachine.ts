@@ -1,5 +1,6 @@
 import { authorizedLine } from '../contract/backups/authorizedLine.ts';
 import { MinimeError } from '../contract/errors.ts';
+import { FIND_NODE } from './findNode.ts';
 import { nodeOf, readTools } from './tools.ts';
 
 interface Ended {
@@ -16,10 +17,15 @@ export interface Machine {
   exec(argv: readonly string[], options?: { stdin?: Uint8Array; timeoutMs?: number }): Promise<Ended>;
 }
 
-interface Preparation {
-  folder: string;
+export interface ClusterKeys {
   /** Key type and key, as in authorized_keys. */
   publicKey: string;
+  /** Of other types, for the same access. */
+  otherKeys?: readonly string[] | undefined;
+}
+
+interface Preparation extends ClusterKeys {
+  folder: string;
   /** The bundled `vmcl.cjs`. */
   program: Uint8Array;
 }
@@ -28,8 +34,10 @@ const installMs = 300_000;
 /** In the account's home directory. */
 const programFolder = '.minime';
 
-const LOOK = `
-node=$(command -v node || command -v nodejs)
+/** The program runs as this account, so the account's own Node comes first, whoever owns it. */
+const LOOK = `${FIND_NODE}
+own=$(command -v node || command -v nodejs)
+if try_node "$own" || ! find_node; then node=$own; fi >/dev/null 2>&1
 printf '%s\\n' "$HOME" "$node" "$("$node" --version 2>/dev/null)" "$(command -v qemu-img)" "$(command -v qemu-nbd)"
 `;
 
@@ -45,7 +53,7 @@ mv -f -- "$1/$2.new" "$1/$2"
 `;
 
 /**
- * $1 key, $2 its line in authorized_keys, or empty to remove it. Keeps all other lines and replaces the file
+ * $1 keys, one per line, $2 their lines in authorized_keys, or empty to remove them. Keeps all other lines and replaces the file
  * atomically.
  */
 const AUTHORIZE = `
@@ -59,7 +67,7 @@ else : > "$file.minime" || exit 1; fi
 mv -f -- "$file.minime" "$file"
 `;
 
-/** $1 key. */
+/** $1 keys, one per line. */
 const HAS_KEY = 'grep -qsF -- "$1" "$HOME/.ssh/authorized_keys"';
 
 /**
@@ -68,14 +76,15 @@ const HAS_KEY = 'grep -qsF -- "$1" "$HOME/.ssh/authorized_keys"';
  */
 export async function prepareMachine(
   remote: Machine,
-  { folder, publicKey, program }: Preparation,
+  { folder, program, ...given }: Preparation,
 ): Promise<void> {
   const looked = await remote.exec(shell(LOOK));
   mustHaveWorked(remote, 'look for Node.js and qemu-img', looked);
   const tools = readTools(looked.stdout);
   const node = nodeOf(remote.label, tools);
   const home = `${tools.home}/${programFolder}`;
-  const name = nameOf(publicKey);
+  const keys = listOf(given);
+  const name = nameOf(keys[0] ?? '');
   const path = `${home}/${name}`;
   const size = String(program.length);
   const install = { stdin: program, timeoutMs: installMs };
@@ -88,19 +97,26 @@ export async function prepareMachine(
   // runs from that disk.
   const made = await remote.exec([node, path, 'backup', 'init', folder, '--on-system-disk']);
   mustHaveWorked(remote, `make a repository in ${folder}`, made);
-  const line = authorizedLine({ node, program: path, folder, publicKey });
-  await authorize(remote, publicKey, line);
+  // The comment of each line names the other keys, so that a host that knows only one of them revokes all.
+  const lines = keys.map((publicKey) =>
+    [
+      authorizedLine({ node, program: path, folder, publicKey }),
+      ...keys.filter((other) => other !== publicKey).map(keyIn),
+    ].join(' '),
+  );
+  await authorize(remote, keys, lines.join('\n'));
 }
 
 /**
  * Removes the hosts' key and the program. The repository stays. Resolves with false if there was no such key: each name
  * of a machine has its own.
  */
-export async function leaveMachine(remote: Machine, publicKey: string): Promise<boolean> {
-  const { code } = await remote.exec(shell(HAS_KEY, keyIn(publicKey)));
-  await authorize(remote, publicKey, '');
-  const path = `${programFolder}/${nameOf(publicKey)}`;
-  const removed = await remote.exec(shell('rm -f -- "$HOME/$1"', path));
+export async function leaveMachine(remote: Machine, given: ClusterKeys): Promise<boolean> {
+  const keys = listOf(given);
+  const { code } = await remote.exec(shell(HAS_KEY, keys.map(keyIn).join('\n')));
+  await authorize(remote, keys, '');
+  const paths = keys.map((key) => `${programFolder}/${nameOf(key)}`);
+  const removed = await remote.exec(shell('cd && rm -f -- "$@"', ...paths));
   mustHaveWorked(remote, 'remove its program', removed);
   return code === 0;
 }
@@ -111,10 +127,14 @@ export async function leaveMachine(remote: Machine, publicKey: string): Promise<
  */
 const nameOf = (publicKey: string): string => `vmcl-${publicKey.replace(/\W/g, '').slice(-12)}.cjs`;
 
-async function authorize(remote: Machine, publicKey: string, line: string): Promise<void> {
-  const changed = await remote.exec(shell(AUTHORIZE, keyIn(publicKey), line));
+async function authorize(remote: Machine, keys: readonly string[], lines: string): Promise<void> {
+  const changed = await remote.exec(shell(AUTHORIZE, keys.map(keyIn).join('\n'), lines));
   mustHaveWorked(remote, 'change ~/.ssh/authorized_keys', changed);
 }
+
+/** Ed25519 first, whichever host was asked: the program is named after the first key. */
+const listOf = ({ publicKey, otherKeys = [] }: ClusterKeys): string[] =>
+  [publicKey, ...otherKeys].sort().reverse();
 
 const keyIn = (publicKey: string): string => publicKey.split(' ')[1] ?? '';
 

@@ -13,6 +13,7 @@ describe('a machine that stores backups', () => {
     ['no Node.js, and no qemu-img', '/home/backup\n\n\n\n\n'],
     ['no qemu-img and qemu-nbd', all.replace('/usr/bin/qemu-nbd', '')],
     ['too old: v12.22.9', all.replace('v18.19.0', 'v12.22.9')],
+    ['too old: v18.13.0', all.replace('v18.19.0', 'v18.13.0')],
     ['it does not start', all.replace('v18.19.0', '')],
   ])('is refused with what is missing: %s', (text, lines) => {
     expect(() => nodeOf('nas', readTools(lines))).toThrow(text);

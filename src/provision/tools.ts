@@ -1,4 +1,5 @@
 import { MinimeError } from '../contract/errors.ts';
+import { isNewEnough, OLDEST_NODE } from './findNode.ts';
 
 /** The tools a repository needs, as found on a machine. Empty if missing. */
 export interface Tools {
@@ -11,8 +12,6 @@ export interface Tools {
   servers: string;
 }
 
-const oldestNode = 18;
-
 export function readTools(lines: string): Tools {
   const [home = '', node = '', version = '', images = '', servers = ''] = lines.split('\n');
   return { home, node, version, images, servers };
@@ -20,7 +19,6 @@ export function readTools(lines: string): Tools {
 
 /** Returns the path of Node.js. Throws `unsupported` with a list of everything that is missing. */
 export function nodeOf(host: string, { node, version, images, servers }: Tools): string {
-  const major = Number(/^v(\d+)\./.exec(version)?.[1] ?? 0);
   const missing = [
     ...(node === '' ? ['Node.js'] : []),
     ...(images === '' || servers === '' ? ['qemu-img and qemu-nbd'] : []),
@@ -34,11 +32,11 @@ export function nodeOf(host: string, { node, version, images, servers }: Tools):
       remedy: 'Install both there, then try again. Debian and Ubuntu: apt-get install nodejs qemu-utils',
     });
   }
-  if (major >= oldestNode) return node;
+  if (isNewEnough(version)) return node;
   throw new MinimeError({
     kind: 'unsupported',
     host,
     message: `The Node.js of ${host} is too old: ${version === '' ? 'it does not start' : version}.`,
-    remedy: `Install version ${oldestNode} or newer there, then try again.`,
+    remedy: `Install version ${OLDEST_NODE} or newer there, e.g. in /opt/node with root as its owner. Then try again.`,
   });
 }

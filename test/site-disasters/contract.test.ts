@@ -36,7 +36,8 @@ const exemptInConsole = {
   'it changes nothing on a host': `snapshot settings.set embedded.start embedded.remove embedded.act operations.dismiss
     support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory hosts.updates
     hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
-    deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate vm.startChoices backups.disks backups.stored
+    deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone
+    vm.startChoices backups.disks backups.stored
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport`,
   'it makes a call of hosts that has another name':

@@ -105,6 +105,13 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
   const hostIdsOf = ({ hosts }: DeploymentSpec) => hosts.map(({ hostId }) => hostId);
   const memberIds = (cluster: KnownCluster) => cluster.ref.members.map((member) => member.hostId);
   const changesOf = (cluster: KnownCluster) => [cluster.ref.clusterId, ...memberIds(cluster)];
+  const aloneNameOf = async (hostId: string): Promise<string> => {
+    const session = sessions.get(hostId);
+    return (
+      session.view().entry.pinned?.nodeName ??
+      deployment.nodeNameFor(await deployment.probeOf(session.remote()).output('uname', '-n'))
+    );
+  };
 
   return {
     ...createWizardCalls({ sessions, logger, editor, requireDeployable }),
@@ -156,12 +163,15 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
           ),
       );
     },
+    async 'deploy.reviewAlone'({ hostId }) {
+      requireDeployable([hostId]);
+      const node = { name: await aloneNameOf(hostId), hostId, remote: sessions.get(hostId).remote() };
+      const { signal } = new AbortController();
+      return { findings: await deployment.reviewAlone(node, { resources: await hostResources(), signal }) };
+    },
     async 'deploy.alone'({ hostId }) {
       requireDeployable([hostId]);
-      const session = sessions.get(hostId);
-      const nodeName =
-        session.view().entry.pinned?.nodeName ??
-        deployment.nodeNameFor(await deployment.probeOf(session.remote()).output('uname', '-n'));
+      const nodeName = await aloneNameOf(hostId);
       const hosts = [{ hostId, nodeName }];
       const setUp = async (context: deployment.DeployContext): Promise<void> => {
         for (const node of deployment.nodesOf(hosts, context)) await deployment.setUpAlone(node, context);

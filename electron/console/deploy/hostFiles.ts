@@ -1,12 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hostPaths } from '../../../src/contract/hostPaths.ts';
+import { type NodeArchives, readNodeArchives } from './own-node/archives.ts';
 
 /** The host program and its accompanying files, as they are copied to a host. */
 export interface HostResources {
   /** Version of the vmcl bundle. */
   version: string;
   files: readonly InstalledFile[];
+  /** For hosts that cannot get a Node.js from their distribution. */
+  nodeArchives?: NodeArchives;
 }
 
 export interface InstalledFile {
@@ -47,9 +50,16 @@ const dropIns = {
 };
 export const DROP_IN_FOLDERS = Object.keys(dropIns).map((unit) => `${UNIT_FOLDER}/${unit}.d`);
 
+/** SELinux chooses a domain by the file that systemd starts, so the server of restore points has its own copy of vmcl. */
+const forSelinux = [
+  { source: 'bin/vmcl', path: '/usr/lib/minime/vmcl-for-vms', mode: '0755' },
+  { source: 'selinux/minime.cil', path: '/usr/lib/minime/minime.cil', mode: '0644' },
+];
+
 /** The files in `resources/host` and where they are installed (see its README). */
 const installed: readonly { source: string; path: string; mode: string }[] = [
   { source: 'bin/vmcl', path: hostPaths.command, mode: '0755' },
+  ...forSelinux,
   { source: 'bin/relay', path: hostPaths.relay, mode: '0755' },
   { source: 'bin/launcher', path: hostPaths.launcher, mode: '0755' },
   { source: 'bin/dispatch-ssh', path: hostPaths.dispatchSsh, mode: '0755' },
@@ -85,7 +95,7 @@ export function aloneFiles({ files }: HostResources): InstalledFile[] {
   return files.flatMap((file) =>
     file.path === TMPFILES
       ? { ...file, bytes: withoutPacemaker(file.bytes) }
-      : [...paths, ...units].includes(file.path)
+      : [...paths, ...units, ...forSelinux.map(({ path }) => path)].includes(file.path)
         ? file
         : [],
   );
@@ -114,6 +124,8 @@ export async function readHostResources(
   /** The bundle, `vmcl.cjs`. */
   hostProgram: string,
   version: string,
+  /** Where the console keeps archives of Node.js. */
+  nodeFolder?: string,
 ): Promise<HostResources> {
   const sources = [
     ...installed.map(({ source, ...target }) => ({ source: join(hostFiles, source), ...target })),
@@ -124,5 +136,9 @@ export async function readHostResources(
   const files = await Promise.all(
     sources.map(async ({ source, ...target }) => ({ ...target, bytes: await readFile(source) })),
   );
-  return { version, files };
+  return {
+    version,
+    files,
+    ...(nodeFolder === undefined ? {} : { nodeArchives: await readNodeArchives(nodeFolder) }),
+  };
 }

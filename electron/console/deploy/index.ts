@@ -1,4 +1,5 @@
 /** Deployment of clusters: the functions that the core calls. All of them reject with a MinimeError. */
+export { reviewAlone } from './alone/alonePackages.ts';
 export { nodeNameFor, setUpAlone } from './alone/setUpAlone.ts';
 export { shrink } from './alone/shrink.ts';
 export type { ClusterRef, DeployContext, ProofContext } from './context.ts';

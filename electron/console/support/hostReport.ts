@@ -1,5 +1,6 @@
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../src/contract/errors.ts';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { MiB } from '../../../src/util/units.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
 import { latestJournalArguments } from '../streams/journal.ts';
@@ -24,7 +25,8 @@ const largestOutput = 8 * MiB;
 /** The file, because cibadmin does not answer while Pacemaker is down. */
 const cibPath = '/var/lib/pacemaker/cib/cib.xml';
 
-const versionsScript = `for tool in 'node --version' 'virsh --version' 'qemu-img --version' 'corosync -v' \
+const versionsScript = `for tool in 'node --version' '${hostPaths.node} --version' \
+'virsh --version' 'qemu-img --version' 'corosync -v' \
 'pacemakerd --version' 'systemctl --version'; do
   if command -v "\${tool%% *}" >/dev/null; then echo "$tool: $($tool 2>&1 | head -n 1)"; fi
 done`;

@@ -38,7 +38,7 @@ beforeEach(async () => {
     .replace('/run/minime/agent.sock', join(folder, 'agent.sock'))
     // How long it waits for the agent: on a busy machine, the agent of this test may need more than 3 s.
     .replace('(1, 3)', '(1, 60)')
-    .replace(`'/usr/bin/node', '/usr/lib/minime/vmcl.cjs'`, `'/bin/echo', 'full program:'`);
+    .replace(`$node, '/usr/lib/minime/vmcl.cjs'`, `'/bin/echo', 'full program:'`);
   await writeFile(join(folder, 'relay'), script);
   const { host } = new FakeHost(folder);
   await mkdir(heldHomesFolder(host), { recursive: true });

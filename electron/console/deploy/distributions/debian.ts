@@ -1,5 +1,5 @@
 import { aptUpdates } from './aptUpdates.ts';
-import type { Distribution, InterruptedInstall, PackageState } from './distribution.ts';
+import { type Distribution, firstGroups, type InterruptedInstall } from './distribution.ts';
 import { ownPackageOf, ubuntuPackageOf } from './fenceAgents.ts';
 
 /** Waits for another apt (unattended-upgrades) instead of failing, and keeps existing configuration files. */
@@ -34,8 +34,9 @@ export const debian: Distribution = {
     pacemaker: ['pacemaker'],
     'pacemaker-tools': ['pacemaker-cli-utils'],
     sbd: ['sbd'],
-    node: ['nodejs'],
-    'resource-agents': ['resource-agents'],
+    // Ubuntu has split the package, and dropped its old name by 24.04.
+    'resource-agents': ['resource-agents-base', 'resource-agents'],
+    'filesystem-agent': ['resource-agents-extra', 'resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
@@ -46,18 +47,31 @@ export const debian: Distribution = {
   // Since Debian 13, `fence-agents` pulls in sixty packages but not fence_sbd.
   fencePackages: (agent) => [ownPackageOf(agent), ubuntuPackageOf(agent), 'fence-agents'],
   sbdConfig: '/etc/default/sbd',
-  query: (packages) => ({ argv: ['apt-cache', 'policy', ...packages], parse: parsePolicy }),
+  nodePackages: ['nodejs'],
+  nodeStreams: null,
+  installed: (packages) => ({
+    argv: ['apt-cache', 'policy', ...packages],
+    // apt takes a name that it does not know for a pattern, and answers for other packages.
+    parse: (stdout) => [...versionsIn(stdout, 'Installed').keys()].filter((name) => packages.includes(name)),
+  }),
+  offered: (packages) => ({
+    argv: ['apt-cache', 'policy', ...packages],
+    parse: (stdout) => versionsIn(stdout, 'Candidate'),
+  }),
   simulate: (packages) => ({
     argv: apt('install', ...options, '--simulate', '--', ...packages),
+    // An upgraded package has its old version in brackets after the name, so it does not match.
     parse: (stdout) => firstGroups(stdout, /^Inst (\S+) \(/gm),
   }),
-  simulatePurge: (packages) => ({
+  dependants: (packages) => ({
     argv: apt('purge', ...options, '--simulate', '--', ...packages),
-    parse: (stdout) => firstGroups(stdout, /^(?:Purg|Remv) (\S+) /gm),
+    parse: (stdout) =>
+      firstGroups(stdout, /^(?:Purg|Remv) (\S+) /gm).filter((name) => !packages.includes(name)),
   }),
   refresh: () => apt('update', '--quiet', '-o', 'DPkg::Lock::Timeout=120'),
   download: (packages) => apt('install', ...options, '--download-only', '--', ...packages),
   install: (packages) => apt('install', ...options, '--', ...packages),
+  upgrade: (packages) => apt('install', ...options, '--no-remove', '--', ...packages),
   purge: (packages) => apt('purge', ...options, '--', ...packages),
   repair: {
     query: { argv: ['sh', '-c', statesAndJournal], parse: parseInterruptedInstall },
@@ -105,27 +119,13 @@ function reasonOfDpkg(output: string): string | undefined {
   return [`${name}: ${lines[at + 1] ?? ''}`, said].filter((line) => line !== undefined).join('; ');
 }
 
-/** An upgraded package has its old version in brackets after the name, so it does not match. */
-function firstGroups(text: string, pattern: RegExp): string[] {
-  return [...text.matchAll(pattern)]
-    .flatMap((match) => match[1] ?? [])
-    .map((name) => name.split(':')[0] ?? name);
-}
-
-function parsePolicy(stdout: string): Map<string, PackageState> {
-  const states = new Map<string, PackageState>();
-  let name: string | undefined;
-  for (const line of stdout.split('\n')) {
-    const header = /^(\S+):$/.exec(line)?.[1];
-    if (header !== undefined) {
-      name = header.split(':')[0] ?? header;
-      states.set(name, { installed: false });
-    }
-    const state = name === undefined ? undefined : states.get(name);
-    const value = /^\s+(Installed|Candidate): (.+)$/.exec(line);
-    if (state === undefined || value === null || value[2] === '(none)') continue;
-    if (value[1] === 'Installed') state.installed = true;
-    else if (value[2] !== undefined) state.candidate = value[2];
+function versionsIn(policy: string, field: 'Installed' | 'Candidate'): Map<string, string> {
+  const versions = new Map<string, string>();
+  let name = '';
+  for (const line of policy.split('\n')) {
+    name = firstGroups(line, /^(\S+):$/g)[0] ?? name;
+    const [key, version = '(none)'] = line.trim().split(': ');
+    if (key === field && version !== '(none)') versions.set(name, version);
   }
-  return states;
+  return versions;
 }

@@ -1,13 +1,19 @@
 import type { HostUpdates } from '../../../../src/contract/host-api/hostUpdates.ts';
+import { type ExecResult } from '../../ssh/remoteHost.ts';
 
 export type Family = 'debian' | 'rhel' | 'suse';
 
-/** What a package manager knows about a package without installing it. */
-export interface PackageState {
-  installed: boolean;
-  /** Version that would be installed. Absent if the package is not available. */
-  candidate?: string;
+/** A question to a package manager, for `ask`. Read-only. Both functions return undefined if they find no answer. */
+export interface Query<T> {
+  argv: readonly string[];
+  parse(stdout: string): T | undefined;
+  /** For tools that give some answers with an exit code other than 0. */
+  otherwise?(result: ExecResult): T | undefined;
 }
+
+/** What the first group of `pattern` matches, without the architecture that apt puts after a colon. */
+export const firstGroups = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, name = '']) => name.replace(/:.*/, ''));
 
 /** What an installation or removal left behind when it was interrupted, for example by a power cut. */
 export interface InterruptedInstall {
@@ -46,20 +52,32 @@ export interface Distribution {
   fencePackages(agent: string): readonly string[];
   /** Environment file of sbd.service. */
   sbdConfig: string;
-  /** Which of these packages are installed, and which are available. Read-only. */
-  query(packages: readonly string[]): { argv: string[]; parse(stdout: string): Map<string, PackageState> };
-  /** Which further packages an installation would add. Null if that cannot be known beforehand. Read-only. */
-  simulate: ((packages: readonly string[]) => { argv: string[]; parse(stdout: string): string[] }) | null;
-  /** Which packages a purge would remove. Null if that cannot be known beforehand. Read-only. */
-  simulatePurge:
-    | ((packages: readonly string[]) => { argv: string[]; parse(stdout: string): string[] })
-    | null;
+  /** Packages that may contain Node.js, best first. */
+  nodePackages: readonly string[];
+  /** Newer versions that are offered only on request. Null if the family has no such thing. */
+  nodeStreams: {
+    /** Node's package, and those that it requires of the stream. */
+    packages: readonly [string, ...string[]];
+    list: Query<string[]>;
+    /** Also upgrades what is installed. Must not be interrupted. */
+    switchTo(stream: string): string[];
+  } | null;
+  /** Which of these packages are installed. Needs no network. */
+  installed(packages: readonly string[]): Query<string[]>;
+  /** Which of these packages are available, and in which version. */
+  offered(packages: readonly string[]): Query<Map<string, string>>;
+  /** All packages that an installation would add. */
+  simulate(packages: readonly string[]): Query<string[]>;
+  /** Which other installed packages need one of these. */
+  dependants(packages: readonly string[]): Query<string[]>;
   /** Fetches current package lists. */
   refresh(): string[];
   /** Only downloads. May be interrupted at any time. */
   download(packages: readonly string[]): string[];
   /** Installs without prompting and keeps existing configuration. Must not be interrupted. */
-  install(packages: readonly string[]): string[];
+  install: (packages: readonly string[]) => string[];
+  /** The same for packages that are installed in an older version. Removes none. */
+  upgrade: (packages: readonly string[]) => string[];
   /** Removes packages and their configuration. Must not be interrupted. */
   purge(packages: readonly string[]): string[];
   /** Null if the package manager repairs itself. */
@@ -78,9 +96,11 @@ export const capabilities = [
   'pacemaker',
   'pacemaker-tools',
   'sbd',
-  'node',
   'ssh-server',
+  /** IPaddr2, for virtual IP addresses. */
   'resource-agents',
+  /** Mounts backup disks. */
+  'filesystem-agent',
   /**
    * The agent that mounts backup disks calls it, but does not depend on its package on every distribution.
    */

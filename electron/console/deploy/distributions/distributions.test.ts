@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { debian } from './debian.ts';
-import { rhel } from './rhel.ts';
-import { suse } from './suse.ts';
 
 describe('apt', () => {
   it('reads which packages are installed and which are available', () => {
-    const states = debian.query(['corosync']).parse(`corosync:
+    const policy = `corosync:
   Installed: 3.1.7-1+deb12u2
   Candidate: 3.1.7-1+deb12u2
   Version table:
@@ -16,11 +14,12 @@ crmsh:
 fence-agents-base:
   Installed: (none)
   Candidate: (none)
-`);
-    expect(Object.fromEntries(states)).toEqual({
-      corosync: { installed: true, candidate: '3.1.7-1+deb12u2' },
-      crmsh: { installed: false, candidate: '4.4.1-1' },
-      'fence-agents-base': { installed: false },
+`;
+    const names = ['corosync', 'crmsh', 'fence-agents-base'];
+    expect(debian.installed(names).parse(policy)).toEqual(['corosync']);
+    expect(Object.fromEntries(debian.offered(names).parse(policy) ?? [])).toEqual({
+      corosync: '3.1.7-1+deb12u2',
+      crmsh: '4.4.1-1',
     });
   });
 
@@ -30,11 +29,11 @@ Inst corosync (3.1.7-1 localhost [amd64])
 Inst libfoo:i386 (1 localhost [i386])
 Conf corosync (3.1.7-1 localhost [amd64])
 `;
-    expect(debian.simulate?.(['corosync']).parse(output)).toEqual(['corosync', 'libfoo']);
+    expect(debian.simulate(['corosync']).parse(output)).toEqual(['corosync', 'libfoo']);
   });
 
-  it('lists everything a purge would remove', () => {
-    expect(debian.simulatePurge?.(['a']).parse('Remv b [1]\nPurg a [2]\n')).toEqual(['b', 'a']);
+  it('lists what else a purge would remove', () => {
+    expect(debian.dependants(['a']).parse('Remv b [1]\nPurg a [2]\n')).toEqual(['b']);
   });
 
   it('detects what an interruption left incomplete', () => {
@@ -75,23 +74,5 @@ E: Sub-process /usr/bin/dpkg returned an error code (1)
     for (const argv of [debian.install(['-x']), debian.purge(['-x']), debian.download(['-x'])]) {
       expect(argv.indexOf('--')).toBe(argv.indexOf('-x') - 1);
     }
-  });
-});
-
-describe('the other families', () => {
-  it('read the output of dnf', () => {
-    const states = rhel.query(['corosync']).parse('corosync  3.1.8\npacemaker @highavailability 2.1.7\n');
-    expect(states.get('corosync')).toEqual({ installed: false, candidate: '3.1.8' });
-    expect(states.get('pacemaker')).toEqual({ installed: true, candidate: '2.1.7' });
-  });
-
-  it('read the output of zypper', () => {
-    const states = suse.query(['corosync']).parse(`S  | Name      | Type    | Version | Arch   | Repository
----+-----------+---------+---------+--------+-----------
-i+ | corosync  | package | 3.1.8-1 | x86_64 | HA
-   | pacemaker | package | 2.1.7-1 | x86_64 | HA
-`);
-    expect(states.get('corosync')?.installed).toBe(true);
-    expect(states.get('pacemaker')).toEqual({ installed: false, candidate: '2.1.7-1' });
   });
 });

@@ -22,6 +22,7 @@ export function distribution(family: Family | 'unknown', host: string, prettyNam
     kind: 'unsupported',
     host,
     message: `Minime does not know how to install packages on ${prettyName}.`,
-    remedy: 'Use Debian 12 or 13. Ubuntu, the RHEL family and SUSE are recognised, but untested.',
+    remedy:
+      'Such a host can only be a single host, with packages that you install yourself. A cluster needs Debian, Ubuntu, the RHEL family or SUSE.',
   });
 }

@@ -1,9 +1,12 @@
-import type { Distribution, PackageState } from './distribution.ts';
+import { type Distribution, firstGroups } from './distribution.ts';
 import { ownPackageOf } from './fenceAgents.ts';
+import { newestOf, rpm } from './rpm.ts';
 
 const dnf = (...args: readonly string[]): string[] => ['dnf', '--assumeyes', '--quiet', ...args];
+const onlyRequired = '--setopt=install_weak_deps=False';
 
 export const rhel: Distribution = {
+  ...rpm,
   family: 'rhel',
   tested: [],
   packages: {
@@ -11,8 +14,8 @@ export const rhel: Distribution = {
     pacemaker: ['pacemaker'],
     'pacemaker-tools': ['pacemaker-cli'],
     sbd: ['sbd'],
-    node: ['nodejs'],
     'resource-agents': ['resource-agents'],
+    'filesystem-agent': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
@@ -22,41 +25,39 @@ export const rhel: Distribution = {
   },
   fencePackages: (agent) => [ownPackageOf(agent), 'fence-agents-all'],
   sbdConfig: '/etc/sysconfig/sbd',
-  query: (packages) => ({
-    argv: [
-      'dnf',
-      '--quiet',
-      'repoquery',
-      '--available',
-      '--installed',
-      '--qf',
-      '%{name} %{from_repo} %{version}\n',
-      ...packages,
-    ],
-    parse: parseRepoquery,
+  // Since Fedora 44, /usr/bin/node is in one of the packages that end in -bin.
+  nodePackages: ['nodejs', 'nodejs24-bin', 'nodejs26-bin', 'nodejs22-bin'],
+  nodeStreams: {
+    packages: ['nodejs', 'nodejs-libs'],
+    list: {
+      // All modules: for a name that has none, dnf ends as it does after an error.
+      argv: ['dnf', '--quiet', 'module', 'list'],
+      parse: (stdout) => firstGroups(stdout, /^nodejs +(\d+) /gm),
+      // A dnf 5 that was built without modules does not know the command.
+      otherwise: ({ code }) => (code === 2 ? [] : undefined),
+    },
+    switchTo: (stream) => dnf(onlyRequired, 'module', 'switch-to', `nodejs:${stream}`),
+  },
+  offered: (packages) => ({
+    argv: ['dnf', '--quiet', 'repoquery', '--queryformat', '%{name} %{version}\n', ...packages],
+    parse: (stdout) => newestOf(stdout, /^(\S+) (\S+)$/gm),
   }),
-  simulate: null,
-  simulatePurge: null,
-  refresh: () => dnf('makecache'),
-  download: (packages) => dnf('install', '--setopt=install_weak_deps=False', '--downloadonly', ...packages),
-  install: (packages) => dnf('install', '--setopt=install_weak_deps=False', ...packages),
-  purge: (packages) => dnf('remove', ...packages),
-  repair: null,
-  updates: null,
-  reason: () => undefined,
+  simulate: (packages) => ({
+    argv: ['dnf', '--assumeno', 'install', onlyRequired, ...packages],
+    parse: newIn,
+    // dnf ends with 1 after its "no" and after an error. Only the first has a table.
+    otherwise: ({ code, stdout }) => (code === 1 && newIn(stdout).length > 0 ? newIn(stdout) : undefined),
+  }),
+  refresh: () => dnf('makecache', '--refresh'),
+  download: (packages) => dnf('install', onlyRequired, '--downloadonly', ...packages),
+  install: (packages) => dnf('install', onlyRequired, ...packages),
+  upgrade: (packages) => dnf('upgrade', onlyRequired, ...packages),
+  reason: (output) => /^ *(?:Problem|[Ee]rror): (\S.*)$/m.exec(output)?.[1],
 };
 
-/** Reads lines of `name repository version`. For installed packages, the repository is empty or @System. */
-function parseRepoquery(stdout: string): Map<string, PackageState> {
-  const states = new Map<string, PackageState>();
-  for (const line of stdout.split('\n')) {
-    const fields = /^(\S+) (\S*) ?(\S+)$/.exec(line.trim());
-    if (fields?.[1] === undefined || fields[3] === undefined) continue;
-    const state = states.get(fields[1]) ?? { installed: false };
-    states.set(fields[1], {
-      installed: state.installed || (fields[2] ?? '') !== '',
-      candidate: fields[3],
-    });
-  }
-  return states;
-}
+/** The new packages in the table of a transaction. The rest of a long row continues with more indentation. */
+const newIn = (table: string): string[] =>
+  table
+    .split(/^(?=\S)/m)
+    .filter((section) => /^Installing( dependencies)?:/.test(section))
+    .flatMap((section) => firstGroups(section, /^ (\S+)/gm));

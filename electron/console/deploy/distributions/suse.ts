@@ -1,9 +1,14 @@
-import type { Distribution, PackageState } from './distribution.ts';
+import { type Distribution, firstGroups } from './distribution.ts';
 import { ownPackageOf } from './fenceAgents.ts';
+import { newestOf, rpm } from './rpm.ts';
 
 const zypper = (...args: readonly string[]): string[] => ['zypper', '--non-interactive', '--quiet', ...args];
 
+/** The exit code of a search that has no result. */
+const NOTHING_FOUND = 104;
+
 export const suse: Distribution = {
+  ...rpm,
   family: 'suse',
   tested: [],
   packages: {
@@ -11,8 +16,8 @@ export const suse: Distribution = {
     pacemaker: ['pacemaker'],
     'pacemaker-tools': ['pacemaker-cli'],
     sbd: ['sbd'],
-    node: ['nodejs22', 'nodejs20', 'nodejs18'],
     'resource-agents': ['resource-agents'],
+    'filesystem-agent': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
     perl: ['perl'],
@@ -22,41 +27,22 @@ export const suse: Distribution = {
   },
   fencePackages: (agent) => [ownPackageOf(agent), 'fence-agents'],
   sbdConfig: '/etc/sysconfig/sbd',
-  query: (packages) => ({
-    argv: [
-      'zypper',
-      '--non-interactive',
-      '--quiet',
-      'search',
-      '--match-exact',
-      '--details',
-      '--type',
-      'package',
-      ...packages,
-    ],
-    parse: parseSearch,
+  nodePackages: ['nodejs24', 'nodejs26', 'nodejs22', 'nodejs20', 'nodejs18'],
+  nodeStreams: null,
+  offered: (packages) => ({
+    argv: zypper('search', '--match-exact', '--details', '--type', 'package', ...packages),
+    // Rows of `status | name | type | version | arch | repository`.
+    parse: (stdout) => newestOf(stdout, /\| (\S+) +\| package +\| (?:\d+:)?(\S+) /g),
+    otherwise: ({ code }) => (code === NOTHING_FOUND ? new Map() : undefined),
   }),
-  simulate: null,
-  simulatePurge: null,
+  simulate: (packages) => ({
+    argv: zypper('--xmlout', 'install', '--dry-run', '--no-recommends', ...packages),
+    parse: (stdout) =>
+      firstGroups(stdout.split(/<\/?to-install>/)[1] ?? '', /<solvable type="package" name="([^"]+)"/g),
+  }),
   refresh: () => zypper('refresh'),
   download: (packages) => zypper('install', '--download-only', '--no-recommends', ...packages),
   install: (packages) => zypper('install', '--no-recommends', ...packages),
-  purge: (packages) => zypper('remove', '--clean-deps', ...packages),
-  repair: null,
-  updates: null,
-  reason: () => undefined,
+  upgrade: (packages) => zypper('update', '--no-recommends', ...packages),
+  reason: (output) => /^(?:Problem|error): (.+)$/m.exec(output)?.[1],
 };
-
-/**
- * Reads table rows of `status | name | type | version | arch | repository`. Status `i` or `i+` means installed.
- */
-function parseSearch(stdout: string): Map<string, PackageState> {
-  const states = new Map<string, PackageState>();
-  for (const line of stdout.split('\n')) {
-    const [status = '', name = '', type = '', version = ''] = line.split('|').map((cell) => cell.trim());
-    if (type !== 'package') continue;
-    const before = states.get(name);
-    states.set(name, { installed: before?.installed === true || status.startsWith('i'), candidate: version });
-  }
-  return states;
-}

@@ -1,7 +1,7 @@
 import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { aloneFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
-import { dispatchKeyPaths } from '../facts/dispatchFacts.ts';
+import { dispatchKeyPaths, ecdsaKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
 import { SSHD_CONFIG } from './dispatch.ts';
@@ -26,6 +26,7 @@ export function agentSteps(node: Node, units: readonly string[]): Step[] {
       argv: ['systemctl', 'try-restart', AGENT_UNIT],
       done: async (probe) =>
         !(await startedBefore(probe, AGENT_UNIT, hostPaths.program)) &&
+        !(await startedBefore(probe, AGENT_UNIT, hostPaths.node)) &&
         !(await startedBefore(probe, AGENT_UNIT, `${UNIT_FOLDER}/${AGENT_UNIT}`)),
       verify: false,
       timeoutMs: RESTART_TIMEOUT_MS,
@@ -61,7 +62,8 @@ export function programSteps({ node }: Inspection): Step[] {
         done: async (probe) =>
           !(await startedBefore(probe, DISPATCH_UNIT, SSHD_CONFIG)) &&
           !(await startedBefore(probe, DISPATCH_UNIT, `${UNIT_FOLDER}/${DISPATCH_UNIT}`)) &&
-          !(await startedBefore(probe, DISPATCH_UNIT, dispatchKeyPaths.host)),
+          !(await startedBefore(probe, DISPATCH_UNIT, dispatchKeyPaths.host)) &&
+          !(await startedBefore(probe, DISPATCH_UNIT, ecdsaKeyPaths.host)),
         verify: false,
       },
     ),

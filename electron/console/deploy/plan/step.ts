@@ -77,6 +77,8 @@ export interface CommandAction {
   kind: 'command';
   argv: readonly string[];
   stdin?: string;
+  /** Standard input that is fetched only if the command has to run. */
+  input?: (signal: AbortSignal, onProgress: (line: string) => void) => Promise<Uint8Array>;
   /**
    * True if nothing needs to be done on the host. Called again after the command, which has failed if this is
    * still false.

@@ -3,14 +3,20 @@ import type { Finding } from '../../../../src/contract/finding.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import type { Design } from './design.ts';
 import type { Inspection } from './inspection.ts';
+import { nodeFindings } from './packages/nodeFindings.ts';
 
 /**
  * What the admin should know before confirming. Findings with severity `error` must be accepted separately.
  */
-export function warningsFor({ spec, hosts }: Pick<Design, 'spec' | 'hosts'>): Finding[] {
+export function warningsFor({
+  spec,
+  hosts,
+  resources,
+}: Pick<Design, 'spec' | 'hosts'> & Partial<Pick<Design, 'resources'>>): Finding[] {
   return [
     ...choiceWarnings(spec),
     ...hosts.filter(({ release }) => !release.tested).map(untestedRelease),
+    ...hosts.flatMap(({ node, packages }) => nodeFindings(node.name, packages.node, resources?.nodeArchives)),
     ...hosts.flatMap(autostartTakenOver),
   ];
 }

@@ -5,14 +5,13 @@ import { MiB } from '../../../../src/util/units.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
+import { nodeFindings } from '../plan/packages/nodeFindings.ts';
 import { untestedRelease } from '../plan/warnings.ts';
 import { bad, doubtful, good } from './findings.ts';
 
 /** Space for the packages with some reserve, and the space needed if they are already installed. */
 const ROOM_FOR_PACKAGES = 800 * MiB;
 const ROOM_OTHERWISE = 64 * MiB;
-/** Oldest major version of Node.js that vmcl runs on. */
-const NODE_MAJOR = 18;
 
 export function checkDistribution({ node, release }: Pick<Inspection, 'node' | 'release'>): Finding[] {
   const host = node.name;
@@ -23,7 +22,8 @@ export function checkDistribution({ node, release }: Pick<Inspection, 'node' | '
 
 export function checkPackages({ node, packages }: Inspection): Finding[] {
   const host = node.name;
-  const major = Number(/^(?:\d+:)?v?(\d+)/.exec(packages.nodeCandidate ?? '')?.[1] ?? NODE_MAJOR);
+  const plan = packages.node;
+  const missing = [...(plan !== undefined && 'name' in plan ? [plan.name] : []), ...packages.missing];
   return [
     ...packages.unavailable.map((capability) =>
       bad('package-unavailable', `${host} has no source for ${capability}.`, {
@@ -34,22 +34,12 @@ export function checkPackages({ node, packages }: Inspection): Finding[] {
           'Enable the high-availability repository of the distribution, or install the package by hand.',
       }),
     ),
-    ...(major < NODE_MAJOR
-      ? [
-          bad('node-too-old', `The Node.js of ${host} is too old.`, {
-            host,
-            cause: `Its repositories offer ${packages.nodeCandidate ?? ''}; the host program needs ${NODE_MAJOR}.`,
-            remedy: 'Add a repository with a newer Node.js, or upgrade the distribution.',
-          }),
-        ]
-      : []),
+    ...nodeFindings(host, plan),
     ...(packages.unavailable.length === 0
       ? [
           good(
             'packages',
-            packages.missing.length === 0
-              ? `${host} has all packages.`
-              : `${host} can install ${packages.missing.join(', ')}.`,
+            missing.length === 0 ? `${host} has all packages.` : `${host} can install ${missing.join(', ')}.`,
             { host },
           ),
         ]
@@ -76,7 +66,9 @@ export function checkAddresses(
 
 export async function checkSpace(probe: Probe, inspection: Inspection): Promise<Finding[]> {
   const host = inspection.node.name;
-  const needed = inspection.packages.missing.length > 0 ? ROOM_FOR_PACKAGES : ROOM_OTHERWISE;
+  const { missing, node } = inspection.packages;
+  const installs = missing.length > 0 || (node !== undefined && node.nodes.good === undefined);
+  const needed = installs ? ROOM_FOR_PACKAGES : ROOM_OTHERWISE;
   const answer = await probe.output(
     'df',
     '--output=avail,target',

@@ -4,6 +4,7 @@ import { debian } from '../distributions/debian.ts';
 import type { ExistingCluster } from '../facts/existingCluster.ts';
 import { probeOf } from '../facts/probe.ts';
 import type { Inspection } from '../plan/inspection.ts';
+import { withoutPackages } from '../plan/packages/nodePlan.ts';
 import { assignNodeIds } from '../record.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { specOf } from '../testing/specs.ts';
@@ -229,7 +230,14 @@ describe('hosts', () => {
       added: [],
       unavailable: ['sbd' as const],
       cutOff: null,
-      nodeCandidate: '12.22.9~dfsg-1',
+      node: withoutPackages({
+        good: undefined,
+        rejected: [],
+        isUsed: false,
+        isOwn: false,
+        machine: 's390x',
+        canUnpack: true,
+      }),
     };
     expect(ids(checkPackages(inspection('n1', { packages })))).toEqual([
       'package-unavailable',

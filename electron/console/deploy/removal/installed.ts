@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import type { Distribution } from '../distributions/distribution.ts';
-import { distribution } from '../distributions/families.ts';
+import { families } from '../distributions/families.ts';
 import { type ExistingCluster, existingCluster } from '../facts/existingCluster.ts';
 import { foreignCluster } from '../facts/foreignCluster.ts';
 import { describeDistribution } from '../facts/osRelease.ts';
@@ -10,7 +10,8 @@ import { probeOf } from '../facts/probe.ts';
 /** A reachable member of a deployed cluster. */
 export interface Installed {
   node: Node;
-  distribution: Distribution;
+  /** Null on a single host whose package manager Minime does not know. */
+  distribution: Distribution | null;
   existing: ExistingCluster;
 }
 
@@ -58,8 +59,8 @@ export async function survey(cluster: ClusterRef, context: DeployContext): Promi
 async function look(node: Node, signal: AbortSignal): Promise<Installed> {
   const probe = probeOf(node.remote, signal);
   const [release, existing] = await Promise.all([probe.text('/etc/os-release'), existingCluster(probe)]);
-  const described = describeDistribution(release ?? '');
-  return { node, distribution: distribution(described.family, node.name, described.prettyName), existing };
+  const { family } = describeDistribution(release ?? '');
+  return { node, distribution: family === 'unknown' ? null : families[family], existing };
 }
 
 function lost(error: unknown): boolean {

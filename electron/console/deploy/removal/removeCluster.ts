@@ -1,15 +1,14 @@
 import { type ClusterRef, type DeployContext, unreachable as notReached } from '../context.ts';
-import type { InterruptedInstall } from '../distributions/distribution.ts';
 import { execute } from '../execute/execute.ts';
 import { mountsOf } from '../facts/hostStorage.ts';
-import { type Probe, probeOf } from '../facts/probe.ts';
+import { probeOf } from '../facts/probe.ts';
 import { installedDriver } from '../facts/watchdogs.ts';
 import { aloneFiles } from '../hostFiles.ts';
-import { findInterruptedInstall } from '../plan/packages/repair.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
 import type { Step } from '../plan/step.ts';
 import { guardSteps } from './guards.ts';
 import { type Installed, survey } from './installed.ts';
+import { planPurge } from './purge.ts';
 import { requireDown } from './requireDown.ts';
 import {
   cleanSteps,
@@ -102,6 +101,7 @@ export async function stepsOf(
   }));
   const stays = options.continuesAlone === node.name;
   const probe = probeOf(node.remote, context.signal);
+  const packages = options.keepPackages === true ? [] : manifest.packages;
   const driver = await installedDriver(probe);
   return [
     ...stopSteps(node, manifest.units, stays),
@@ -112,45 +112,6 @@ export async function stepsOf(
     ...(await guardSteps(node, probe, stays)),
     ...(stays
       ? leaveEngineSteps(node, manifest, aloneFiles(context.resources))
-      : cleanSteps(node, manifest, { distribution, ...(await packagesToPurge(host, context, options)) })),
+      : cleanSteps(node, manifest, await planPurge(node, distribution, packages, context))),
   ];
-}
-
-/**
- * No packages if purging them would also remove others, which have come to depend on them since the
- * deployment.
- */
-async function packagesToPurge(
-  { node, distribution, existing }: Installed,
-  context: DeployContext,
-  options: RemoveOptions,
-): Promise<{ purge: readonly string[]; cutOff: InterruptedInstall | null }> {
-  const ours = existing.manifest?.packages ?? [];
-  if (options.keepPackages === true || ours.length === 0) return { purge: [], cutOff: null };
-  const probe = probeOf(node.remote, context.signal);
-  const cutOff = await findInterruptedInstall(probe, distribution);
-  // If an installation was interrupted, the repair may install the rest of our packages first.
-  const there = cutOff === null ? await stillInstalled(probe, distribution.query(ours)) : ours;
-  if (there.length === 0 || distribution.simulatePurge === null) return { purge: there, cutOff };
-  const simulation = distribution.simulatePurge(there);
-  const gone = simulation.parse(await probe.output(...simulation.argv));
-  const others = gone.filter((name) => !ours.includes(name));
-  if (others.length === 0) return { purge: there, cutOff };
-  context.reporter.finding({
-    id: 'packages-kept',
-    severity: 'info',
-    host: node.name,
-    title: `The packages that deployment installed stay on ${node.name}.`,
-    cause: `${others.slice(0, 5).join(', ')} would go with them.`,
-    remedy: 'Remove them by hand if they are not needed.',
-  });
-  return { purge: [], cutOff: null };
-}
-
-async function stillInstalled(
-  probe: Probe,
-  query: { argv: string[]; parse(stdout: string): Map<string, { installed: boolean }> },
-): Promise<string[]> {
-  const states = query.parse((await probe.exec(...query.argv)).stdout);
-  return [...states].filter(([, state]) => state.installed).map(([name]) => name);
 }

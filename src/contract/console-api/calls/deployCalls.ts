@@ -8,6 +8,7 @@ import {
   sharedFolderSchema,
 } from '../../deployment/deployment.ts';
 import { errorInfoSchema } from '../../errors.ts';
+import { findingSchema } from '../../finding.ts';
 import { clusterId, nothing, operationStarted } from './shapes.ts';
 
 const portOfHost = z.object({ hostId: z.string(), port: z.string().startsWith('/dev/') });
@@ -52,6 +53,11 @@ export const deployCalls = {
   'deploy.run': {
     input: z.object({ spec: deploymentSpecSchema, planId: z.string().optional() }),
     output: operationStarted,
+  },
+  /** What the admin should know before `deploy.alone`, such as where Node.js comes from. Installs nothing. */
+  'deploy.reviewAlone': {
+    input: z.object({ hostId: z.string() }),
+    output: z.object({ findings: z.array(findingSchema) }),
   },
   /** Makes a host without a cluster a single host: it gets the host program, and nothing that could reset it. */
   'deploy.alone': { input: z.object({ hostId: z.string() }), output: operationStarted },

@@ -6,7 +6,7 @@ import { fileTools } from './files.ts';
 import { keyScript, keyTools } from './keys.ts';
 import { lockHost } from './lock.ts';
 import { networkTools } from './network.ts';
-import { packageTools } from './packages.ts';
+import { findNode, packageTools } from './packages.ts';
 import { unitTools } from './units.ts';
 
 const notFound = 127;
@@ -70,6 +70,7 @@ function script([, text = '', name = '']: readonly string[]): Tool {
   if (name === 'minime-read') return readFile;
   if (name === 'minime-write') return writeFile;
   if (name === 'minime-lock') return lockHost;
+  if (name === 'minime-find-node') return findNode;
   if (name === 'minime-hold') return runHeld;
   return (
     scripts.find((one) => text.includes(one.says))?.run ??

@@ -44,6 +44,10 @@ export const packageTools: Record<string, Tool> = {
   },
 };
 
+/** The only Node.js that an embedded host can have is that of its package. */
+export const findNode: Tool = ({ system }) =>
+  says(system.packages.has('nodejs') ? `good ${available['nodejs']?.version ?? ''} /usr/bin/node\n` : '');
+
 /** Folders created by packages, as far as deployment writes to them without creating them. */
 const foldersOf: Record<string, readonly string[]> = {
   corosync: ['/etc/corosync'],

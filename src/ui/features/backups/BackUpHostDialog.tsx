@@ -1,6 +1,11 @@
-import { useMemo, useState } from 'react';
+import { Button } from '@patternfly/react-core';
+import { type ReactNode, useMemo, useState } from 'react';
 import { noBackups } from '../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { FindingList } from '../../components/findings/FindingLine.tsx';
+import { Status } from '../../components/status/Status.tsx';
+import { useAction } from '../../components/useAction.ts';
+import { useAnswer } from '../../components/useAnswer.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
 import { selectBackups } from '../../store/selectors/backups.ts';
@@ -39,10 +44,38 @@ export function BackUpHostDialog({
 }) {
   const { store, call } = useConsoleClient();
   const [operationId, setOperationId] = useState<string | null>(null);
-  const step = useConsole(
-    ({ operations }) =>
-      operations.find(({ id }) => id === operationId)?.steps.find(({ state }) => state === 'running')?.title,
+  const step = useConsole(({ operations }) =>
+    operations.find(({ id }) => id === operationId)?.steps.find(({ state }) => state === 'running'),
   );
+  const review = () => call('deploy.reviewAlone', { hostId: host.id });
+  const first = useAnswer(review, host.id);
+  const [later, setLater] = useState<typeof first.answer>(null);
+  const reviewed = later ?? first.answer;
+  const isChecking = reviewed === null && first.error === null;
+  // If the first review failed, the admin may have fixed the cause since. Otherwise this shows the error.
+  const confirm = async (): Promise<boolean> => {
+    if (reviewed !== null) return true;
+    const answer = await review();
+    setLater(answer);
+    return answer.findings.length === 0;
+  };
+  const cancel = useAction(() => call('operations.cancel', { operationId: operationId ?? '' }));
+  const isInstalling = useConsole(({ operations }) =>
+    operations.some(({ id, endedAt }) => id === operationId && endedAt === undefined),
+  );
+  const notice = (): ReactNode => {
+    if (isChecking) return <Status tone="working">{words.checking}</Status>;
+    if (!isInstalling)
+      return reviewed?.findings.length ? <FindingList findings={reviewed.findings} hideHost /> : null;
+    return (
+      <div className="mm-bar">
+        <Button variant="link" isInline isDisabled={cancel.pending} onClick={() => void cancel.run()}>
+          {words.cancel}
+        </Button>
+        <span>{step?.detail}</span>
+      </div>
+    );
+  };
   const key = useConsole((state) => clusterOf(state, host.id)?.key ?? '');
   const vms = useBackupVms(useMemo(() => ({ key }), [key]));
   const known = useConsole((state) => selectBackups(state)[key]);
@@ -90,7 +123,10 @@ export function BackUpHostDialog({
       install={{
         title: isRecovery ? words.restore : words.backUp,
         what: words.installs(host.name),
-        step,
+        step: step?.title,
+        notice: notice(),
+        isChecking,
+        confirm,
         run: install,
         done: (id) => navigate({ screen: 'cluster', key: id, tab: 'backups' }),
       }}

@@ -1,6 +1,7 @@
 import { Alert } from '@patternfly/react-core';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
+import { sameDiskWarnings } from '../../../contract/backups/sameDisk.ts';
 import type { SeenPlace } from '../../../contract/console-api/calls/backupCalls.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { formatBytes } from '../../../util/words.ts';
@@ -40,6 +41,10 @@ interface RepositoryDialogProps {
     title: string;
     what: string;
     step: string | undefined;
+    notice: ReactNode;
+    isChecking: boolean;
+    /** Resolves with false if there is something new in `notice`, which the admin must read first. */
+    confirm: () => Promise<boolean>;
     run: () => Promise<string>;
     done: (clusterId: string) => void;
   };
@@ -109,6 +114,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     const read = hasJob ? readJob({ ...job, name: jobName, repository: trimmed }, [], vms.rows) : null;
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
+    if ((await install?.confirm()) === false) return false;
     const clusterId = (await install?.run()) ?? props.clusterId;
     const folder = made ?? (await prepare(clusterId, place.value));
     if (seen === null) {
@@ -173,6 +179,10 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       action={isMissed || slow !== undefined || warnings.length > 0 ? words.anyway : title}
       size="medium"
       submit={submit}
+      isDisabled={install?.isChecking === true}
+      {...(install?.notice
+        ? { notice: { label: texts.singleHost.installation, content: install.notice } }
+        : {})}
       close={close}
     >
       <PlaceFields
@@ -226,9 +236,11 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
 
 function placeWarnings(seen: readonly SeenPlace[]): { title: string; meaning: string }[] {
   const beside = [...new Set(seen.flatMap(({ place }) => place?.besideVms ?? []))];
+  const ofDisks = seen.flatMap(({ place }) => sameDiskWarnings(place ?? {}));
   const [unwritable] = seen.flatMap(({ place }) => place?.unwritable ?? []);
   return [
     ...(beside.length === 0 ? [] : [{ title: words.besideVms, meaning: words.besideVmsMeaning(beside) }]),
+    ...new Map(ofDisks.map((warning) => [warning.title, warning])).values(),
     ...(unwritable === undefined ? [] : [{ title: unwritable.message, meaning: words.unwritableMeaning }]),
   ];
 }

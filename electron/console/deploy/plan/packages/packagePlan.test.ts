@@ -25,6 +25,7 @@ function hostWith(...fencePackages: string[]): ScriptedHost {
       const names = argv.slice(argv.indexOf('--') + 1);
       return { stdout: names.map((name) => `Inst ${name} (1)\n`).join('') };
     }
+    if (argv.at(-1)?.startsWith('fence_') === true) return { code: 127 };
     if (argv[0] === 'lsblk') return { stdout: '{"blockdevices":[]}' };
     return argv[0] === 'cibadmin' || argv[0] === 'dpkg-query' ? { code: 1 } : undefined;
   };
@@ -43,6 +44,27 @@ it('a host gets the tools for disk images, which QEMU does not need itself', asy
   const { wanted, missing } = await packagesOf(hostWith('fence-agents-sbd'));
   expect(wanted).toContain('qemu-utils');
   expect(missing).toContain('qemu-utils');
+});
+
+it('takes both halves of the resource agents on Ubuntu, and the whole once on Debian', async () => {
+  const agentsOf = async (host: ScriptedHost) =>
+    (await packagesOf(host)).missing.filter((name) => name.startsWith('resource-'));
+  const halves = ['resource-agents-base', 'resource-agents-extra'];
+  expect(await agentsOf(hostWith(...halves))).toEqual(halves);
+  expect(await agentsOf(hostWith())).toEqual(['resource-agents']);
+});
+
+it('fetches damaged package lists again, and fails if apt still cannot answer', async () => {
+  const host = hostWith('fence-agents-sbd');
+  const { answer } = host;
+  let failures = 1;
+  host.answer = (argv, options) =>
+    argv[0] === 'apt-cache' && failures-- > 0
+      ? { code: 100, stderr: 'E: Problem with MergeList' }
+      : answer(argv, options);
+  expect((await packagesOf(host)).missing).toContain('corosync');
+  failures = 2;
+  await expect(packagesOf(host)).rejects.toMatchObject({ info: { cause: 'E: Problem with MergeList' } });
 });
 
 describe('the package with the fence agent', () => {

@@ -1,9 +1,12 @@
 import type { FencingChoice } from '../../../../../src/contract/deployment/deployment.ts';
-import { MinimeError } from '../../../../../src/contract/errors.ts';
 import type { Node } from '../../context.ts';
-import type { Distribution, InterruptedInstall, PackageState } from '../../distributions/distribution.ts';
+import { ask } from '../../distributions/ask.ts';
+import type { Capability, Distribution, InterruptedInstall } from '../../distributions/distribution.ts';
 import { toolsOf } from '../../distributions/fenceAgents.ts';
+import { isProven, type Proof, programs, proofs } from '../../distributions/proofs.ts';
+import { hostNodes } from '../../facts/hostNodes.ts';
 import type { Probe } from '../../facts/probe.ts';
+import { type Known, type NodePlan, nodePackageOf, planNode } from './nodePlan.ts';
 import { findInterruptedInstall } from './repair.ts';
 
 /** What must be installed on one host. */
@@ -15,7 +18,8 @@ export interface PackagePlan {
   added: string[];
   /** Needs that no available package meets. */
   unavailable: string[];
-  nodeCandidate?: string;
+  /** Absent if Node.js was not asked for. Its package is only in `added`. */
+  node?: NodePlan;
   /** What an interrupted run of the package manager left behind. Null if there is nothing to repair. */
   cutOff: InterruptedInstall | null;
 }
@@ -28,14 +32,27 @@ export interface PackageNeed {
   choices: readonly string[];
   /** True if a later choice is good enough when it is already installed. */
   acceptsInstalled: boolean;
+  /** Decides if none of the choices is available. */
+  proof?: Proof;
 }
 
-export function needsOf(fencing: FencingChoice, family: Distribution): PackageNeed[] {
-  const engine = [
-    ...(['corosync', 'pacemaker', 'pacemaker-tools', 'node', 'ssh-server'] as const),
-    ...(['resource-agents', 'fuser', 'xfs-tools', 'disk-images', 'perl', 'ping'] as const),
+/** Node.js is judged by running it, and has other sources than packages. */
+type Need = PackageNeed | 'node';
+
+export const needOf = (what: Capability, family: Distribution): PackageNeed => ({
+  what,
+  choices: family.packages[what],
+  acceptsInstalled: true,
+  proof: proofs[what],
+});
+
+export function needsOf(fencing: FencingChoice, family: Distribution): Need[] {
+  const needed: Capability[] = [
+    ...(['corosync', 'pacemaker', 'pacemaker-tools', 'ssh-server', 'resource-agents'] as const),
+    ...(['filesystem-agent', 'fuser', 'xfs-tools', 'disk-images', 'perl', 'ping'] as const),
     ...(fencing.method === 'agent' ? [] : (['sbd'] as const)),
-  ].map((what) => ({ what, choices: family.packages[what], acceptsInstalled: true }));
+  ];
+  const engine: Need[] = ['node', ...needed.map((what) => needOf(what, family))];
   if (fencing.method === 'sbd-watchdog') return engine;
   return [...engine, ...needsOfAgent(fencing.method === 'agent' ? fencing.agent : 'fence_sbd', family)];
 }
@@ -43,77 +60,95 @@ export function needsOf(fencing: FencingChoice, family: Distribution): PackageNe
 /** A fence agent and the programs it calls. */
 export function needsOfAgent(agent: string, family: Distribution): PackageNeed[] {
   return [
-    { what: agent, choices: family.fencePackages(agent), acceptsInstalled: false },
-    ...toolsOf(agent).map((tool) => ({ what: tool, choices: [tool], acceptsInstalled: true })),
+    { what: agent, choices: family.fencePackages(agent), acceptsInstalled: false, proof: programs(agent) },
+    ...toolsOf(agent).map((tool) => ({
+      what: tool,
+      choices: [tool],
+      acceptsInstalled: true,
+      proof: programs(tool),
+    })),
   ];
 }
 
+const choose = (
+  { choices, acceptsInstalled }: PackageNeed,
+  { installed, offered }: Known,
+): string | undefined =>
+  (acceptsInstalled ? choices.find((name) => installed.includes(name)) : undefined) ??
+  choices.find((name) => installed.includes(name) || offered.has(name));
+
+/** Changes nothing but the package lists. Throws `tool-failed` if the package manager cannot answer. */
 export async function planPackages(
   probe: Probe,
   node: Node,
   family: Distribution,
-  needs: readonly PackageNeed[],
+  all: readonly Need[],
   signal: AbortSignal,
 ): Promise<PackagePlan> {
-  let states = await queryPackages(probe, family, needs);
-  const isInstalled = (name: string) => states.get(name)?.installed === true;
-  const isThere = (name: string) => isInstalled(name) || states.get(name)?.candidate !== undefined;
-  const choose = ({ choices, acceptsInstalled }: PackageNeed) =>
-    (acceptsInstalled ? choices.find(isInstalled) : undefined) ?? choices.find(isThere);
-  if (needs.some((need) => choose(need) === undefined)) {
-    // Package lists may be out of date or missing. Fetching them changes nothing else.
+  const needs = all.filter((need) => need !== 'node');
+  const nodes = all.includes('node') ? await hostNodes(probe) : undefined;
+  const lacksNode = nodes !== undefined && nodes.good === undefined;
+  const unmetBy = (known: Known): PackageNeed[] => needs.filter((need) => choose(need, known) === undefined);
+  const look = (): Promise<Known> => queryPackages(probe, family, needs, lacksNode);
+  const refresh = async (): Promise<Known> => {
     await node.remote.exec(family.refresh(), { asRoot: true, signal, timeoutMs: 180_000 });
-    states = await queryPackages(probe, family, needs);
-  }
-  const wanted = needs.flatMap((need) => choose(need) ?? []);
-  const missing = wanted.filter((name) => !isInstalled(name));
-  const nodePackage = wanted.find((name) => family.packages.node.includes(name));
-  const nodeCandidate = nodePackage === undefined ? undefined : states.get(nodePackage)?.candidate;
-  const cutOff = await findInterruptedInstall(probe, family);
-  return {
-    wanted,
-    missing,
-    added: await addedBy(probe, family, missing, cutOff),
-    cutOff,
-    unavailable: needs.filter((need) => choose(need) === undefined).map(({ what }) => what),
-    ...(nodeCandidate === undefined ? {} : { nodeCandidate }),
+    return await look();
   };
+  const suffices = (known: Known): boolean =>
+    unmetBy(known).length === 0 && (!lacksNode || nodePackageOf(family, known) !== undefined);
+  // Package lists may be out of date, missing or damaged.
+  const known = await look().then((first) => (suffices(first) ? first : refresh()), refresh);
+
+  const wanted = [...new Set(needs.flatMap((need) => choose(need, known) ?? []))];
+  const lacking = (names: readonly string[]): string[] =>
+    names.filter((name) => !known.installed.includes(name));
+  const missing = lacking(wanted);
+  const cutOff = await findInterruptedInstall(probe, family);
+  const plan = nodes && (await planNode(probe, family, nodes, known, cutOff !== null));
+  const added = [
+    ...(await addedBy(
+      probe,
+      family,
+      [...missing, ...lacking(plan?.way === 'package' ? [plan.name] : [])],
+      cutOff,
+    )),
+    // Cannot be simulated before the stream is enabled. An upgraded Node remains the admin's, with all it needs.
+    ...(plan?.way === 'stream' && !plan.isUpgrade ? lacking(family.nodeStreams?.packages ?? []) : []),
+  ].toSorted();
+  const unavailable: string[] = [];
+  for (const { what, proof } of unmetBy(known))
+    if (proof === undefined || !(await isProven(probe, proof))) unavailable.push(what);
+  return { wanted, missing, added, cutOff, unavailable, ...(plan === undefined ? {} : { node: plan }) };
 }
 
 async function queryPackages(
   probe: Probe,
   family: Distribution,
   needs: readonly PackageNeed[],
-): Promise<Map<string, PackageState>> {
-  const query = family.query(needs.flatMap(({ choices }) => choices));
-  return query.parse((await probe.exec(...query.argv)).stdout);
+  lacksNode: boolean,
+): Promise<Known> {
+  const ofNode = lacksNode ? [...family.nodePackages, ...(family.nodeStreams?.packages ?? [])] : [];
+  const names = [...new Set([...needs.flatMap(({ choices }) => choices), ...ofNode])];
+  const installed = await ask(probe, family.installed(names));
+  const isMet = ({ choices, acceptsInstalled }: PackageNeed): boolean =>
+    (acceptsInstalled ? choices : choices.slice(0, 1)).some((name) => installed.includes(name));
+  // A host that has everything can be updated while its repositories are down.
+  const hasAll = !lacksNode && needs.every(isMet);
+  return { installed, offered: hasAll ? new Map() : await ask(probe, family.offered(names)) };
 }
 
 async function addedBy(
   probe: Probe,
   family: Distribution,
-  missing: readonly string[],
+  missing: string[],
   cutOff: InterruptedInstall | null,
 ): Promise<string[]> {
-  if (missing.length === 0 || family.simulate === null) return [...missing];
-  const simulation = family.simulate(missing);
-  const answer = await probe.exec(...simulation.argv);
+  if (missing.length === 0) return [];
   // The simulation may fail until the package manager is repaired. The manifest already lists what an
   // interrupted deployment added.
-  if (answer.code !== 0 && cutOff !== null) return [...missing];
-  if (answer.code !== 0) {
-    throw new MinimeError({
-      kind: 'tool-failed',
-      host: probe.label,
-      message: `Packages cannot be installed on ${probe.label}.`,
-      cause: lastLine(answer.stderr) || lastLine(answer.stdout),
-      remedy: 'Repair the package manager of this host, then try again.',
-      details: answer.stdout + answer.stderr,
-    });
-  }
-  return simulation.parse(answer.stdout).toSorted();
-}
-
-function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1) ?? '';
+  const simulation = {
+    ...family.simulate(missing),
+    ...(cutOff === null ? {} : { otherwise: () => missing }),
+  };
+  return await ask(probe, simulation, `Packages cannot be installed on ${probe.label}.`);
 }

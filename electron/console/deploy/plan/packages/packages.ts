@@ -1,6 +1,9 @@
+import { ask } from '../../distributions/ask.ts';
 import type { Probe } from '../../facts/probe.ts';
+import { type NodeArchives } from '../../own-node/archives.ts';
 import type { Inspection } from '../inspection.ts';
 import { commandStep, type Step } from '../step.ts';
+import { hasNode, nodeSteps } from './nodeSteps.ts';
 import { findInterruptedInstall, repairSteps } from './repair.ts';
 
 /**
@@ -33,21 +36,24 @@ function holding(step: Step): Step {
   return { ...step, action: { ...action, argv } };
 }
 
-export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'packages'>): Step[] {
+export function packageSteps(
+  host: Pick<Inspection, 'node' | 'distribution' | 'packages'>,
+  archives?: NodeArchives,
+): Step[] {
   const { node, distribution, packages } = host;
   const installed = async (probe: Probe) => {
-    const query = distribution.query(packages.wanted);
-    const states = query.parse((await probe.exec(...query.argv)).stdout);
-    const all = packages.wanted.every((name) => states.get(name)?.installed === true);
+    const there = await ask(probe, distribution.installed(packages.wanted));
+    const all = packages.wanted.every((name) => there.includes(name));
     return all && (await findInterruptedInstall(probe, distribution)) === null;
   };
   const held = async (probe: Probe) =>
     (await probe.exec('test', '-e', '/run/systemd/system/corosync.service')).code === 0;
+  const installsNode = packages.node?.way === 'package' || packages.node?.way === 'stream';
   const names = packages.missing.length === 0 ? packages.wanted : packages.missing;
   return [
     commandStep(node, 'packages', 'refresh', 'Fetch package lists', {
       argv: distribution.refresh(),
-      done: installed,
+      done: async (probe) => (await installed(probe)) && (!installsNode || (await hasNode(probe))),
       verify: false,
       // One of many package sources may be down without being needed here. If it is needed, the download
       // fails.
@@ -55,6 +61,7 @@ export function packageSteps(host: Pick<Inspection, 'node' | 'distribution' | 'p
       timeoutMs: 300_000,
     }),
     ...repairSteps(node, 'packages', distribution, packages.cutOff).map(holding),
+    ...(packages.node === undefined ? [] : nodeSteps(node, packages.node, distribution, archives)),
     commandStep(node, 'packages', 'download', `Download ${names.join(', ')}`, {
       argv: distribution.download(names),
       reason: distribution.reason,

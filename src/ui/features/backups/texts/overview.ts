@@ -66,6 +66,9 @@ export const singleHost = {
   restore: 'Restore from an existing repository',
   installs: (host: string) =>
     `${host} gets Minime's agent, and Node.js, Perl, ping, qemu-utils and xfsprogs if it lacks them. Nothing listens on its network or can reset it, and its VMs start at boot as before.`,
+  installation: 'Installation',
+  checking: 'Checking what the host has',
+  cancel: 'Cancel the installation',
   cancelled: 'The installation was cancelled.',
   silent: (host: string) => `Minime is installed on ${host}, but the host has not reported yet.`,
   silentRemedy: 'Try again. If it stays silent, see journalctl --unit minime-agent there.',

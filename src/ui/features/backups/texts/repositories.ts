@@ -88,7 +88,7 @@ export const place = {
     'On that disk or share, ideally not where the VMs are. It is created if it does not exist.',
   address: 'Address',
   addressHelp:
-    'A name or IP address that the hosts can reach too. The machine needs Node.js 18 or newer, and qemu-utils.',
+    'A name or IP address that the hosts can reach too. The machine needs Node.js 18.19 or newer, and qemu-utils.',
   user: 'User',
   userHelp: 'Any account that can write to the folder. Leave empty to use ~/.ssh/config or your own name.',
   port: 'Port',
