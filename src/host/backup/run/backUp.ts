@@ -234,6 +234,8 @@ class Backup {
     });
     // Reads the definition at the same moment as the disks, or shortly after.
     const copying = Promise.all([source.definition(vm), reading.run()]);
+    // Windows may have taken minutes to freeze, which is no silence of the storage.
+    this.#lastProgress = host.clock.elapsed();
     const watching = snapshot
       .watch(() => this.#lastProgress, stop.signal)
       .catch((error: unknown) => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { thawScript } from './whileFrozen.ts';
+import { thawScript, whyNotFrozen } from './whileFrozen.ts';
 
 describe('after a backup has begun, the guest', () => {
   let folder: string;
@@ -38,6 +38,16 @@ describe('after a backup has begun, the guest', () => {
       [ -e ${folder}/resumed ] && { echo 'Thawed 1 filesystem(s)'; exit 0; }
       echo 'error: Requested operation is not valid: domain is not running' >&2; exit 1`;
     expect(await thaw(paused)).toBe('Thawed 1 filesystem(s)\n');
+  });
+
+  it.each([
+    ["couldn't hold writes: fsfreeze is limited up to 10 seconds", 'the backup took more than 10 s to begin'],
+    ['failed to complete backup', 'the guest agent failed: failed to complete backup'],
+  ])('has no consistent point if VSS reports: %s', async (reason, why) => {
+    const said = `error: internal error: unable to execute QEMU agent command 'guest-fsfreeze-thaw': ${reason}`;
+    const output = await thaw(`[ -e ${folder}/asked ] && { echo 'Thawed 0 filesystem(s)'; exit 0; }
+      : > ${folder}/asked; echo "${said}" >&2; exit 1`);
+    expect(whyNotFrozen('windows', undefined, output)).toBe(why);
   });
 
   it.each([
