@@ -7,24 +7,21 @@ import { toolFailed } from '../../linux/runner/childRunner.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { openRegular, withoutLinks } from '../../util/unfollowing.ts';
 import { blockBytes, pieceBytes } from './blocks.ts';
+import { tryClone } from './clone.ts';
 import type { DiskImage, ImageFile, ImageFormat } from './image.ts';
 import { RawImage } from './rawImage.ts';
 
 const cloneIfPossible = constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL;
 const cloneNew = constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL;
 
-/** True if files in this folder can share blocks (XFS, btrfs, and NFS 4.2 on top of one). */
+/** True if files in this folder can share blocks (XFS, btrfs, ZFS, and NFS 4.2 on top of one). */
 export async function canClone(folder: string): Promise<boolean> {
   // Unique names, since several hosts may test the same folder.
   const [from, to] = [temporaryFor(join(folder, 'clone-test')), temporaryFor(join(folder, 'clone-test'))];
   try {
     await writeFile(from, Buffer.alloc(blockBytes, 1), { flag: 'wx' });
-    await copyFile(from, to, cloneNew);
-    return true;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (['ENOTSUP', 'EOPNOTSUPP', 'EXDEV', 'EINVAL', 'ENOTTY', 'ENOSYS'].includes(code ?? '')) return false;
-    throw error;
+    // ZFS says "not yet" only if it can clone, so there is no need to wait.
+    return (await tryClone(() => copyFile(from, to, cloneNew), [])) !== 'refused';
   } finally {
     await rm(from, { force: true });
     await rm(to, { force: true });
@@ -74,8 +71,12 @@ export async function makeImage(
   if (clones && before?.format !== 'qcow2') {
     const path = join(folder, `${name}.raw`);
     if (before === undefined) await (await RawImage.create(path, size)).close();
-    else await copyResized(before.path, path, size, cloneNew);
-    return { path, format: 'raw' };
+    // Single files may be refused: on btrfs after `chattr +C`, on ZFS while some of their blocks are unwritten.
+    if (
+      before === undefined ||
+      (await tryClone(() => copyResized(before.path, path, size, cloneNew))) === 'cloned'
+    )
+      return { path, format: 'raw' };
   }
   const path = join(folder, `${name}.qcow2`);
   // For admins who restore with qemu-img alone. Minime itself takes the backing file from the manifest.
