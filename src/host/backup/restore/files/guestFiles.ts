@@ -12,7 +12,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { textOf } from './byteNames.ts';
 import { byKindAndName, cutLists, kindOf, pathOf } from './entries.ts';
 import type { Guestfish } from './guestfish.ts';
-import { onlyMember, readStats, wordList } from './guestfishWords.ts';
+import { notMounted, onlyMember, readStats, wordList } from './guestfishWords.ts';
 import type { Content, PointFiles } from './pointFiles.ts';
 import type { Mountable } from './volumeNames.ts';
 
@@ -143,16 +143,3 @@ const tooManyOthers = (): MinimeError =>
     message: 'Too many other files are in this folder to pick out several.',
     remedy: 'Download the files one by one, or the whole folder.',
   });
-
-function notMounted({ name, type }: Mountable, error: unknown): MinimeError {
-  const cause = error instanceof MinimeError ? (error.info.details ?? error.message) : String(error);
-  const isUnknown = /unknown filesystem type/.test(cause);
-  return new MinimeError({
-    kind: isUnknown ? 'unsupported' : 'storage',
-    message: `The file system on ${name} (${type}) cannot be read.`,
-    cause,
-    remedy: isUnknown
-      ? `The kernel of this host has no driver for it. Where there is one, install the package libguestfs-${type}, or open the restore point on another host.`
-      : 'It may have been damaged in the VM already. Look at an earlier restore point.',
-  });
-}

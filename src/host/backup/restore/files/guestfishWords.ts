@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { reasonOf } from '../../targets/repository/points/points.ts';
+import { type Mountable } from './volumeNames.ts';
 
 /**
  * A list as one guestfish argument (`parse_string_list` in its fish.c): words separated by spaces, quoted
@@ -56,5 +57,32 @@ export function failed(said: string, diskError?: unknown): MinimeError {
     ...(said.includes('Input/output error')
       ? { remedy: 'It may have been deleted since, or its storage has errors.' }
       : {}),
+  });
+}
+
+const restoreInstead = 'Restore the disk, or the VM as a new one, and take the files from there.';
+
+/** Its kind is `unsupported` if the file system may be intact, and only this host cannot read it. */
+export function notMounted({ name, type }: Mountable, error: unknown): MinimeError {
+  const cause = error instanceof MinimeError ? (error.info.details ?? error.message) : String(error);
+  const message = `The file system on ${name} (${type}) cannot be read.`;
+  // Red Hat's patch "Reject use of libguestfs-winsupport features except for virt-* tools".
+  if (cause.includes('unsupported filesystem type'))
+    return new MinimeError({
+      kind: 'unsupported',
+      message,
+      cause:
+        'libguestfs refuses NTFS on RHEL and its relatives, even with libguestfs-winsupport. This is no sign of damage.',
+      remedy: restoreInstead,
+      details: cause,
+    });
+  const isUnknown = cause.includes('unknown filesystem type');
+  return new MinimeError({
+    kind: isUnknown ? 'unsupported' : 'storage',
+    message,
+    cause,
+    remedy: isUnknown
+      ? `This host has no driver for it. ${restoreInstead} Or install the package libguestfs-${type}, if your distribution has one.`
+      : 'It may have been damaged in the VM already. Look at an earlier restore point.',
   });
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { bytesOf, textOf } from './byteNames.ts';
 import { cutLists, kindOf, pathOf } from './entries.ts';
-import { failed, onlyMember, readStats, wordList } from './guestfishWords.ts';
+import { failed, notMounted, onlyMember, readStats, wordList } from './guestfishWords.ts';
 import { readMountables } from './volumeNames.ts';
 
 describe('names in guests', () => {
@@ -67,4 +67,13 @@ it('a failed guestfish command reports why a disk could not be read, if known', 
   expect(failed(said, lost).info).toEqual({ ...lost.info, details: said });
   const missing = Object.assign(new Error(), { code: 'ENOENT', path: 'vda.raw' });
   expect(failed(said, missing).info.message).toContain('vda.raw is missing');
+});
+
+it.each([
+  ['ntfs', 'mount: unsupported filesystem type', 'unsupported', 'Restore the disk'],
+  ['btrfs', "mount: /sysroot: unknown filesystem type 'btrfs'.", 'unsupported', 'Restore the disk'],
+  ['ext4', 'mount: /sysroot: wrong fs type, bad option, bad superblock', 'storage', 'damaged'],
+])('a file system that the host cannot read is not called damaged: %s', (type, said, kind, remedy) => {
+  const { info } = notMounted({ device: '/dev/sda2', name: '/dev/vda2', type }, failed(said));
+  expect(info).toMatchObject({ kind, remedy: expect.stringContaining(remedy) });
 });

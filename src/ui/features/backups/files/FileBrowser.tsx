@@ -30,6 +30,7 @@ interface FileBrowserProps {
   volumes: readonly Volume[];
   /** Opens the restore point again. */
   again: () => void;
+  restore: () => void;
   close: () => void;
 }
 
@@ -37,7 +38,7 @@ interface FileBrowserProps {
  * Browses the file systems of an open restore point. Only one download runs at a time; until it ends, the
  * admin cannot open another folder.
  */
-export function FileBrowser({ id, volumes, again, close }: FileBrowserProps) {
+export function FileBrowser({ id, volumes, again, restore, close }: FileBrowserProps) {
   const call = useCall();
   const [only, ...others] = volumes;
   const [place, setPlace] = useState<FilePlace | null>(
@@ -74,6 +75,7 @@ export function FileBrowser({ id, volumes, again, close }: FileBrowserProps) {
                 choose={setChosen}
                 open={(name) => go({ ...place, folders: [...place.folders, name] })}
                 again={again}
+                restore={restore}
               />
             </>
           )}
@@ -155,11 +157,15 @@ interface FolderViewProps {
   open: (name: string) => void;
   /** Opens the restore point again. */
   again: () => void;
+  /** For a file system that the host cannot read. */
+  restore: () => void;
 }
 
 /** The contents of a folder. */
-function FolderView({ id, place, again, ...rest }: FolderViewProps) {
+function FolderView({ id, place, again, restore, ...rest }: FolderViewProps) {
   const { value, error } = useListing(id, place);
+  if (error?.kind === 'unsupported')
+    return <ErrorNotice error={error} retry={{ label: words.restore, run: restore }} />;
   if (error !== null) return <ErrorNotice error={error} retry={{ label: words.openAgain, run: again }} />;
   if (value === null) {
     return (

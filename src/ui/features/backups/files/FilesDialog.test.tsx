@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { fileHandlers } from '../../../testing/fixtures/pointFiles.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
@@ -10,17 +11,19 @@ import { FilesDialog } from './FilesDialog.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-const open = async (fail: string | null = null) =>
+const restore = vi.fn<() => void>();
+const open = async (fail: string | null = null, handlers: ReturnType<typeof fileHandlers> = {}) =>
   await act(async () =>
     renderConsole(
       <FilesDialog
         vm={{ uuid: 'uuid-erp-db', name: 'erp-db' }}
         point={{ name: '2026-12-17T02-00-00Z', at: 0 }}
         of={{ clusterId: CLUSTER_ID, node: 'kvm1', folder: '/srv/backup' }}
+        restore={restore}
         close={() => undefined}
       />,
       healthy(),
-      { ...fileHandlers(fail), 'backups.installFileTools': () => ({}) },
+      { ...fileHandlers(fail), 'backups.installFileTools': () => ({}), ...handlers },
     ),
   );
 const click = async (role: 'button' | 'checkbox', name: string) =>
@@ -41,6 +44,14 @@ describe('the files of a restore point', () => {
     // Opening another folder clears the selection.
     await click('button', 'vda2 (system)');
     expect(screen.getByRole('button', { name: 'Download' })).toHaveProperty('disabled', true);
+  });
+
+  it('can be restored with their disk if the host cannot read their file system', async () => {
+    const refusal = new MinimeError({ kind: 'unsupported', message: 'It cannot be read.' });
+    await open(null, { 'files.list': () => Promise.reject(refusal) });
+    await click('button', '/dev/vda2');
+    await click('button', 'Restore…');
+    expect(restore).toHaveBeenCalledOnce();
   });
 
   it('are closed with the dialog', async () => {

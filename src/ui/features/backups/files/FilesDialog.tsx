@@ -25,11 +25,13 @@ interface FilesDialogProps {
   point: { name: string; at: number };
   /** Where the restore point is. */
   of: Pick<PointToOpen, 'clusterId' | 'node' | 'folder'>;
+  /** Opens the dialog that restores this point instead. */
+  restore: () => void;
   close: () => void;
 }
 
 /** Browses a restore point, and downloads files from it. */
-export function FilesDialog({ vm, point, of, close }: FilesDialogProps) {
+export function FilesDialog({ vm, point, of, restore, close }: FilesDialogProps) {
   const titleId = useId();
   const now = useNow();
   const { value, error, again } = usePointFiles({ ...of, vm: vm.uuid, point: point.name });
@@ -67,7 +69,14 @@ export function FilesDialog({ vm, point, of, close }: FilesDialogProps) {
           </ModalFooter>
         </>
       ) : (
-        <FileBrowser key={value.id} id={value.id} volumes={value.volumes} again={again} close={close} />
+        <FileBrowser
+          key={value.id}
+          id={value.id}
+          volumes={value.volumes}
+          again={again}
+          restore={restore}
+          close={close}
+        />
       )}
     </Modal>
   );

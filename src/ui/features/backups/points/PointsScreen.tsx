@@ -259,7 +259,13 @@ function Points(props: PointsProps) {
         <ScreenDialog vm={vm.name} point={open.point} of={of} close={() => setOpen(null)} />
       ) : null}
       {open?.kind === 'files' ? (
-        <FilesDialog vm={vm} point={open.point} of={of} close={() => setOpen(null)} />
+        <FilesDialog
+          vm={vm}
+          point={open.point}
+          of={of}
+          restore={() => setOpen({ kind: 'restore', point: open.point })}
+          close={() => setOpen(null)}
+        />
       ) : null}
       {open?.kind === 'delete' ? (
         <ActionDialog

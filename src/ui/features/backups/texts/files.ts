@@ -11,6 +11,7 @@ export const files = {
     `${host} installs libguestfs from its package sources. This takes some minutes.`,
   tryAgain: 'Try again',
   openAgain: 'Open it again',
+  restore: 'Restore…',
   close: 'Close',
   download: 'Download',
   selected: (items: number) => `${count(items, 'item')} selected`,
