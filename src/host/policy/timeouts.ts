@@ -1,4 +1,5 @@
 import type { EngineTiming, Fencing } from '../../contract/cluster/clusterState.ts';
+import { eitherName } from '../../contract/cluster/fencingNames.ts';
 import type { Finding } from '../../contract/finding.ts';
 
 /**
@@ -57,7 +58,7 @@ function fencingTimeoutTooShort(
       'stonith-timeout',
       `Fencing times out after ${stonithTimeoutS} s, before ${what} can take effect (${countsAfterS} s).`,
       'Fencing can never succeed, so no failover can begin.',
-      `Set stonith-timeout to at least ${Math.ceil(1.2 * countsAfterS)} s.`,
+      `Set ${eitherName('stonith-timeout')} to at least ${Math.ceil(1.2 * countsAfterS)} s.`,
     ),
   ];
 }
@@ -86,7 +87,7 @@ function watchdogProblems({
       misfit(
         'stonith-watchdog-timeout',
         'A silent host never counts as reset by its watchdog.',
-        'stonith-watchdog-timeout is not set, and there is no other fence method.',
+        `${eitherName('stonith-watchdog-timeout')} is 0 or missing, and there is no other fence method.`,
         'Deploy again.',
       ),
     ];
@@ -103,7 +104,7 @@ function watchdogProblems({
       'stonith-watchdog-timeout',
       `A silent host counts as reset after ${waits} s, too early for a watchdog of ${watchdogS} s.`,
       'It might still run while its VMs are started elsewhere.',
-      `Set stonith-watchdog-timeout to at least ${Math.ceil(needed)} s.`,
+      `Set ${eitherName('stonith-watchdog-timeout')} to at least ${Math.ceil(needed)} s.`,
     ),
   ];
 }

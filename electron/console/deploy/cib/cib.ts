@@ -3,6 +3,7 @@ import type { DeploymentSpec } from '../../../../src/contract/deployment/deploym
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { element, findAll, type XmlElement } from '../../../../src/util/xml.ts';
 import { ALERT } from '../hostFiles.ts';
+import { underNewNames } from './newNames.ts';
 
 export interface SbdTiming {
   watchdogS: number;
@@ -98,11 +99,12 @@ export function wholeCib(configuration: XmlElement): XmlElement {
  */
 export function verifiableCib(spec: DeploymentSpec, timing: SbdTiming): XmlElement {
   const configuration = wantedConfiguration(spec, timing);
-  if (spec.fencing.method !== 'sbd-watchdog') return wholeCib(configuration);
   const [settings, ...rest] = configuration.children;
   if (settings === undefined) throw new RangeError('A configuration begins with crm_config.');
   const noted = element('cluster_property_set', { id: 'verified-options' }, [
-    nvpair('verified-options', 'have-watchdog', 'true'),
+    ...(spec.fencing.method === 'sbd-watchdog' ? [nvpair('verified-options', 'have-watchdog', 'true')] : []),
+    // Since 3.0.2 an old name alone causes a warning, and a warning fails the check.
+    ...underNewNames(configuration).map(({ name, value }) => nvpair('verified-options', name, value)),
   ]);
   return wholeCib({
     ...configuration,

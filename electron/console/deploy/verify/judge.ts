@@ -1,4 +1,5 @@
 import type { ClusterSection } from '../../../../src/contract/cluster/clusterState.ts';
+import { eitherName } from '../../../../src/contract/cluster/fencingNames.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import type { HostStatus } from '../../../../src/contract/host-api/hostState.ts';
 import type { TrialObstacle } from '../../../../src/contract/vm/trial.ts';
@@ -134,7 +135,7 @@ function judgeFencing(host: string, cluster: ClusterSection, names: readonly str
       : [
           bad('fencing-disabled', 'Fencing is switched off.', {
             host,
-            cause: 'stonith-enabled is false.',
+            cause: `${eitherName('stonith-enabled')} is false.`,
             remedy:
               'Deploy again, or set it: crm_attribute --type crm_config --name stonith-enabled --update true',
           }),

@@ -1,4 +1,5 @@
 import { lastFencing } from '../../../contract/cluster/clusterState.ts';
+import { eitherName } from '../../../contract/cluster/fencingNames.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts';
 
@@ -11,7 +12,7 @@ export function judgeFencing({ fencing, members, inMaintenance }: EngineState, s
       id: 'fencing-disabled',
       severity: 'error',
       title: 'Fencing is switched off: no failover can be safe.',
-      cause: 'The cluster property stonith-enabled is not true.',
+      cause: `The cluster property ${eitherName('stonith-enabled')} is not true.`,
       remedy: 'Set it to true, and test fencing.',
     });
   } else if (fencing.method === 'none') {

@@ -4,6 +4,7 @@ import { clusterSectionSchema } from '../../../contract/cluster/clusterState.ts'
 import { clusterProblems } from '../../api/sections/clusterProblems.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { type Answers, composeState, noEngine } from './compose.ts';
+import { parseConfiguration } from './configuration.ts';
 import { parseCmap } from './corosync/cmap.ts';
 import { parseQuorumtool } from './corosync/quorumtool.ts';
 import { parseCrmMon } from './crmMon.ts';
@@ -159,4 +160,14 @@ describe('the engine state composed from tool output', () => {
   it('reports no problems if there is no cluster', () => {
     expect(clusterProblems(noEngine, 'n1')).toEqual([]);
   });
+});
+
+it('the new name of a property wins, but only in a Pacemaker that knows it', () => {
+  const configuration = parseConfiguration(`<configuration><crm_config><cluster_property_set id="a">
+    <nvpair name="fencing-watchdog-timeout" value="3s"/><nvpair name="stonith-watchdog-timeout" value="10s"/>
+    </cluster_property_set></crm_config></configuration>`);
+  const pacemaker = parseCrmMon(fixture('crm-mon.xml').replaceAll(' stonith-', ' fencing-'));
+  expect(pacemaker).toEqual({ ...answers.pacemaker, hasNewNames: true });
+  expect(composeState({ ...answers, configuration }).timing?.stonithWatchdogTimeoutS).toBe(10);
+  expect(composeState({ ...answers, configuration, pacemaker }).timing?.stonithWatchdogTimeoutS).toBe(3);
 });

@@ -83,11 +83,12 @@ export const noEngine: EngineState = {
 function timingOf(cmap: ReadonlyMap<string, string>, answers: Answers): EngineTiming {
   const { sbdTimes, pacemaker } = answers;
   const properties = answers.configuration?.properties;
+  const newWait = pacemaker?.hasNewNames ? properties?.get('fencing-watchdog-timeout') : undefined;
   const times = {
     tokenMs: numberOf(cmap.get('runtime.config.totem.token')),
     consensusMs: numberOf(cmap.get('runtime.config.totem.consensus')),
     stonithTimeoutS: pacemaker?.stonithTimeoutS,
-    stonithWatchdogTimeoutS: secondsOf(properties?.get('stonith-watchdog-timeout')),
+    stonithWatchdogTimeoutS: secondsOf(newWait ?? properties?.get('stonith-watchdog-timeout')),
   };
   const known = Object.entries(times).filter(([, value]) => value !== undefined);
   return { ...sbdTimes, ...Object.fromEntries(known) };

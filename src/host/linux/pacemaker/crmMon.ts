@@ -11,6 +11,8 @@ type PacemakerNode = NonNullable<Member['pacemaker']>;
 export interface PacemakerState {
   nodes: Map<string, PacemakerNode>;
   fencingEnabled: boolean;
+  /** Set if this Pacemaker reads `newFencingNames`. */
+  hasNewNames?: true;
   inMaintenance: boolean;
   /** Seconds. Absent if not reported. */
   stonithTimeoutS?: number;
@@ -36,7 +38,9 @@ export function parseCrmMon(xml: string): PacemakerState {
   ];
   const failures = failuresOf(result);
   const options = child(child(result, 'summary'), 'cluster_options');
-  const stonithTimeoutMs = attribute(options, 'stonith-timeout-ms');
+  const hasNewNames = attribute(options, 'fencing-enabled') !== '';
+  const prefix = hasNewNames ? 'fencing' : 'stonith';
+  const stonithTimeoutMs = attribute(options, `${prefix}-timeout-ms`);
   const agents = primitives
     .map((resource) => /^stonith:(.+)$/.exec(attribute(resource, 'resource_agent'))?.[1])
     .filter((agent) => agent !== undefined);
@@ -54,7 +58,8 @@ export function parseCrmMon(xml: string): PacemakerState {
     nodes: new Map(
       children(child(result, 'nodes'), 'node').map((node) => [attribute(node, 'name'), stateOf(node)]),
     ),
-    fencingEnabled: attribute(options, 'stonith-enabled') === 'true',
+    fencingEnabled: attribute(options, `${prefix}-enabled`) === 'true',
+    ...(hasNewNames ? { hasNewNames } : {}),
     inMaintenance: attribute(options, 'maintenance-mode') === 'true',
     ...(/^\d+$/.test(stonithTimeoutMs) ? { stonithTimeoutS: Number(stonithTimeoutMs) / 1000 } : {}),
     fenceAgents: [...new Set(agents)],

@@ -10,6 +10,7 @@ import {
   watchdogWaitS,
 } from '../../cib/cib.ts';
 import { containsAll, hasElement, property } from '../../cib/compare.ts';
+import { overridingPairs } from '../../cib/newNames.ts';
 import { masked } from '../../cib/shown.ts';
 import { toXml } from '../../cib/xml.ts';
 import type { Node } from '../../context.ts';
@@ -51,6 +52,7 @@ export function configurationSteps(plan: Design): Step[] {
       done: isLive,
       guard: () => refuseHostsBehind(plan),
     }),
+    ...newNameSteps(plan, wanted),
     ...staleSteps(plan, wanted),
     ...(hadResources ? names.map((name) => startGroupStep(leader, name)) : []),
     waitForHomeStep(leader, names),
@@ -73,7 +75,26 @@ function manageAgainStep(leader: Node): Step {
   });
 }
 
-const WATCHDOG_WAIT = 'stonith-watchdog-timeout';
+/** An admin or another tool may have set a property by its new name, which wins. */
+function newNameSteps(plan: Design, wanted: XmlElement): Step[] {
+  const before = plan.hosts.find(({ cib }) => cib !== null)?.cib ?? null;
+  return (before === null ? [] : overridingPairs(before, wanted)).map((pair) => {
+    const { id, name, value } = pair.attributes;
+    return commandStep(plan.leader, 'configuration', `set-${id}`, `Set ${name} to ${value}`, {
+      argv: ['cibadmin', '--modify', '--xml-text', toXml(pair).trim()],
+      done: async (probe) => {
+        const live = await liveCib(probe);
+        return live !== null && (!hasElement(live, pair) || containsAll(live, pair));
+      },
+      guard: () => refuseHostsBehind(plan),
+    });
+  });
+}
+
+const WATCHDOG_WAITS = [
+  { slug: 'longer-wait', name: 'stonith-watchdog-timeout' },
+  { slug: 'longer-wait-new-name', name: 'fencing-watchdog-timeout' },
+];
 
 /**
  * A host that is fenced by its watchdog alone must be off before the others count it as off. With a longer
@@ -81,19 +102,19 @@ const WATCHDOG_WAIT = 'stonith-watchdog-timeout';
  * is set last, with the rest of the configuration.
  */
 export function longerWaitSteps({ spec, timing, leader, hosts }: Design): Step[] {
-  const isSet = hosts.some(({ cib }) => cib !== null && property(cib, WATCHDOG_WAIT) !== undefined);
-  if (spec.fencing.method !== 'sbd-watchdog' || !isSet) return [];
+  const isSet = (name: string) => hosts.some(({ cib }) => cib !== null && property(cib, name) !== undefined);
+  if (spec.fencing.method !== 'sbd-watchdog') return [];
   const wantedS = watchdogWaitS(spec, timing);
-  return [
-    commandStep(leader, 'fencing', 'longer-wait', `Count no host as off before ${wantedS} s`, {
-      argv: ['crm_attribute', '--type', 'crm_config', '--name', WATCHDOG_WAIT, '--update', `${wantedS}s`],
+  return WATCHDOG_WAITS.filter(({ name }) => isSet(name)).map(({ slug, name }) =>
+    commandStep(leader, 'fencing', slug, `Count no host as off before ${wantedS} s`, {
+      argv: ['crm_attribute', '--type', 'crm_config', '--name', name, '--update', `${wantedS}s`],
       done: async (probe) => {
         const live = await liveCib(probe);
-        const present = live === null ? undefined : property(live, WATCHDOG_WAIT);
+        const present = live === null ? undefined : property(live, name);
         return Number(/^(\d+)s?$/.exec(present ?? '')?.[1]) >= wantedS;
       },
     }),
-  ];
+  );
 }
 
 /** True if the step changes the configuration, rather than checking it or waiting for its effect. */
