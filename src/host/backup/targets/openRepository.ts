@@ -8,6 +8,7 @@ import {
 } from '../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
+import { type PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
 import type { Images } from '../images/images.ts';
 import { holdsBackupDisk } from './cluster-disk/holdsDisk.ts';
 import { withOwnSignatures } from './ownSignatures.ts';
@@ -22,6 +23,8 @@ export interface Storage {
   reach?: (place: MachinePlace) => Promise<Repository>;
   /** Opens the repository on a disk of the cluster, by the name of the disk. Undefined if this host has no such disks. */
   openDisk?: (name: string) => Promise<Repository>;
+  /** Undefined on embedded hosts. */
+  physicalDisks?: () => Pick<PhysicalDisks, 'below'>;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Host } from '../../host.ts';
+import { PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
 import type { Boots } from '../restore/kvm/boot/boots.ts';
@@ -26,5 +27,6 @@ export function linuxPlatform(host: Host, runner: Runner): Platform {
     boots: libvirtBoots(host, runner, images),
     reach: reachOverSsh(host),
     openDisk: openDisks(host, images),
+    physicalDisks: () => new PhysicalDisks(runner),
   };
 }

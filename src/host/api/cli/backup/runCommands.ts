@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
+import { sameDiskWarnings } from '../../../../contract/backups/sameDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
 import { firstOf, size } from '../../../../util/words.ts';
@@ -9,6 +10,7 @@ import { backUp } from '../../../backup/run/backUp.ts';
 import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { withVmware } from '../../../backup/sources/vmware/withVmware.ts';
+import { onSameDisk } from '../../../backup/targets/onSameDisk.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
@@ -57,6 +59,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
         : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
       const beside = await vmsBeside(platform, folder);
+      const found = { ...made, besideVms: beside, sameDisk: await onSameDisk(platform, resolve(folder)) };
       const warnings = [
         ...(made.unwritable === undefined ? [] : [reasonOf(made.unwritable)]),
         ...(beside.length === 0
@@ -64,8 +67,9 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
           : [
               `The disks of ${firstOf(beside, 5)} are on the same file system: their backups would be lost with them.`,
             ]),
+        ...sameDiskWarnings(found).map(({ title, meaning }) => `${title}. ${meaning}`),
       ];
-      answer(context, flags, { ...made, besideVms: beside }, [
+      answer(context, flags, found, [
         `${folder}: ${size(made.free)} free.`,
         kind,
         ...warnings.map((text) => `warning: ${text}`),
