@@ -11,7 +11,7 @@ import { TestHome, TestUser } from '../../electron/console/ssh/testing/users.ts'
 import { formatMachinePlace, type MachinePlace } from '../../src/contract/backups/machinePlace.ts';
 import { addMachine, removeMachine } from '../../src/host/backup/targets/remote/machines.ts';
 import { reachOverSsh } from '../../src/host/backup/targets/remote/reachOverSsh.ts';
-import { sshKeyOf } from '../../src/host/backup/targets/remote/sshKey.ts';
+import { publicKeysOf } from '../../src/host/backup/targets/remote/sshKey.ts';
 import { signingKeys } from '../../src/host/backup/targets/repository/key.ts';
 import { runner, SampleRepository } from '../../src/host/backup/testing/sampleRepository.ts';
 import { ServingProgram } from '../../src/host/backup/testing/servingProgram.ts';
@@ -61,12 +61,15 @@ describe('a machine that keeps backups, and a real sshd', () => {
   });
 
   /** Prepares a folder as the console does. Resolves with what the hosts receive. */
-  async function prepare(folder: string): Promise<{ place: MachinePlace; publicKey: string }> {
-    const address = { address: '127.0.0.1', port: sshd.port, user: user.name };
+  async function prepare(
+    folder: string,
+    { server = sshd, isEarlier = false } = {},
+  ): Promise<{ place: MachinePlace; publicKey: string }> {
+    const address = { address: '127.0.0.1', port: server.port, user: user.name };
     return await links.visit(address, async ({ remote, hostKey, user: account, hostname, port }) => {
       const place = { user: account, machine: hostname, port, folder, hostKey: hostKey.toString('base64') };
-      const { publicKey } = sshKeyOf((await signingKeys(fake.host))[0], place);
-      await prepareMachine(remote, { folder, publicKey, program });
+      const { publicKey, otherKeys } = publicKeysOf((await signingKeys(fake.host))[0], place);
+      await prepareMachine(remote, { folder, publicKey, otherKeys: isEarlier ? [] : otherKeys, program });
       return { place, publicKey };
     });
   }
@@ -91,9 +94,10 @@ describe('a machine that keeps backups, and a real sshd', () => {
 
     const keys = (): Promise<string> => readFile(join(user.home, '.ssh/authorized_keys'), 'utf8');
     await prepare(folder);
-    expect((await keys()).trim().split('\n')).toHaveLength(2);
+    expect((await keys()).trim().split('\n')).toHaveLength(3);
     const address = { address: '127.0.0.1', port: sshd.port, user: user.name };
-    await links.visit(address, ({ remote }) => leaveMachine(remote, publicKey));
+    // One key is enough to revoke both.
+    await links.visit(address, ({ remote }) => leaveMachine(remote, { publicKey }));
     expect(await keys()).toBe(`${mine}\n`);
     await expect(reachOverSsh(fake.host)(place)).rejects.toMatchObject({ kind: 'auth-failed' });
   });
@@ -115,6 +119,24 @@ describe('a machine that keeps backups, and a real sshd', () => {
     await expect(reachOverSsh(fake.host)(place)).rejects.toMatchObject({ kind: 'auth-failed' });
     await writeFile(typing, '#!/bin/sh\necho wrong\n');
     await expect(addMachine(deps, place, program)).rejects.toMatchObject({ kind: 'auth-failed' });
+  });
+
+  it('stays in use if an earlier release has given it only the Ed25519 key', async () => {
+    const { place } = await prepare(join(user.home, 'earlier'), { isEarlier: true });
+    expect((await (await reachOverSsh(fake.host)(place)).room()).free).toBeGreaterThan(0);
+  });
+
+  it('may refuse Ed25519, as in FIPS mode', async () => {
+    const server = await TestSshd.start({
+      hostKeyTypes: ['ecdsa'],
+      config: ['AuthorizedKeysFile .ssh/authorized_keys', 'PubkeyAcceptedAlgorithms -*ed25519*'],
+    });
+    onTestFinished(() => server.stop());
+    const folder = join(user.home, 'fips');
+    const { place } = await prepare(folder, { server, isEarlier: true });
+    await expect(reachOverSsh(fake.host)(place)).rejects.toMatchObject({ kind: 'auth-failed' });
+    await prepare(folder, { server });
+    expect((await (await reachOverSsh(fake.host)(place)).room()).free).toBeGreaterThan(0);
   });
 
   it('is not trusted if its host key has changed', async () => {

@@ -1,10 +1,12 @@
 import type { BackupSettings } from '../../../src/contract/backups/backup.ts';
 import { formatMachinePlace, parseMachinePlace } from '../../../src/contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { leaveMachine, prepareMachine } from '../../../src/provision/prepareMachine.ts';
+import { fipsHostKey, isEd25519 } from '../../../src/provision/fips.ts';
+import { type ClusterKeys, leaveMachine, prepareMachine } from '../../../src/provision/prepareMachine.ts';
 import { mustBeUnused, mustHaveNoJobs } from '../../../src/provision/unused.ts';
 import { ask, type MemberSession, onlineMembers, quorateMember } from '../clusters/ask.ts';
 import { findCluster } from '../clusters/clusterRef.ts';
+import { hasFipsHost } from '../clusters/fipsMode.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import type { SshLinks } from '../sessions/sshLink.ts';
@@ -26,11 +28,17 @@ interface MachineCallsOptions {
  * the hosts use a key that is limited to their folder.
  */
 export function createMachineCalls({ sessions, links, program }: MachineCallsOptions): MachineCalls {
-  /** All hosts of a cluster derive the same key, so any of them can be asked. */
-  const keyFor = async (clusterId: string, folder: string): Promise<string> => {
+  /** All hosts of a cluster derive the same keys, but one in FIPS mode or of an earlier release may lack a type. */
+  const keysFor = async (clusterId: string, folder: string): Promise<ClusterKeys> => {
     const cluster = findCluster(sessions.views(), clusterId);
-    const [member] = onlineMembers(sessions, cluster);
-    if (member !== undefined) return (await ask(member.session, 'backup.sshKey', { folder })).publicKey;
+    const keys = new Set<string>();
+    for (const { session } of onlineMembers(sessions, cluster)) {
+      const answer = await ask(session, 'backup.sshKey', { folder });
+      for (const key of [answer.publicKey, ...(answer.otherKeys ?? [])]) keys.add(key);
+      if (keys.size > 1) break;
+    }
+    const [publicKey, ...otherKeys] = keys;
+    if (publicKey !== undefined) return { publicKey, otherKeys };
     throw new MinimeError({
       kind: 'unreachable',
       message: `No host of ${cluster.name} is connected.`,
@@ -40,17 +48,19 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
   return {
     'backups.prepareMachine': ({ clusterId, machine, folder }) =>
       links.visit(machine, async ({ remote, user, hostname, port, hostKey }) => {
+        const shown = hostKey.toString('base64');
+        const isRefused = isEd25519(shown) && (await hasFipsHost(sessions, clusterId));
         const place = formatMachinePlace({
           user,
           machine: hostname,
           port,
           folder,
-          hostKey: hostKey.toString('base64'),
+          hostKey: isRefused ? (await fipsHostKey(remote)).key : shown,
         });
         // This string is all that the hosts have to find the machine.
         if (parseMachinePlace(place) === undefined) throw unusable(user, hostname, folder);
-        const publicKey = await keyFor(clusterId, place);
-        await prepareMachine(remote, { folder, publicKey, program: await program() });
+        const keys = await keysFor(clusterId, place);
+        await prepareMachine(remote, { folder, ...keys, program: await program() });
         return { folder: place };
       }),
     async 'backups.leaveMachine'({ clusterId, folder }) {
@@ -60,9 +70,9 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
       mustHaveNoJobs(settingsOf(member), folder);
       const options = { timeoutMs: surveyMs };
       await mustBeUnused(folder, () => ask(member.session, 'backup.survey', { folder }, options));
-      const publicKey = await keyFor(clusterId, folder);
+      const keys = await keysFor(clusterId, folder);
       const { machine: address, port, user } = place;
-      await links.visit({ address, port, user }, ({ remote }) => leaveMachine(remote, publicKey));
+      await links.visit({ address, port, user }, ({ remote }) => leaveMachine(remote, keys));
       return {};
     },
   };

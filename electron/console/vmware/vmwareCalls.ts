@@ -1,6 +1,8 @@
+import { fipsHostKey } from '../../../src/provision/fips.ts';
 import { minuteMs } from '../../../src/util/units.ts';
 import { ask, askMember } from '../clusters/ask.ts';
 import { requireConfirmation } from '../clusters/clusterRef.ts';
+import { hasFipsHost } from '../clusters/fipsMode.ts';
 import { keeperMember } from '../clusters/keeper.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
@@ -29,10 +31,15 @@ export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOp
     async 'vmware.add'({ clusterId, foundId, host, folders }) {
       const { view, session } = found.get(foundId);
       const keeper = keeperOf(clusterId);
-      const { hostKey, workstation } = view;
+      const { workstation } = view;
       const kind = workstation && { workstation: { ...workstation, ...(folders && { folders }) } };
       const keys = workstation === undefined ? esxiKeys : workstationKeys;
-      const setUp = () => ask(keeper, 'vmware.add', { host: { ...host, hostKey, ...kind }, by }, patient);
+      const setUp = async () => {
+        const isRefused = view.hostKey.startsWith('ssh-ed25519 ') && (await hasFipsHost(sessions, clusterId));
+        const other = isRefused ? await fipsHostKey(session.remote()) : undefined;
+        const hostKey = other === undefined ? view.hostKey : `${other.type} ${other.key}`;
+        return await ask(keeper, 'vmware.add', { host: { ...host, hostKey, ...kind }, by }, patient);
+      };
       const attempt = ask(keeper, 'vmware.key', {}).then(({ line }) =>
         withClusterKey(session.remote(), keys, line, setUp),
       );

@@ -13,6 +13,7 @@ import {
   retentionSchema,
 } from './backup.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
+import { sameDiskSchema } from './sameDisk.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl
@@ -27,6 +28,7 @@ export const quickWorkMs = 60_000;
 
 const bytes = z.number().int().nonnegative();
 const count = z.number().int().nonnegative();
+const publicKey = z.string().regex(/^[\w-]+ [\w+/=]+$/);
 const nothing = z.object({});
 const inRepository = z.object({ folder: repositoryPlaceSchema });
 const ofVm = inRepository.extend({ vm: vmUuidSchema });
@@ -53,6 +55,7 @@ export const placeSchema = z.object({
   unwritable: errorInfoSchema.optional(),
   /** Names of VMs of this host that have a disk on the same file system: their backups would be lost with them. */
   besideVms: z.array(z.string()).optional(),
+  sameDisk: sameDiskSchema.optional(),
 });
 export type Place = z.infer<typeof placeSchema>;
 
@@ -364,7 +367,10 @@ export const backupWork = {
    * The public key (type and key) with which the hosts of this cluster log in to the machine that has this
    * repository.
    */
-  'ssh-key': { params: inRepository, result: z.object({ publicKey: z.string().regex(/^[\w-]+ [\w+/=]+$/) }) },
+  'ssh-key': {
+    params: inRepository,
+    result: z.object({ publicKey, otherKeys: z.array(publicKey).max(4).optional() }),
+  },
   /** Compares the disks of a `.vmx` with a restore point. `bytes`: of the blocks that differ. */
   'compare-vmware': {
     params: ofPoint.extend({ host: z.string(), vmx: z.string() }),

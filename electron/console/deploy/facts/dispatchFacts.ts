@@ -1,4 +1,5 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { fipsFlag } from '../../../../src/provision/fips.ts';
 import type { Probe } from './probe.ts';
 
 /**
@@ -9,11 +10,18 @@ export const dispatchKeyPaths = {
   client: `${hostPaths.dispatch}/id_ed25519`,
   host: `${hostPaths.dispatch}/host_key`,
 } as const;
+/** A second pair, for clusters with a host in FIPS mode. */
+export const ecdsaKeyPaths = {
+  client: `${hostPaths.dispatch}/id_ecdsa`,
+  host: `${hostPaths.dispatch}/host_key_ecdsa`,
+} as const;
 export type DispatchKey = keyof typeof dispatchKeyPaths;
 
 export interface DispatchFacts {
   /** Public keys as `ssh-ed25519 BASE64`. Null if there is no valid pair. */
   keys: Record<DispatchKey, string | null>;
+  ecdsaKeys?: Record<DispatchKey, string | null>;
+  isFips?: boolean;
   /**
    * True if root has a locked password, as is common where admins use sudo. sshd then admits root only
    * through PAM.
@@ -22,12 +30,20 @@ export interface DispatchFacts {
 }
 
 export async function dispatchFacts(probe: Probe): Promise<DispatchFacts> {
-  const [client, host, shadow] = await Promise.all([
+  const [client, host, shadow, ecdsaClient, ecdsaHost, fips] = await Promise.all([
     publicKey(probe, dispatchKeyPaths.client),
     publicKey(probe, dispatchKeyPaths.host),
     probe.exec('getent', 'shadow', 'root'),
+    publicKey(probe, ecdsaKeyPaths.client),
+    publicKey(probe, ecdsaKeyPaths.host),
+    probe.text(fipsFlag),
   ]);
-  return { keys: { client, host }, rootLocked: /^root:!/.test(shadow.stdout) };
+  return {
+    keys: { client, host },
+    ecdsaKeys: { client: ecdsaClient, host: ecdsaHost },
+    isFips: fips?.trim() === '1',
+    rootLocked: /^root:!/.test(shadow.stdout),
+  };
 }
 
 /**
@@ -45,5 +61,7 @@ export async function publicKey(probe: Probe, path: string): Promise<string | nu
 
 /** The result is written to files on other hosts, so it must contain nothing but a key. */
 function keyIn(text: string): string | null {
-  return /^ssh-ed25519 [A-Za-z0-9+/]{68}(?=\s|$)/.exec(text)?.[0] ?? null;
+  return (
+    /^(ssh-ed25519 [A-Za-z0-9+/]{68}|ecdsa-sha2-nistp256 [A-Za-z0-9+/]{139}=)(?=\s|$)/.exec(text)?.[0] ?? null
+  );
 }

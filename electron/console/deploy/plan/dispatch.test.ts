@@ -124,10 +124,36 @@ describe('the public key of a host', () => {
   it('is created only if there is none', async () => {
     const [own] = designOf([null]).hosts;
     if (own === undefined) throw new Error('the design has a host');
-    const [, client] = keySteps(own);
+    const [, client] = keySteps(own, [own]);
     const done = (host: ScriptedHost) =>
       client?.action.kind === 'command' ? client.action.done(probeOf(host)) : undefined;
     expect(await done(hostWith({}))).toBe(false);
     expect(await done(hostWith({ [path]: key('a') }))).toBe(true);
   });
+});
+
+it('a host in FIPS mode makes all hosts get ECDSA keys, and the others keep the keys that they have', async () => {
+  const plan = designOf([key('a'), key('b'), null]);
+  const ecdsa = `ecdsa-sha2-nistp256 ${'E'.repeat(139)}=`;
+  for (const { dispatch } of plan.hosts.slice(2)) dispatch.isFips = true;
+  const made = plan.hosts.map((host) =>
+    keySteps(host, plan.hosts)
+      .slice(1)
+      .map(({ id }) => id.split('/').at(-1)),
+  );
+  expect(made.slice(1)).toEqual([
+    ['client', 'client-ecdsa', 'host', 'host-ecdsa'],
+    ['client-ecdsa', 'host-ecdsa'],
+  ]);
+  expect(hasAllKeys(plan)).toBe(false);
+
+  const read = await publicKey(probeOf(hostWith({ '/key': ecdsa })), '/key');
+  for (const { dispatch } of plan.hosts) dispatch.ecdsaKeys = { client: read, host: read };
+  expect(hasAllKeys(plan)).toBe(true);
+  const admitted = (index: number) =>
+    filesOf(plan, index)['authorized_keys']?.shown?.match(/\S+ \S+ minime-n\d/g);
+  expect(admitted(0)).toEqual([`${key('b')} minime-n2`, `${ecdsa} minime-n2`, `${ecdsa} minime-n3`]);
+  expect(admitted(2)).toEqual([`${ecdsa} minime-n1`, `${ecdsa} minime-n2`]);
+  expect(filesOf(plan, 2)['known_hosts']?.shown).not.toContain('ed25519');
+  expect(filesOf(plan, 2)['sshd_config']?.shown?.match(/host_key.*/g)).toEqual(['host_key_ecdsa']);
 });

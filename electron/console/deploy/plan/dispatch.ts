@@ -1,9 +1,10 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
-import { type DispatchKey, dispatchFacts, dispatchKeyPaths, publicKey } from '../facts/dispatchFacts.ts';
+import { type DispatchKey, dispatchFacts, publicKey } from '../facts/dispatchFacts.ts';
 import { probeOf } from '../facts/probe.ts';
 import type { Design } from './design.ts';
 import type { Inspection } from './inspection.ts';
+import { keyPairsOf } from './keyPairs.ts';
 import { commandStep, type PlannedFile, type Step } from './step.ts';
 
 /** Port on which hosts query each other. Minime runs its own sshd there, separate from the distribution's. */
@@ -21,15 +22,19 @@ export const dispatchPaths = [SSHD_CONFIG, AUTHORIZED_KEYS, KNOWN_HOSTS] as cons
 const MAKE_KEY = `set -e
 umask 077
 rm -f "$1.new" "$1.new.pub"
-ssh-keygen -q -t ed25519 -N "" -C "$2" -f "$1.new"
+ssh-keygen -q -t "$3" -N "" -C "$2" -f "$1.new"
 mv "$1.new.pub" "$1.pub"
 mv "$1.new" "$1"`;
 
-export function keySteps({ node }: Inspection): Step[] {
-  const make = (key: DispatchKey, title: string) =>
-    commandStep(node, 'keys', key, title, {
-      argv: ['sh', '-c', MAKE_KEY, 'sh', dispatchKeyPaths[key], `minime-${node.name}`],
-      done: async (probe) => (await publicKey(probe, dispatchKeyPaths[key])) !== null,
+export function keySteps(own: Inspection, hosts: readonly Inspection[]): Step[] {
+  const { node } = own;
+  const make = (key: DispatchKey, use: string) =>
+    keyPairsOf(hosts, own).map(({ type, paths }) => {
+      const [slug, what] = type === 'ecdsa' ? [`${key}-ecdsa`, 'ECDSA key'] : [key, 'key'];
+      return commandStep(node, 'keys', slug, `Make the ${what} that ${use}`, {
+        argv: ['sh', '-c', MAKE_KEY, 'sh', paths[key], `minime-${node.name}`, type],
+        done: async (probe) => (await publicKey(probe, paths[key])) !== null,
+      });
     });
   return [
     commandStep(node, 'keys', 'folder', 'Make the folder of the keys', {
@@ -39,14 +44,16 @@ export function keySteps({ node }: Inspection): Step[] {
         return answer.stdout.trim() === '700 root directory';
       },
     }),
-    make('client', `Make the key that ${node.name} asks other hosts with`),
-    make('host', `Make the key that other hosts know ${node.name} by`),
+    ...make('client', `${node.name} asks other hosts with`),
+    ...make('host', `other hosts know ${node.name} by`),
   ];
 }
 
 /** True once every host has its keys. Only then is the content of all files known. */
 export function hasAllKeys(plan: Pick<Design, 'hosts'>): boolean {
-  return plan.hosts.every(({ dispatch }) => dispatch.keys.client !== null && dispatch.keys.host !== null);
+  return plan.hosts
+    .flatMap((host) => keyPairsOf(plan.hosts, host))
+    .every(({ keys }) => keys.client !== null && keys.host !== null);
 }
 
 /** The same design, with the keys that the hosts have created since. */
@@ -70,20 +77,26 @@ export function dispatchOf(spec: DeploymentSpec): { port: number; hosts: Record<
 
 /** Which hosts may log in to this one, which host keys it trusts, and the configuration of its sshd. */
 export function dispatchFiles(plan: Design, own: Inspection): PlannedFile[] {
-  const peers = plan.hosts.filter((host) => host !== own);
+  const all = plan.hosts.flatMap((host) =>
+    keyPairsOf(plan.hosts, host)
+      .filter(({ type }) => type === 'ecdsa' || own.dispatch.isFips !== true)
+      .map(({ keys }) => ({ node: host.node, keys })),
+  );
+  const peers = all.filter(({ node }) => node !== own.node);
+  const hostKeys = keyPairsOf(plan.hosts, own).map(({ paths }) => paths.host);
   return [
     {
       title: 'Write how other hosts may ask this one',
       path: SSHD_CONFIG,
       mode: '0600',
-      ...whole(sshdConfig(own.dispatch.rootLocked)),
+      ...whole(sshdConfig(hostKeys, own.dispatch.rootLocked)),
     },
     {
       title: 'Write which hosts may ask this one',
       path: AUTHORIZED_KEYS,
       mode: '0600',
       ...completed(
-        peers.map((peer) => peer.dispatch.keys.client),
+        peers.map((peer) => peer.keys.client),
         peers.map(({ node: { name } }) => ({
           name,
           line: (key) =>
@@ -96,20 +109,19 @@ export function dispatchFiles(plan: Design, own: Inspection): PlannedFile[] {
       path: KNOWN_HOSTS,
       mode: '0600',
       ...completed(
-        plan.hosts.map((host) => host.dispatch.keys.host),
-        plan.hosts.map(({ node: { name } }) => ({ name, line: (key) => `${name} ${key}` })),
+        all.map(({ keys }) => keys.host),
+        all.map(({ node: { name } }) => ({ name, line: (key) => `${name} ${key}` })),
       ),
     },
   ];
 }
 
 /** Files that hosts create themselves. The manifest knows only their names and modes. */
-export const hostMadeFiles: readonly { path: string; mode: string }[] = Object.values(
-  dispatchKeyPaths,
-).flatMap((path) => [
-  { path, mode: '0600' },
-  { path: `${path}.pub`, mode: '0600' },
-]);
+export const hostMadeFiles = (plan: Design, own: Inspection): { path: string; mode: string }[] =>
+  keyPairsOf(plan.hosts, own)
+    .flatMap(({ paths }) => Object.values(paths))
+    .flatMap((path) => [path, `${path}.pub`])
+    .map((path) => ({ path, mode: '0600' }));
 
 type Content = Pick<PlannedFile, 'bytes' | 'shown'>;
 
@@ -141,11 +153,11 @@ function addressesOf(spec: DeploymentSpec, nodeName: string): readonly string[] 
  * names the host that the key belongs to: a `ForceCommand` here would override it. `forced-commands-only`
  * refuses a key without a command.
  */
-function sshdConfig(rootLocked: boolean): string {
+function sshdConfig(hostKeys: readonly string[], rootLocked: boolean): string {
   const lines = [
     '# Written by Minime: how the other hosts of the cluster ask this one. Not the sshd that you log in to.',
     `Port ${DISPATCH_PORT}`,
-    `HostKey ${dispatchKeyPaths.host}`,
+    ...hostKeys.map((path) => `HostKey ${path}`),
     'PidFile none',
     `AuthorizedKeysFile ${AUTHORIZED_KEYS}`,
     'StrictModes yes',

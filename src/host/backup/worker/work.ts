@@ -34,8 +34,9 @@ import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue, ownerOf } from '../run/inTurn.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
+import { onSameDisk } from '../targets/onSameDisk.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
-import { sshKeyOf } from '../targets/remote/sshKey.ts';
+import { publicKeysOf } from '../targets/remote/sshKey.ts';
 import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
 import { signingKeys } from '../targets/repository/key.ts';
@@ -141,6 +142,7 @@ export function workers(platform: Platform): Workers {
           isUnwritable(error) ? undefined : Promise.reject(explainError(error, repository)),
         ),
         besideVms: here === undefined ? undefined : await vmsBeside(platform, here),
+        sameDisk: here === undefined ? undefined : await onSameDisk(platform, here),
       };
     },
     trust: async ({ folder, after }) => {
@@ -153,9 +155,7 @@ export function workers(platform: Platform): Workers {
         async () => await trustAll(repository, keys, { after, shouldContinue }),
       );
     },
-    'ssh-key': async ({ folder }) => ({
-      publicKey: sshKeyOf((await signingKeys(host))[0], machineOf(folder)).publicKey,
-    }),
+    'ssh-key': async ({ folder }) => publicKeysOf((await signingKeys(host))[0], machineOf(folder)),
     survey: async ({ folder, recent }) => await survey(await openAt(folder), await signingKeys(host), recent),
     queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
     'leave-queue': async ({ folder, vm }) => {

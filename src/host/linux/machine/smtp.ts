@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { getFips, randomUUID } from 'node:crypto';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { SmtpSettings } from '../../../contract/cluster/notifications.ts';
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
@@ -24,6 +24,8 @@ export async function sendBySmtp(mail: Mail, server: SmtpSettings, timeoutMs: nu
     maxResponseSize: limits.smtpAnswer.value,
     // A relay on this host must be found even if no network card is up.
     allowInternalNetworkInterfaces: true,
+    // Otherwise the library would throw where nothing can catch it.
+    ...(getFips() === 1 ? { customAuth: { 'CRAM-MD5': () => Promise.reject(new Error(noMd5)) } } : {}),
   });
   try {
     const refusals = await withTimeout(converse(connection, mail, server), timeoutMs, {
@@ -38,6 +40,8 @@ export async function sendBySmtp(mail: Mail, server: SmtpSettings, timeoutMs: nu
     connection.close();
   }
 }
+
+const noMd5 = 'It offers only CRAM-MD5, which this host refuses in FIPS mode. Allow PLAIN or LOGIN there.';
 
 type SmtpError = SMTPConnection.SMTPError;
 

@@ -22,7 +22,7 @@ const keptStderr = 2000;
  */
 export function sshCommand(
   { login, port }: { login: string; port: number },
-  options: Readonly<Record<string, string>>,
+  options: Readonly<Record<string, string | readonly string[]>>,
 ): string[] {
   const all = {
     IdentitiesOnly: 'yes',
@@ -37,10 +37,15 @@ export function sshCommand(
   };
   return [
     ...['ssh', '-F', 'none', '-T', '-p', String(port)],
-    ...Object.entries(all).flatMap(([name, value]) => ['-o', `${name}=${value}`]),
+    ...Object.entries(all).flatMap(([name, values]) =>
+      [values].flat().flatMap((value) => ['-o', `${name}=${value}`]),
+    ),
     ...['--', login],
   ];
 }
+
+/** `ssh` skips a file that is missing. Only clusters with a host in FIPS mode have the first. */
+export const dispatchIdentities = [`${hostPaths.dispatch}/id_ecdsa`, `${hostPaths.dispatch}/id_ed25519`];
 
 /** One network over which another host of the cluster can be reached. */
 export interface PeerRoute {
@@ -71,7 +76,7 @@ export const sshToPeer = (
   sshCommand(
     { login: `root@${address}`, port },
     {
-      IdentityFile: `${hostPaths.dispatch}/id_ed25519`,
+      IdentityFile: dispatchIdentities,
       UserKnownHostsFile: `${hostPaths.dispatch}/known_hosts`,
       HostKeyAlias: node,
       ConnectTimeout: '2',

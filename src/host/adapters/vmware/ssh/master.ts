@@ -6,6 +6,7 @@ import type { MinimeError } from '../../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import { timeLimit } from '../../../../util/time.ts';
 import { toolEnvironment } from '../../../linux/runner/startTool.ts';
+import { explainedByFips } from '../../../linux/ssh/fips.ts';
 import { sshCommand } from '../../../linux/ssh/ssh.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
 import { addAgain, failure, tooSlow } from '../wire/failures.ts';
@@ -127,7 +128,11 @@ export async function logIn({ address, privateKey, folder: all }: MasterOptions)
   await rm(join(folder, 'key'), { force: true });
   if (refusal !== undefined) {
     stop();
-    throw refusal;
+    throw explainedByFips(refusal, {
+      name: address.name,
+      hostKey: address.hostKey.split(' ')[1],
+      remedy: addAgain,
+    });
   }
   // Without its master, a channel would make a connection of its own.
   const [program = '', ...options] = ssh({ ProxyCommand: 'false' });

@@ -9,7 +9,7 @@ import { size } from '../../../../util/words.ts';
 import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
 import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
 import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
-import { sshKeyOf } from '../../../backup/targets/remote/sshKey.ts';
+import { sshKeysOf } from '../../../backup/targets/remote/sshKey.ts';
 import { openFolder } from '../../../backup/targets/repository/folder/folderRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -84,13 +84,16 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       'print the line for ~/.ssh/authorized_keys of ssh://USER@MACHINE/FOLDER that lets the hosts of this cluster use the repository there, and nothing else',
     )
     .option('--program <path>', 'where vmcl.cjs is on that machine', '.minime/vmcl.cjs')
+    .option('--ecdsa', 'print the ECDSA key, which is needed if that machine or any host is in FIPS mode')
     .option(...jsonOption)
-    .action(async (text: string, { program, ...flags }: JsonFlag & { program: string }) => {
-      const place = machineOf(text);
-      const { publicKey } = sshKeyOf((await signingKeys(platform.host))[0], place);
-      const line = authorizedLine({ node: 'node', program, folder: place.folder, publicKey });
-      answer(context, flags, { publicKey, line }, line);
-    });
+    .action(
+      async (text: string, { program, ecdsa, ...flags }: JsonFlag & { program: string; ecdsa?: true }) => {
+        const place = machineOf(text);
+        const [{ publicKey }] = sshKeysOf((await signingKeys(platform.host))[0], place, ecdsa);
+        const line = authorizedLine({ node: 'node', program, folder: place.folder, publicKey });
+        answer(context, flags, { publicKey, line }, line);
+      },
+    );
 }
 
 const noKeyThere = (place: MachinePlace): MinimeError =>

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 
-const setUpAgain =
+export const setUpAgain =
   'In Minime, open Backups and choose "Set up again" beside this repository. It renews the program and the key on that machine.';
 
 /**

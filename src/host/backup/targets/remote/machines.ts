@@ -1,18 +1,19 @@
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { fipsHostKey, isEd25519 } from '../../../../provision/fips.ts';
 import { leaveMachine, prepareMachine } from '../../../../provision/prepareMachine.ts';
 import type { Host } from '../../../host.ts';
+import { isFipsMode } from '../../../linux/ssh/fips.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { signingKeys } from '../repository/key.ts';
 import { asAdmin } from './adminLogin.ts';
-import { sshKeyOf } from './sshKey.ts';
+import { publicKeysOf } from './sshKey.ts';
 
 interface Deps {
   host: Host;
   runner: Runner;
 }
 
-const publicKeyFor = async (host: Host, place: MachinePlace): Promise<string> =>
-  sshKeyOf((await signingKeys(host))[0], place).publicKey;
+const keysFor = async (host: Host, place: MachinePlace) => publicKeysOf((await signingKeys(host))[0], place);
 
 /**
  * Makes a folder on a machine outside the cluster a repository, as the console does. Safe to repeat. Resolves with
@@ -20,11 +21,12 @@ const publicKeyFor = async (host: Host, place: MachinePlace): Promise<string> =>
  */
 export const addMachine = ({ host, runner }: Deps, place: MachinePlace, program: Buffer): Promise<string> =>
   asAdmin(runner, place, async ({ machine, hostKey }) => {
-    const publicKey = await publicKeyFor(host, place);
-    await prepareMachine(machine, { folder: place.folder, publicKey, program });
-    return formatMachinePlace({ ...place, hostKey: await hostKey() });
+    await prepareMachine(machine, { folder: place.folder, ...(await keysFor(host, place)), program });
+    const known = await hostKey();
+    const usable = isFipsMode() && isEd25519(known) ? (await fipsHostKey(machine)).key : known;
+    return formatMachinePlace({ ...place, hostKey: usable });
   });
 
 /** Resolves like `leaveMachine`. */
 export const removeMachine = ({ host, runner }: Deps, place: MachinePlace): Promise<boolean> =>
-  asAdmin(runner, place, async ({ machine }) => await leaveMachine(machine, await publicKeyFor(host, place)));
+  asAdmin(runner, place, async ({ machine }) => await leaveMachine(machine, await keysFor(host, place)));

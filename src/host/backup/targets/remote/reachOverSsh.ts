@@ -7,17 +7,18 @@ import {
   shownPlace,
 } from '../../../../contract/backups/machinePlace.ts';
 import type { Host } from '../../../host.ts';
+import { explainedByFips } from '../../../linux/ssh/fips.ts';
 import { type OpenTransport, openProcess, sshCommand } from '../../../linux/ssh/ssh.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
 import { mkdir, rm } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
 import { signingKeys } from '../repository/key.ts';
 import type { Repository } from '../repository/repository.ts';
-import { failuresOf } from './failures.ts';
+import { failuresOf, setUpAgain } from './failures.ts';
 import { keepOpen } from './keepOpen.ts';
 import { alias, knownHostsFiles, typeOf } from './knownKey.ts';
 import { openWithin } from './openWithin.ts';
-import { sshKeyOf } from './sshKey.ts';
+import { sshKeysOf } from './sshKey.ts';
 
 /** Opens repositories on other machines, over one connection to each that lasts as long as this process. */
 export const reachOverSsh = (
@@ -30,6 +31,8 @@ export const reachOverSsh = (
     try {
       const transport = open(await commandTo(host, place, folder));
       return await openWithin(transport, { name, failures: failuresOf(name), onBroken });
+    } catch (error) {
+      throw explainedByFips(error, { name, hostKey: place.hostKey, remedy: setUpAgain });
     } finally {
       // By now ssh has logged in, or never will.
       await rm(folder, { recursive: true, force: true });
@@ -55,13 +58,17 @@ async function folderFor(host: Host, place: MachinePlace): Promise<string> {
 /** Contains no remote command: `authorized_keys` on the machine determines what runs. */
 async function commandTo(host: Host, place: MachinePlace, folder: string): Promise<string[]> {
   const { user, machine, port, hostKey } = place;
-  const [key, known] = [join(folder, 'key'), join(folder, 'known_hosts')];
-  await writeAtomically(key, sshKeyOf((await signingKeys(host))[0], place).privateKey);
+  const known = join(folder, 'known_hosts');
+  const keys = sshKeysOf((await signingKeys(host))[0], place).map((key, index) => ({
+    ...key,
+    path: join(folder, `key-${index}`),
+  }));
+  for (const { path, privateKey } of keys) await writeAtomically(path, privateKey);
   if (hostKey !== undefined) await writeAtomically(known, `${alias} ${typeOf(hostKey)} ${hostKey}\n`);
   return sshCommand(
     { login: `${user}@${machine}`, port },
     {
-      IdentityFile: key,
+      IdentityFile: keys.map(({ path }) => path),
       ...(hostKey === undefined ? knownHostsFiles : { UserKnownHostsFile: known, HostKeyAlias: alias }),
       ConnectTimeout: '10',
       ServerAliveInterval: '10',

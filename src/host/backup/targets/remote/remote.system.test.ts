@@ -17,7 +17,7 @@ import { signingKeys } from '../repository/key.ts';
 import { storedDisk } from '../repository/points/points.ts';
 import { PointWriter } from '../repository/points/pointWriter.ts';
 import { refusal } from './failures.ts';
-import { sshKeyOf } from './sshKey.ts';
+import { sshKeysOf } from './sshKey.ts';
 import { withBytes } from './withBytes.ts';
 
 const place: MachinePlace = { user: 'backup', machine: 'nas', port: 22, folder: '/srv/backup' };
@@ -34,25 +34,30 @@ describe('the connection to a repository on another machine', () => {
       expect(withBytes.decode(withBytes.encode(message))).toEqual(message);
   });
 
-  it('uses a key that every host of the cluster derives by itself, one for each place', async () => {
-    const secret = randomBytes(32);
-    const key = sshKeyOf(secret, place);
-    expect(sshKeyOf(secret, { ...place, hostKey: 'AAAA' })).toEqual(key);
-    expect(sshKeyOf(secret, { ...place, folder: '/srv' }).publicKey).not.toBe(key.publicKey);
-    expect(sshKeyOf(randomBytes(32), place).publicKey).not.toBe(key.publicKey);
-    const folder = await mkdtemp(join(tmpdir(), 'minime-ssh-key-'));
-    try {
-      await writeFile(join(folder, 'key'), key.privateKey);
-      await chmod(join(folder, 'key'), 0o600);
-      expect(
-        execFileSync('ssh-keygen', ['-y', '-f', join(folder, 'key')])
-          .toString()
-          .trim(),
-      ).toBe(key.publicKey);
-    } finally {
-      await rm(folder, { recursive: true });
-    }
-  });
+  it.each([false, true])(
+    'uses a key that every host derives by itself, one for each place (FIPS: %s)',
+    async (isFips) => {
+      const sshKeyOf = (from: Buffer, at: Parameters<typeof sshKeysOf>[1]) => sshKeysOf(from, at, isFips)[0];
+      const secret = randomBytes(32);
+      const key = sshKeyOf(secret, place);
+      expect(key.publicKey).toMatch(isFips ? /^ecdsa-/ : /^ssh-ed25519/);
+      expect(sshKeyOf(secret, { ...place, hostKey: 'AAAA' })).toEqual(key);
+      expect(sshKeyOf(secret, { ...place, folder: '/srv' }).publicKey).not.toBe(key.publicKey);
+      expect(sshKeyOf(randomBytes(32), place).publicKey).not.toBe(key.publicKey);
+      const folder = await mkdtemp(join(tmpdir(), 'minime-ssh-key-'));
+      try {
+        await writeFile(join(folder, 'key'), key.privateKey);
+        await chmod(join(folder, 'key'), 0o600);
+        expect(
+          execFileSync('ssh-keygen', ['-y', '-f', join(folder, 'key')])
+            .toString()
+            .trim(),
+        ).toBe(key.publicKey);
+      } finally {
+        await rm(folder, { recursive: true });
+      }
+    },
+  );
 
   it('gives access to one program and one folder', () => {
     const access = { node: '/usr/bin/node', program: '.minime/vmcl.cjs', publicKey: 'ssh-ed25519 AAAA' };

@@ -1,28 +1,50 @@
-import { createHmac, createPrivateKey } from 'node:crypto';
+import { createHmac, createPrivateKey, getFips } from 'node:crypto';
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
-
-export interface SshKey {
-  /** In OpenSSH's own format. */
-  privateKey: string;
-  /** As in `authorized_keys`: type and key. */
-  publicKey: string;
-}
+import { ecdsaKeyFrom, type SshKey } from '../../../linux/ssh/ecdsaKey.ts';
+import { isFipsMode } from '../../../linux/ssh/fips.ts';
 
 /** The bytes that precede the 32 bytes of an Ed25519 key in PKCS#8 (RFC 8410). */
 const pkcs8Head = Buffer.from('302e020100300506032b657004220420', 'hex');
 const type = 'ssh-ed25519';
 
 /**
- * The key with which the hosts of a cluster log in to the machine of one repository. Each host derives it
- * from the cluster's shared secret, so hosts added later have it too. It is never on a disk: `reachOverSsh.ts`
- * writes it to memory until ssh has logged in. Each place has its own key, because sshd allows one folder per
+ * The keys with which the hosts of a cluster log in to the machine of one repository. Each host derives them
+ * from the cluster's shared secret, so hosts added later have them too. They are never on a disk: `reachOverSsh.ts`
+ * writes them to memory until ssh has logged in. Each place has its own keys, because sshd allows one folder per
  * key.
+ *
+ * Machines that earlier releases set up know only the Ed25519 key. ECDSA is for FIPS mode on either side, in which
+ * OpenSSL may refuse even to derive the other. The key that suits this host comes first.
  */
-export function sshKeyOf(secret: Buffer, place: MachinePlace): SshKey {
+export function sshKeysOf(
+  secret: Buffer,
+  place: MachinePlace,
+  isFips = isFipsMode() || getFips() === 1,
+): [SshKey, ...SshKey[]] {
   const { hostKey: _, ...where } = place;
-  const seed = createHmac('sha256', secret)
-    .update(`minime backup ssh\n${formatMachinePlace(where)}`)
-    .digest();
+  const seed = (use: string): Buffer =>
+    createHmac('sha256', secret)
+      .update(`${use}\n${formatMachinePlace(where)}`)
+      .digest();
+  const ecdsa = ecdsaKeyFrom(seed('minime backup ssh ecdsa'));
+  try {
+    const ed25519 = ed25519KeyFrom(seed('minime backup ssh'));
+    return isFips ? [ecdsa, ed25519] : [ed25519, ecdsa];
+  } catch (error) {
+    if (isFips) return [ecdsa];
+    throw error;
+  }
+}
+
+export function publicKeysOf(
+  secret: Buffer,
+  place: MachinePlace,
+): { publicKey: string; otherKeys: string[] } {
+  const [first, ...others] = sshKeysOf(secret, place);
+  return { publicKey: first.publicKey, otherKeys: others.map(({ publicKey }) => publicKey) };
+}
+
+function ed25519KeyFrom(seed: Buffer): SshKey {
   const key = createPrivateKey({ key: Buffer.concat([pkcs8Head, seed]), format: 'der', type: 'pkcs8' });
   const publicBytes = Buffer.from(key.export({ format: 'jwk' }).x ?? '', 'base64url');
   const publicBlob = Buffer.concat([field(type), field(publicBytes)]);

@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import type { HostConfig } from '../../../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../contract/hostPaths.ts';
+import { dispatchIdentities } from '../../ssh/ssh.ts';
 
 type Dispatch = NonNullable<HostConfig['dispatch']>;
 
@@ -63,7 +64,7 @@ export function dispatchSshConfig(dispatch: Dispatch, chosen: Readonly<Record<st
   return `${[
     ...hosts,
     'Host *',
-    `  IdentityFile ${hostPaths.dispatch}/id_ed25519`,
+    ...dispatchIdentities.map((path) => `  IdentityFile ${path}`),
     '  IdentitiesOnly yes',
     `  UserKnownHostsFile ${hostPaths.dispatch}/known_hosts`,
     '  GlobalKnownHostsFile /dev/null',

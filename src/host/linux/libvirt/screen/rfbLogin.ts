@@ -1,4 +1,4 @@
-import { createCipheriv } from 'node:crypto';
+import { createCipheriv, getFips } from 'node:crypto';
 import type { Duplex, Readable } from 'node:stream';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { readExactly } from './readExactly.ts';
@@ -26,6 +26,10 @@ export async function logIn(server: Duplex, password: string | undefined): Promi
   if (types.includes(security.none)) {
     server.write(Buffer.of(security.none));
   } else if (types.includes(security.password) && password !== undefined) {
+    if (getFips() === 1)
+      throw unsupported(
+        'Its password needs DES, which this host refuses in FIPS mode. Remove it from the definition of the VM.',
+      );
     server.write(Buffer.of(security.password));
     server.write(answerTo(await must(server, 16), password));
   } else {
