@@ -112,12 +112,43 @@ export interface Commands {
   output(...argv: readonly string[]): Promise<string>;
 }
 
-/** Runs blkid once per device: given several, it stops at the first empty one. */
-const PROBE_EACH = 'for device do blkid --probe --output export "$device"; echo; done 2>/dev/null';
+/** The type of signature of a device that cannot be read. Like any other, it keeps the device from being used. */
+export const UNREADABLE = 'unreadable';
 
-/** blkid does not recognise SBD disks. Prints the arguments whose content begins with SBD's magic number. */
-const FIND_POISON_PILLS =
-  'for device do case $(head -c 8 -- "$device") in SBD_SBD_) printf "%s\\n" "$device";; esac; done 2>/dev/null';
+/**
+ * Runs blkid once per device: given several, it stops at the first empty one. It does not recognise SBD disks, and
+ * prints nothing about contradictory signatures (code 8). Code 2 stands both for "nothing found" and for a failed
+ * read, so a device is empty only if its first and last MiB, where signatures are, can be read.
+ */
+const PROBE_EACH = `
+has_ends() {
+  [ -b "$1" ] || return 0
+  size=$(blockdev --getsize64 "$1") && [ "$size" -gt 0 ] || return
+  for skip in 0 $((size > 1048576 ? size / 65536 - 16 : 0)); do
+    dd if="$1" of=/dev/null bs=65536 skip=$skip count=17 status=none || return
+  done
+}
+for device do
+  found=$(blkid --probe --output export "$device")
+  case $?:$found in
+    0:*[!_]TYPE=*) ;;
+    8:*) found='TYPE=several contradictory signatures' ;;
+    [02]:*) has_ends "$device" || found=TYPE=${UNREADABLE} ;;
+    *) found=TYPE=${UNREADABLE} ;;
+  esac
+  magic=$(head -c 8 -- "$device") || found=TYPE=${UNREADABLE}
+  [ "$magic" != SBD_SBD_ ] || found=TYPE=sbd
+  printf '%s\\nDEVNAME=%s\\n\\n' "$found" "$device"
+done`;
+
+/** Its output is for `readSignatures`. */
+export const signaturesCommand = (paths: readonly string[]): string[] => [
+  'sh',
+  '-c',
+  PROBE_EACH,
+  'sh',
+  ...paths,
+];
 
 /** All block devices of a host that a cluster could use, with their content. */
 export async function blockDevices(commands: Commands): Promise<BlockDevice[]> {
@@ -126,12 +157,7 @@ export async function blockDevices(commands: Commands): Promise<BlockDevice[]> {
   const devices = readBlockDevices(list, nodes.stdout);
   if (devices.length === 0) return [];
   const paths = devices.map((device) => device.path);
-  const [signatures, poisonPills] = await Promise.all([
-    commands.exec('sh', '-c', PROBE_EACH, 'sh', ...paths),
-    commands.exec('sh', '-c', FIND_POISON_PILLS, 'sh', ...paths),
-  ]);
-  const known = readSignatures(signatures.stdout);
-  for (const path of poisonPills.stdout.split('\n')) if (path !== '') known.set(path, { type: 'sbd' });
+  const known = readSignatures(await commands.output(...signaturesCommand(paths)));
   return devices.map((device) => {
     const signature = known.get(device.path);
     return signature === undefined ? device : { ...device, signature };

@@ -1,7 +1,7 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { readSignatures } from '../../../../src/provision/blockDevices.ts';
 import type { Node } from '../context.ts';
+import { signatureOf } from '../facts/diskContent.ts';
 import type { Probe } from '../facts/probe.ts';
 import { QUORUM_DISK_LABEL, quorumDiskUuid } from '../identity.ts';
 import type { Design } from './design.ts';
@@ -35,13 +35,9 @@ export async function quorumDiskContent(
 ): Promise<QuorumDiskContent> {
   const there = await probe.exec('test', '-e', source);
   if (there.code !== 0) return { kind: 'missing' };
-  const answer = await probe.exec('blkid', '--probe', '--output', 'export', source);
-  const signature = readSignatures(answer.stdout).get(source);
-  if (signature === undefined) {
-    return answer.code === 8
-      ? { kind: 'other', what: 'several contradictory signatures' }
-      : await poisonPillOrEmpty(probe, source);
-  }
+  const signature = await signatureOf(probe, source);
+  if (signature === undefined) return { kind: 'empty' };
+  if (signature.type === 'sbd') return { kind: 'other', what: 'a poison-pill disk (SBD)' };
   if (signature.label !== QUORUM_DISK_LABEL) {
     const label = signature.label === undefined ? '' : ` “${signature.label}”`;
     return { kind: 'other', what: `${signature.type}${label}` };
@@ -49,11 +45,6 @@ export async function quorumDiskContent(
   return signature.uuid === quorumDiskUuid(wanted.clusterId, wanted.nodeName)
     ? { kind: 'ours' }
     : { kind: 'other', what: 'the quorum disk of another host or cluster' };
-}
-
-async function poisonPillOrEmpty(probe: Probe, source: string): Promise<QuorumDiskContent> {
-  const start = await probe.output('head', '--bytes=8', '--', source);
-  return start === 'SBD_SBD_' ? { kind: 'other', what: 'a poison-pill disk (SBD)' } : { kind: 'empty' };
 }
 
 /**

@@ -3,6 +3,7 @@ import type { Finding } from '../../../../src/contract/finding.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { deviceNamed } from '../../../../src/provision/blockDevices.ts';
 import { MiB } from '../../../../src/util/units.ts';
+import { hashOfStart } from '../facts/diskContent.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import type { Inspection } from '../plan/inspection.ts';
 import { type QuorumDiskContent, quorumDiskContent, quorumDiskSource } from '../plan/quorumDisks.ts';
@@ -71,14 +72,9 @@ async function look(
     usedBy: device?.usedBy,
     readOnly: device?.readOnly ?? false,
     path: device?.path ?? source,
-    head: content.kind === 'empty' ? await hashOfStart(probe, source) : undefined,
+    head:
+      content.kind === 'empty' && device !== undefined ? await hashOfStart(probe, source, MiB) : undefined,
   };
-}
-
-/** Reads past the cache. */
-async function hashOfStart(probe: Probe, source: string): Promise<string> {
-  const script = 'dd if="$1" bs=65536 count=16 iflag=direct status=none | sha256sum';
-  return (await probe.output('sh', '-c', script, 'sh', source)).split(' ')[0] ?? '';
 }
 
 function judgeDevice(

@@ -1,5 +1,6 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
+import { timeReadsCommand } from '../../../../src/provision/directIo.ts';
 import { inParallel, type Node } from '../context.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { shortestWatchdogS } from '../plan/sbd/sbdTimes.ts';
@@ -7,20 +8,6 @@ import { doubtful, good } from './findings.ts';
 
 /** Taken over two seconds, during which the heartbeat links are tested anyway. */
 const samples = 10;
-
-/**
- * Prints how many microseconds each read of the first sector takes, past the cache. This includes some
- * milliseconds to start `dd`.
- */
-const READ_TIMES = `
-left="$2"
-while [ "$left" -gt 0 ]; do
-  before=$(date +%s%N)
-  dd if="$1" of=/dev/null bs=4096 count=1 iflag=direct status=none || exit 1
-  echo $((($(date +%s%N) - before) / 1000))
-  left=$((left - 1))
-  sleep 0.2
-done`;
 
 /** At its worst, storage or a network may take this many times as long as measured. */
 const busyFactor = { disk: 10, network: 50 };
@@ -74,7 +61,7 @@ const slowest = (all: readonly (Slowest | undefined)[]): Slowest | undefined =>
 
 /** Undefined if the device cannot be read. Other checks report the reason. */
 async function slowestRead(host: string, probe: Probe, device: string): Promise<Slowest | undefined> {
-  const answer = await probe.exec('sh', '-c', READ_TIMES, 'sh', device, String(samples));
+  const answer = await probe.exec(...timeReadsCommand(device, samples));
   const times = answer.stdout.trim().split('\n').map(Number);
   if (answer.code !== 0 || !times.every((time) => time > 0)) return undefined;
   return { host, ms: Math.max(...times) / 1000 };

@@ -1,4 +1,6 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { toErrorInfo } from '../../../../src/contract/errors.ts';
+import { type Finding } from '../../../../src/contract/finding.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SBD_AREA } from '../facts/sbdHeader.ts';
@@ -30,8 +32,16 @@ export function wipeQuorumDisk(
   );
 }
 
-/** Erases the poison-pill disks, unless a host of another cluster has a slot on them. */
-export function wipePoisonPills(leader: Node, spec: DeploymentSpec, nodeNames: readonly string[]): Step[] {
+/**
+ * Erases the poison-pill disks, unless a host of another cluster has a slot on them. One that cannot be read is left
+ * with a warning: broken storage must not keep the cluster from being removed.
+ */
+export function wipePoisonPills(
+  leader: Node,
+  spec: DeploymentSpec,
+  nodeNames: readonly string[],
+  warn?: (finding: Finding) => void,
+): Step[] {
   if (spec.fencing.method !== 'sbd-disk') return [];
   return spec.fencing.devices.map((device, index) =>
     commandStep(
@@ -42,11 +52,18 @@ export function wipePoisonPills(leader: Node, spec: DeploymentSpec, nodeNames: r
       {
         argv: [
           ...['dd', 'if=/dev/zero', `of=${device}`, 'bs=4096', `count=${SBD_AREA / 4096}`],
-          ...['oflag=direct', 'conv=notrunc,fsync', 'status=none'],
+          ...['conv=notrunc,fsync', 'status=none'],
         ],
         done: async (probe) => {
-          const content = await poisonPillContent(probe, device);
-          return content.kind !== 'sbd' || foreignSlots(content.header, nodeNames).length > 0;
+          try {
+            const content = await poisonPillContent(probe, device);
+            return content.kind !== 'sbd' || foreignSlots(content.header, nodeNames).length > 0;
+          } catch (error) {
+            const { kind, cause } = toErrorInfo(error);
+            if (kind !== 'storage') throw error;
+            warn?.(notErased(leader.name, device, cause));
+            return true;
+          }
         },
         interruptible: false,
       },
@@ -54,3 +71,13 @@ export function wipePoisonPills(leader: Node, spec: DeploymentSpec, nodeNames: r
     ),
   );
 }
+
+const notErased = (host: string, device: string, cause: string | undefined): Finding => ({
+  id: 'poison-pill-unreadable',
+  severity: 'warning',
+  host,
+  subject: device,
+  title: `The poison-pill disk ${device} cannot be read on ${host}, and was not erased.`,
+  cause,
+  remedy: 'Before you use it again, erase its first MiB with dd.',
+});

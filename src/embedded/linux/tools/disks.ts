@@ -34,13 +34,20 @@ export const diskTools: Record<string, Tool> = {
       }),
     ),
 
-  blkid: ({ args, system }) => {
+  blockdev: () => succeeds,
+
+  /** There are no symbolic links. */
+  realpath: ({ args, system }) => {
     const path = args.at(-1) ?? '';
-    const text = signatureText(path, system.at(path)?.signature);
-    return text === '' ? says('', 2) : says(text);
+    return system.at(path) === undefined
+      ? fails(`realpath: ${path}: No such file or directory`)
+      : says(`${path}\n`);
   },
 
-  blockdev: () => succeeds,
+  cat: ({ args }) =>
+    args[0] === '/proc/self/mountstats'
+      ? says(`device embedded:/shared mounted on ${sharedFolder} with fstype nfs4\n`)
+      : fails('cat: an embedded host shows only its mounts'),
 
   'mkfs.ext4': async ({ args, cluster, system }) => {
     const path = args.at(-1) ?? '';
@@ -79,7 +86,7 @@ export const diskTools: Record<string, Tool> = {
 };
 
 /** Output of `blkid --probe --output export`. */
-export function signatureText(
+function signatureText(
   path: string,
   signature: { type: string; label: string; uuid: string } | undefined,
 ): string {
@@ -96,31 +103,24 @@ export const diskScripts: readonly { says: string; run: Tool }[] = [
   {
     says: 'blkid --probe',
     run: ({ args, system }) =>
-      says(args.map((path) => `${signatureText(path, system.at(path)?.signature)}\n`).join('')),
-  },
-  {
-    says: poisonPill,
-    run: ({ args, system }) =>
       says(
         args
-          .filter((path) => system.at(path)?.bytes.toString('latin1', 0, poisonPill.length) === poisonPill)
-          .map((path) => `${path}\n`)
-          .join(''),
+          .map((path) => {
+            const entry = system.at(path);
+            if (entry === undefined) return `DEVNAME=${path}\nTYPE=unreadable\n`;
+            const isPoisonPill = entry.bytes.toString('latin1', 0, poisonPill.length) === poisonPill;
+            return isPoisonPill ? `DEVNAME=${path}\nTYPE=sbd\n` : signatureText(path, entry.signature);
+          })
+          .join('\n'),
       ),
   },
-  {
-    says: 'base64',
-    run: ({ args: [path = '', blocks = '0'], system }) => {
-      const entry = system.at(path);
-      if (entry === undefined) return fails(`dd: failed to open '${path}'`);
-      return says(contentOf(entry, Number(blocks) * 4096).toString('base64'));
-    },
-  },
+  // Takes a lock in a shared folder, or looks for it.
+  { says: 'F_OFD_GETLK', run: () => says('locked\n') },
   {
     says: 'date +%s%N',
     run: ({ args: [path = '', samples = '0'], system }) =>
       system.at(path) === undefined
-        ? fails(`dd: failed to open '${path}'`)
+        ? fails('No such file or directory')
         : says(`${String(readMicroseconds)}\n`.repeat(Number(samples))),
   },
   { says: 'losetup', run: () => succeeds },
@@ -128,11 +128,20 @@ export const diskScripts: readonly { says: string; run: Tool }[] = [
     says: 'sha256sum',
     run: ({ args: [path = ''], system }) => {
       const entry = system.at(path);
-      if (entry === undefined) return fails(`dd: failed to open '${path}'`);
+      if (entry === undefined) return fails('No such file or directory');
       const hash = createHash('sha256')
         .update(contentOf(entry, 16 * 65_536))
         .digest('hex');
       return says(`${hash}  -\n`);
+    },
+  },
+  // Last, since the scripts that hash and measure contain this one.
+  {
+    says: 'O_DIRECT',
+    run: ({ args: [path = '', bytes = '0'], system }) => {
+      const entry = system.at(path);
+      if (entry === undefined) return fails('No such file or directory');
+      return says(contentOf(entry, Number(bytes)).toString('hex'));
     },
   },
 ];

@@ -1,9 +1,11 @@
 import { mkdir } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
 import { knowsNosymfollow } from '../../../contract/host-api/mountVersion.ts';
+import { rewriteStartCommand } from '../../../provision/directIo.ts';
 import { storageHangs, withTimeout } from '../../../util/time.ts';
 import type { Machine, Mount } from '../../ports/machine.ts';
 import type { MountedDisk, QuorumDisks } from '../../ports/quorumDisks.ts';
@@ -115,10 +117,9 @@ export class Ext4QuorumDisks implements QuorumDisks {
       // Nothing may be written to another disk.
       if (parseDumpe2fs(stdout).label !== diskLabel) return true;
       // ext4 leaves the first sector alone, so it can be written back even if another host mounts the disk meanwhile.
-      const flags = ['iflag=direct', 'oflag=direct', 'conv=notrunc,nocreat'];
-      const written = await run(['dd', `if=${source}`, `of=${source}`, 'bs=512', 'count=1', ...flags]);
+      const written = await run(rewriteStartCommand(source));
       // Disks with larger sectors refuse this. Only a mount can tell whether they can be written.
-      return written.code === 0 || written.stderr.includes('Invalid argument');
+      return written.code === 0 || written.code === constants.errno.EINVAL;
     } catch (error) {
       if (error instanceof MinimeError && error.info.kind === 'timeout') return false;
       throw error;

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { execute } from '../../execute/execute.ts';
+import { SBD_AREA } from '../../facts/sbdHeader.ts';
 import { deployedCluster } from '../../testing/deployedCluster.ts';
 import { specOf } from '../../testing/specs.ts';
 import { createSteps } from './poisonPill.ts';
@@ -23,7 +24,7 @@ async function planWithMultipath(sbdIs: 'active' | 'inactive'): Promise<string[]
   if (leader === undefined) throw new Error('the cluster has hosts');
   let content = header;
   leader.answer = (argv) => {
-    if (argv[0] === 'sh') return { stdout: content.toString('base64') };
+    if (argv[0] === 'sh') return { stdout: Buffer.concat([content], SBD_AREA).toString('hex') };
     if (argv[0] === 'systemctl') return { stdout: `${sbdIs}\n` };
     if (argv[0] !== 'sbd') return undefined;
     content = Buffer.from(header);

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../../src/contract/errors.ts';
-import { readSignatures } from '../../../../../src/provision/blockDevices.ts';
 import type { Node } from '../../context.ts';
+import { signatureOf, startOf } from '../../facts/diskContent.ts';
 import { type Probe, probeOf } from '../../facts/probe.ts';
 import { readSbdHeader, SBD_AREA, type SbdHeader } from '../../facts/sbdHeader.ts';
 import type { Design } from '../design.ts';
@@ -12,18 +12,13 @@ export type PoisonPillContent =
   | { kind: 'sbd'; header: SbdHeader }
   | { kind: 'other'; what: string };
 
-/** Reads past the cache, to see what another host wrote. */
-const READ_AREA = 'dd if="$1" bs=4096 count="$2" iflag=direct status=none | base64 --wrap=0';
-
+/** Rejects with `storage` if the disk cannot be read. */
 export async function poisonPillContent(probe: Probe, device: string): Promise<PoisonPillContent> {
   if ((await probe.exec('test', '-b', device)).code !== 0) return { kind: 'missing' };
-  const area = await probe.output('sh', '-c', READ_AREA, 'sh', device, String(SBD_AREA / 4096));
-  const header = readSbdHeader(Buffer.from(area, 'base64'));
+  const header = readSbdHeader(await startOf(probe, device, SBD_AREA));
   if (header !== null) return { kind: 'sbd', header };
-  const answer = await probe.exec('blkid', '--probe', '--output', 'export', device);
-  const signature = readSignatures(answer.stdout).get(device);
-  if (signature === undefined)
-    return answer.code === 8 ? { kind: 'other', what: 'several signatures' } : { kind: 'empty' };
+  const signature = await signatureOf(probe, device);
+  if (signature === undefined) return { kind: 'empty' };
   return { kind: 'other', what: signature.type };
 }
 
