@@ -5,41 +5,72 @@ import {
   shorterLease,
 } from '../contract/cluster/storageLocks.ts';
 import type { Finding } from '../contract/finding.ts';
+import { type PerlOrPython } from './perlOrPython.ts';
 
 /** QEMU locks byte 101 of an image that it writes to, and byte 201 if nobody else may (block/file-posix.c). */
 const flock = `use Fcntl;
   sub range { pack 's s x4 q q i x4', $_[0], 0, $_[1], 1, 0 }
   my ($get, $set, $path) = (36, 37, @ARGV); # F_OFD_GETLK, F_OFD_SETLK`;
 
+const pythonFlock = `import fcntl, os, struct, sys, time
+sys.excepthook = lambda kind, error, trace: print(error, file=sys.stderr)
+GET, SET, path = 36, 37, sys.argv[1]
+def ask(file, command, kind, byte):
+    return struct.unpack_from("h", fcntl.fcntl(file, command, struct.pack("hhqqi4x", kind, 0, byte, 1, 0)))[0]`;
+
 /**
  * Creates the file, locks it as QEMU does, and prints "locked". A process stays behind and holds the lock until the file
  * is deleted. After a minute it deletes the file itself.
  */
-export const lockCommand = (path: string): string[] => [
-  ...['perl', '-e'],
-  `${flock}
+export const takeLock: PerlOrPython = {
+  perl: `${flock}
   sysopen my $file, $path, O_RDWR | O_CREAT | O_EXCL, 0600 or die "$!\\n";
-  fcntl $file, $set, my $range = range(F_RDLCK, 101) or unlink($path), die "The file cannot be locked.\\n";
+  fcntl $file, $set, my $range = range(F_RDLCK, 101) or warn("$!\\n"), unlink($path), exit 1;
   if (fork // die "$!\\n") { print "locked\\n"; exit }
   close STDIN; close STDOUT; close STDERR;
   for (1 .. 300) { -e $path or exit; select undef, undef, undef, 0.2 }
   close $file; unlink $path`,
-  ...['--', path],
-];
+  python: `${pythonFlock}
+file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o600)
+try:
+    ask(file, SET, fcntl.F_RDLCK, 101)
+except OSError:
+    os.unlink(path)
+    raise
+if os.fork():
+    print("locked")
+    sys.exit()
+os.closerange(0, 3)
+for _ in range(300):
+    if not os.path.exists(path):
+        sys.exit()
+    time.sleep(0.2)
+os.close(file)
+os.unlink(path)`,
+};
 
-/** Prints "locked" if a QEMU could not open the file for writing, else "free". Prints nothing if it cannot tell. */
-export const isLockedCommand = (path: string): string[] => [
-  ...['perl', '-e'],
-  `${flock}
-  -f $path or -b _ or exit;
-  sysopen my $file, $path, O_RDONLY | O_NONBLOCK or exit;
+/** Prints "locked" if a QEMU could not open the file for writing, else "free". Fails if it cannot tell. */
+export const lookForLock: PerlOrPython = {
+  perl: `${flock}
+  stat $path or die "$!\\n";
+  -f _ or -b _ or die "It is neither a file nor a disk\\n";
+  sysopen my $file, $path, O_RDONLY | O_NONBLOCK or die "$!\\n";
   for (101, 201) {
-    fcntl $file, $get, my $range = range(F_WRLCK, $_) or exit;
+    fcntl $file, $get, my $range = range(F_WRLCK, $_) or die "$!\\n";
     unpack('s', $range) == F_UNLCK or print("locked\\n"), exit;
   }
   print "free\\n"`,
-  ...['--', path],
-];
+  python: `${pythonFlock}
+import stat
+if stat.S_IFMT(os.stat(path).st_mode) not in (stat.S_IFREG, stat.S_IFBLK):
+    sys.exit("It is neither a file nor a disk")
+file = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+print("free" if all(ask(file, GET, fcntl.F_WRLCK, byte) == fcntl.F_UNLCK for byte in (101, 201)) else "locked")`,
+};
+
+/** For hosts that are set up, which have Perl. */
+export const lockCommand = (path: string): string[] => ['perl', '-e', takeLock.perl, '--', path];
+export const isLockedCommand = (path: string): string[] => ['perl', '-e', lookForLock.perl, '--', path];
 
 export const isLockedBy = (output: string): boolean | undefined =>
   output === 'locked\n' ? true : output === 'free\n' ? false : undefined;

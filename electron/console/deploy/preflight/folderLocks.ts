@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import type { FolderLocks } from '../../../../src/contract/cluster/storageLocks.ts';
+import { type NfsMount } from '../../../../src/contract/cluster/storageLocks.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import {
   isLockedBy,
-  isLockedCommand,
   judgeLocks,
-  lockCommand,
+  locksNeverEndRemedy,
+  lookForLock,
   nfsMountOf,
+  takeLock,
 } from '../../../../src/provision/nfs.ts';
+import { withProgram } from '../../../../src/provision/perlOrPython.ts';
 import type { Node } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 
@@ -21,34 +23,56 @@ export async function checkFolderLocks(
   return await Promise.all(
     nodes.map(async (node, index) => {
       const next = nodes[(index + 1) % nodes.length] ?? node;
-      return judgeLocks(node.name, await tryLock(folder, node, next, signal));
+      return await tryLock(folder, node, next, signal);
     }),
   );
 }
 
-async function tryLock(folder: string, holder: Node, other: Node, signal: AbortSignal): Promise<FolderLocks> {
+async function tryLock(folder: string, holder: Node, other: Node, signal: AbortSignal): Promise<Finding> {
   const probe = probeOf(holder.remote, signal);
   const path = `${folder}/.minime-lock-${randomBytes(8).toString('hex')}`;
   const [real, mountstats] = await Promise.all([
-    probe.exec('realpath', '--', folder),
-    probe.exec('cat', '/proc/self/mountstats'),
+    probe.output('realpath', '--', folder),
+    probe.output('cat', '/proc/self/mountstats'),
   ]);
-  const nfs = nfsMountOf(real.stdout.trim() || folder, mountstats.stdout);
+  const nfs = nfsMountOf(real.trim(), mountstats);
   try {
-    const isHeld = (await probe.exec(...lockCommand(path))).stdout === 'locked\n';
-    const seen = isHeld
-      ? isLockedBy((await probeOf(other.remote, signal).exec(...isLockedCommand(path))).stdout)
-      : undefined;
-    return {
+    const taken = await probe.exec(...withProgram(takeLock), path);
+    if (taken.stdout !== 'locked\n')
+      return notTried(holder.name, folder, nfs, `${holder.name} could not lock a file: ${taken.stderr}`);
+    const looked = await probeOf(other.remote, signal).exec(...withProgram(lookForLock), path);
+    const seen = isLockedBy(looked.stdout);
+    if (seen === undefined)
+      return notTried(
+        holder.name,
+        folder,
+        nfs,
+        `${other.name} could not look for the lock: ${looked.stderr}`,
+      );
+    return judgeLocks(holder.name, {
       folder,
       nfs,
-      seenBy: seen === true ? [other.name] : [],
-      notSeenBy: seen === false ? [other.name] : [],
-    };
+      seenBy: seen ? [other.name] : [],
+      notSeenBy: seen ? [] : [other.name],
+    });
   } finally {
     // Also after a cancellation. If it fails, the process that holds the lock deletes the file.
     await holder.remote
       .exec(['rm', '--force', '--', path], { asRoot: true, timeoutMs: 15_000 })
       .catch(() => undefined);
   }
+}
+
+/** With NFS 3, only the test can show that a failed host does not keep its locks, unless they never reach the server. */
+function notTried(host: string, folder: string, nfs: NfsMount | undefined, why: string): Finding {
+  const mayNeverEnd =
+    nfs !== undefined &&
+    Number.parseInt(nfs.version, 10) < 4 &&
+    !/\blocal_lock=(all|posix)\b/.test(nfs.options);
+  return {
+    ...judgeLocks(host, { folder, seenBy: [], notSeenBy: [] }),
+    severity: mayNeverEnd ? 'error' : 'warning',
+    cause: why.trim().slice(0, 500),
+    remedy: mayNeverEnd ? locksNeverEndRemedy(nfs) : 'Fix the cause, then check again.',
+  };
 }

@@ -26,8 +26,6 @@ export const networkTools: Record<string, Tool> = {
   ss: () => says(''),
 
   perl: async (run) => {
-    // The commands that take a lock in a shared folder, and look for it.
-    if (run.args[1]?.includes('F_OFD_GETLK') === true) return says('locked\n');
     const { args } = run;
     // Only checks that perl is installed.
     if (args[0] !== '-') return says('');
