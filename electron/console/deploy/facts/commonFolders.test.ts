@@ -7,7 +7,7 @@ const nas = { folder: '/srv/nas', fsType: 'nfs4', source: 'nas:/export' };
 
 function host(hostId: string, more: Partial<HostStorage> = {}, inode = '7 1700000000 5.1'): HostStorage {
   const remote = new ScriptedHost(hostId);
-  remote.answer = (argv) => (argv[0] === 'stat' ? { stdout: `${inode}\n` } : undefined);
+  remote.answer = (argv) => (argv.includes('stat') ? { stdout: `${inode}\n` } : undefined);
   const mounts = [{ folder: '/', fsType: 'ext4', source: '/dev/sda1' }, nas];
   return { hostId, remote, mounts, disks: [], pools: [], ...more };
 }

@@ -78,7 +78,8 @@ async function identityOf(path: string, { remote, mounts }: HostStorage): Promis
     return `${mount.source} ${path.slice(mount.folder.length)}`;
   }
   try {
-    const argv = ['stat', '--dereference', '--format=%i %W %.9Z', '--', path];
+    // Only %z has nanoseconds in all coreutils.
+    const argv = ['env', 'TZ=UTC0', 'stat', '--dereference', '--format=%i %W %z', '--', path];
     const { code, stdout } = await remote.exec(argv, { asRoot: true, timeoutMs: ANSWER_MS });
     const identity = stdout.trim();
     const [, madeAt] = identity.split(' ');

@@ -42,7 +42,9 @@ export async function giveTo({ uid, gid }: Owner, path: string): Promise<void> {
  */
 export async function isDenied(runner: Runner, { uid, gid }: Owner, path: string): Promise<boolean> {
   const user = ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
-  const { code, stderr } = await runner.run([...user, 'test', '-r', path, '-a', '-w', path], {
+  // The shell asks the kernel. The program `test` of the Rust coreutils only compares the mode.
+  const test = ['sh', '-c', 'test -r "$1" && test -w "$1"', 'sh', path];
+  const { code, stderr } = await runner.run([...user, ...test], {
     timeoutMs: 60_000,
   });
   // `test` prints nothing. If setpriv itself fails, the start of the VM decides.

@@ -23,17 +23,13 @@ read -r _`;
 
 /**
  * Prints whether the file is there, or nothing if that is not certain: this user may not look, the storage fails, or
- * the disk itself is missing, because its storage is not mounted here.
+ * the disk itself is missing, because its storage is not mounted here. A shell cannot see the error number.
  */
-const look = `
-read -r mark
-[ -f "$1" ] || exit
-file=$(readlink -f -- "$1") || exit
-mark="\${file%/*}/$mark"
-[ -e "$mark" ] && echo yes && exit
-case $(stat -- "$mark" 2>&1) in
-*'No such file or directory') echo no ;;
-esac`;
+const look = `use Cwd 'realpath';
+chomp(my $mark = <STDIN>);
+-f $ARGV[0] or exit 1;
+my $folder = (realpath($ARGV[0]) // exit 1) =~ s{[^/]*\\z}{}r;
+if (stat "$folder$mark") { print "yes\\n" } elsif ($!{ENOENT}) { print "no\\n" } else { exit 1 }`;
 
 /** On many NFS exports, root can access less than the user that QEMU runs as. */
 const asEither = async (argv: readonly string[]): Promise<(readonly string[])[]> => [
@@ -73,7 +69,7 @@ export async function hasMark(
   path: string,
   mark: string,
 ): Promise<boolean | undefined> {
-  for (const argv of await asEither(['sh', '-c', look, 'sh', path])) {
+  for (const argv of await asEither(['perl', '-e', look, '--', path])) {
     // The mark is no argument: on dead storage, the runner must recognise the command that hangs already.
     const options = { input: `${mark}\n`, timeoutMs: answerMs, onStorage: true };
     const { stdout } = await runner.run(argv, options);

@@ -1,6 +1,7 @@
 import { debounce, type Trigger, throttle } from '../../../util/throttle.ts';
 import type { Follow, Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
+import { lineByLine } from '../runner/lineByLine.ts';
 
 /**
  * How we notice which part of the state has changed:
@@ -42,11 +43,10 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
     setInterval(() => watcher.onMembers(), engineEveryMs),
     setInterval(() => watcher.onFigures(), figuresEveryMs),
   ];
-  // Without stdbuf the tool would buffer its output, because it does not write to a terminal. Its first line,
-  // a hint how to quit, shows that Corosync answers.
   const members = throttleAndDebounce(burstMs.members, () => watcher.onMembers());
   const messages = throttleAndDebounce(burstMs.messages, () => watcher.onMessages());
-  const tracking = ['stdbuf', '-oL', 'corosync-cmapctl', '-T', 'runtime.'];
+  // Its first line, a hint how to quit, shows that Corosync answers.
+  const tracking = lineByLine(['corosync-cmapctl', '-T', 'runtime.']);
   const runtime = keepFollowing(runner, tracking, (line) =>
     (line !== undefined && pacemakerMessage.test(line) ? messages : members).call(),
   );

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Runner, RunResult } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
+import { lineByLine } from '../runner/lineByLine.ts';
 import { PacemakerEngine } from './pacemakerEngine.ts';
 
 const fixture = (name: string): string => readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
@@ -19,6 +20,7 @@ const answers: [prefix: string, answer: string][] = [
 let folder: string;
 let started: string[];
 /** The listeners of the tools that run until they are stopped. */
+const tracking = lineByLine(['corosync-cmapctl', '-T', 'runtime.']).join(' ');
 let following: Map<string, (line: string) => void>;
 let engine: PacemakerEngine;
 let watches: Watch[];
@@ -114,7 +116,7 @@ it('searches the journal again only when a link has changed, or for an earlier t
 it('asks only Pacemaker again after a message between its daemons', async () => {
   watch();
   await engine.state();
-  const heard = following.get('stdbuf -oL corosync-cmapctl -T runtime.');
+  const heard = following.get(tracking);
   heard?.('modify> runtime.services.cpg.5.rx');
   const before = started.length;
   await engine.state();
@@ -127,7 +129,7 @@ it('reports a message between the hosts at once, and again when the daemons have
   const told: number[] = [];
   let at = 0;
   watch(() => told.push(at));
-  following.get('stdbuf -oL corosync-cmapctl -T runtime.')?.('modify> runtime.services.cpg.5.rx');
+  following.get(tracking)?.('modify> runtime.services.cpg.5.rx');
   expect(told).toEqual([0]);
   for (at = 500; at <= 12_000; at += 500) await vi.advanceTimersByTimeAsync(500);
   expect(told).toEqual([0, 1000, 10_000]);

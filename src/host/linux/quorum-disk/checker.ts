@@ -1,14 +1,12 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { Runner } from '../../ports/runner.ts';
+import { wasTimedOut } from '../runner/timeoutCodes.ts';
 import * as diskErrors from './diskErrors.ts';
 import type { MmpBlock } from './superblock.ts';
 
 /** Checking a quorum disk takes less than a second, unless its storage hangs. */
 const checkTimeoutS = 45;
-/** Exit code of `timeout` if it had to end the tool. Source: timeout(1). */
-const timedOut = 124;
-const killed = 137;
 
 /**
  * Checks a file system. `e2fsck` marks the multi-mount protection (MMP) block while it works, and no host can
@@ -28,7 +26,7 @@ export async function checkFileSystem(
   const result = await runner.run([...patience, ...named, self, device], {
     timeoutMs: (checkTimeoutS + 10) * 1000,
   });
-  if (result.code === timedOut || result.code === killed) throw diskErrors.checkCutOff(home, checkTimeoutS);
+  if (wasTimedOut(result.code)) throw diskErrors.checkCutOff(home, checkTimeoutS);
   // 0: no errors, 1: errors corrected. Source: e2fsck(8).
   if (result.code > 1) throw diskErrors.damaged(home, source, result.stdout || result.stderr);
 }

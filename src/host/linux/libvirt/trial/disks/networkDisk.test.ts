@@ -66,6 +66,11 @@ describe('a disk that QEMU reaches over the network', () => {
       'disk vdb cannot be reached: The storage gave no answer within 10 s.',
     ],
     [
+      'does not answer, with the Rust coreutils',
+      { code: 124, stderr: '' },
+      'disk vdb cannot be reached: The storage gave no answer within 10 s.',
+    ],
+    [
       'needs a driver that is not installed',
       {
         code: 1,

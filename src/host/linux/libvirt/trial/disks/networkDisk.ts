@@ -1,14 +1,13 @@
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
 import { attribute, child, children, type XmlElement } from '../../../../../util/xml.ts';
 import type { Runner } from '../../../../ports/runner.ts';
+import { wasTimedOut } from '../../../runner/timeoutCodes.ts';
 import type { Reach } from '../../migration/migrationRoute.ts';
 import { leisurely } from './image.ts';
 import { type Secrets, secretOfServer } from './secrets.ts';
 
 /** Storage that takes longer would be no use to a VM. */
 const answerS = 10;
-/** Exit code of a tool that took longer: 128 and the number of the signal. */
-const killed = 137;
 
 export interface NetworkSources {
   runner: Pick<Runner, 'run'>;
@@ -142,7 +141,7 @@ async function open(runner: NetworkSources['runner'], image: object, key?: strin
   ];
   const { code, stderr } = await runner.run(argv, { input: key ?? '', timeoutMs: 2 * answerS * 1000 });
   if (code === 0) return {};
-  if (code === killed) return { problem: `The storage gave no answer within ${answerS} s.` };
+  if (wasTimedOut(code)) return { problem: `The storage gave no answer within ${answerS} s.` };
   // Other lines are about modules of QEMU.
   const reason = stderr.split('qemu-img: ').at(-1)?.trim() ?? '';
   const [, driver] = /Unknown (?:driver|protocol) '([^']+)'/.exec(reason) ?? [];
