@@ -18,8 +18,13 @@ export const portSettings = [
  * their type is 0. USB adapters go by their stable names.
  */
 const list = `
-consoles=" $(cut -d ' ' -f 1 /proc/consoles 2>/dev/null | tr '\\n' ' ')"
-consoles="$consoles $(tr ' ' '\\n' </proc/cmdline | sed -n 's/^console=\\([^,]*\\).*/\\1/p' | tr '\\n' ' ')"
+consoles=' '
+[ ! -e /proc/consoles ] || active=$(cut -d ' ' -f 1 /proc/consoles) || exit
+options=$(cat /proc/cmdline) || exit
+for name in $active; do consoles="$consoles$name "; done
+for option in $options; do
+  case $option in console=*) name=\${option#*=}; consoles="$consoles\${name%%,*} " ;; esac
+done
 [ -n "$1" ] || set -- /dev/serial/by-id/* /dev/ttyS* /dev/ttyAMA* /dev/ttyUSB* /dev/ttyACM*
 seen=' '
 for port; do

@@ -10,6 +10,7 @@ import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { NewerError, readStored } from '../../../../src/contract/stored/stored.ts';
 import { type CorosyncConf, isPackageDefault, parseCorosyncConf } from '../corosync-conf/parse.ts';
 import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';
+import { activeStates, fileContains } from './answers.ts';
 import { type Probe, parseJson } from './probe.ts';
 
 /** The traces of a cluster on a host, whether ours or another. */
@@ -51,10 +52,10 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     probe.text(hostPaths.hostConfig),
     probe.text(hostPaths.manifest),
     probe.text(recordPath),
-    probe.exec('systemctl', 'is-active', ...UNITS),
-    probe.exec('grep', '--quiet', '<primitive', '/var/lib/pacemaker/cib/cib.xml'),
+    activeStates(probe, UNITS),
+    fileContains(probe, '/var/lib/pacemaker/cib/cib.xml', '<primitive'),
   ]);
-  const [corosync, pacemaker, pacemakerRemote, proxmox] = units.stdout.split('\n').map(isUp);
+  const [corosync, pacemaker, pacemakerRemote, proxmox] = units.map(isUp);
   refuseNewer(probe, hostPaths.manifest, manifestSchema, manifest);
   refuseNewer(probe, hostPaths.hostConfig, hostConfigSchema, hostConfig);
   refuseNewer(probe, recordPath, deploymentRecordSchema, record);
@@ -67,7 +68,7 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     pacemakerRunning: pacemaker === true,
     pacemakerRemoteRunning: pacemakerRemote === true,
     proxmoxRunning: proxmox === true,
-    configuredResources: resources.code === 0,
+    configuredResources: resources,
     ...(manifest === null
       ? {}
       : { manifest: parseJson(manifestSchema, manifest, probe.label, hostPaths.manifest) }),

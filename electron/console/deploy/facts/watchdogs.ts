@@ -24,8 +24,18 @@ export async function watchdogsOf(probe: Probe): Promise<Watchdogs> {
 }
 
 async function watchdogDevices(probe: Probe): Promise<string[]> {
-  const found = await probe.exec('find', '/dev', '-maxdepth', '1', '-name', 'watchdog*', '-type', 'c');
-  return found.stdout
+  const found = await probe.output(
+    'find',
+    '/dev',
+    '-ignore_readdir_race',
+    '-maxdepth',
+    '1',
+    '-name',
+    'watchdog*',
+    '-type',
+    'c',
+  );
+  return found
     .split('\n')
     .filter((line) => line !== '')
     .toSorted();

@@ -27,7 +27,11 @@ const portOf = async ({ node, port }: End, signal: AbortSignal): Promise<SerialP
   (await serialPorts((...argv) => probeOf(node.remote, signal).output(...argv), port))[0];
 
 /** The pairs of these ports that hear each other. Leaves out, and sends nothing to, ports that are in use. */
-export async function findCables(ends: readonly End[], signal: AbortSignal): Promise<[End, End][]> {
+export async function findCables(
+  ends: readonly End[],
+  signal: AbortSignal,
+  onFailure?: (reason: string) => void,
+): Promise<[End, End][]> {
   const tried = await Promise.all(
     ends.map(async (end) => {
       const found = await portOf(end, signal);
@@ -37,7 +41,7 @@ export async function findCables(ends: readonly End[], signal: AbortSignal): Pro
   const sent = await Promise.all(
     tried.flat().map(async (end) => {
       const line = `minime-cable-test-${randomBytes(8).toString('hex')}`;
-      const { stdout } = await probeOf(end.node.remote, signal).exec(
+      const { stdout, stderr } = await probeOf(end.node.remote, signal).exec(
         'sh',
         '-c',
         exchange,
@@ -45,6 +49,7 @@ export async function findCables(ends: readonly End[], signal: AbortSignal): Pro
         end.port,
         line,
       );
+      if (stderr.trim() !== '') onFailure?.(`On ${end.node.name}: ${stderr.trim().slice(0, 300)}`);
       return { end, line, heard: stdout };
     }),
   );
@@ -77,11 +82,14 @@ export async function checkCables(
     const between = cable.map(({ host }) => host).join(' and ');
     if (ports.some((port) => port?.hasHeartbeat === true))
       return [good('serial-cable', `The serial cable between ${between} carries a heartbeat already.`)];
-    if ((await findCables(ends, signal)).length > 0)
+    const failures: string[] = [];
+    if ((await findCables(ends, signal, (reason) => failures.push(reason))).length > 0)
       return [good('serial-cable', `The serial cable between ${between} works in both directions.`)];
     return [
       bad('serial-cable-silent', `The serial cable between ${between} does not work.`, {
-        cause: `${cable.map(({ host, port }) => `${port} of ${host}`).join(' and ')} do not hear each other.`,
+        cause:
+          failures[0] ??
+          `${cable.map(({ host, port }) => `${port} of ${host}`).join(' and ')} do not hear each other.`,
         remedy: 'Connect them with a null-modem cable, or take the cable out of the choices.',
       }),
     ];

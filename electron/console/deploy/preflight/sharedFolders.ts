@@ -85,7 +85,7 @@ const noRootSquash =
 
 /** Root could write, but as another user. */
 async function squashed(folder: string, { node, path }: Token, signal: AbortSignal): Promise<Finding[]> {
-  const owner = (await probeOf(node.remote, signal).exec('stat', '--format=%u', path)).stdout.trim();
+  const owner = (await probeOf(node.remote, signal).output('stat', '--format=%u', path)).trim();
   if (!/^[1-9]\d*$/.test(owner)) return [];
   return [
     doubtful(
@@ -118,8 +118,15 @@ async function servingNode(
 /** The addresses from which this host mounts the folder. Empty if it is no network file system. */
 async function serverAddresses(folder: string, { remote }: Node, signal: AbortSignal): Promise<string[]> {
   const probe = probeOf(remote, signal);
-  const mount = await probe.exec('findmnt', '--noheadings', '--output', 'FSTYPE,SOURCE', '--target', folder);
-  const [fsType = '', source = ''] = mount.stdout.trim().split(/\s+/);
+  const mount = await probe.output(
+    'findmnt',
+    '--noheadings',
+    '--output',
+    'FSTYPE,SOURCE',
+    '--target',
+    folder,
+  );
+  const [fsType = '', source = ''] = mount.trim().split(/\s+/);
   const server = serverOf({ fsType, source });
   if (server === undefined) return [];
   const { stdout } = await probe.exec('getent', 'ahosts', server);

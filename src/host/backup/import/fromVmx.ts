@@ -8,6 +8,13 @@ import { openVmdk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import type { SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { eachOnce, type ForeignDisk, type ForeignVm } from './foreignVm.ts';
 
+/** A folder that cannot be read is not known to be empty. */
+const mayHoldLock = (folder: string): Promise<boolean> =>
+  readdir(folder).then(
+    (names) => names.length > 0,
+    (error: unknown) => !['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? ''),
+  );
+
 /**
  * Workstation fills a folder `X.vmdk.lck` while the VM runs; `X.vmx.lck` may only mean that its window shows it. ESXi has a
  * swap file then, and on NFS its `.lck-…`.
@@ -15,8 +22,7 @@ import { eachOnce, type ForeignDisk, type ForeignVm } from './foreignVm.ts';
 async function signOfRunning({ place, names }: SourceFiles): Promise<string | undefined> {
   for (const name of names) {
     if (/^\.lck-|\.vswp$/i.test(name)) return name;
-    if (/\.vmdk\.lck$/i.test(name) && (await readdir(join(place, name)).catch(() => [])).length > 0)
-      return name;
+    if (/\.vmdk\.lck$/i.test(name) && (await mayHoldLock(join(place, name)))) return name;
   }
   return undefined;
 }

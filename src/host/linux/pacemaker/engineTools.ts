@@ -120,7 +120,9 @@ export class EngineTools {
       '--quiet',
       '--grep=link: [0-9]+ is ',
     ]);
-    return result?.stdout;
+    // journalctl also exits with 1 if no line matches, but silently.
+    const hasAnswered = result?.code === 0 || (result?.code === 1 && result.stderr === '');
+    return hasAnswered ? result.stdout : undefined;
   }
 
   /**

@@ -82,7 +82,12 @@ describe('the monitor of a quorum disk', { timeout: 60_000 }, () => {
     ).toBe('');
   });
 
-  it('reports the disk as stopped if it is not mounted', () => {
+  it('reports the disk as stopped only if it is known not to be mounted', async () => {
     expect(monitor('').status).toBe(7);
+    await writeFile(
+      join(root, 'ocf-shellfuncs'),
+      `${shellFunctions}findmnt() { command findmnt --tab-file /none "$@"; }`,
+    );
+    expect(monitor()).toMatchObject({ status: 1, reason: expect.stringContaining('cannot tell') as string });
   });
 });

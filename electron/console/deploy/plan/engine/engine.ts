@@ -1,6 +1,7 @@
 import { element, findAll, type XmlElement } from '../../../../../src/util/xml.ts';
 import { QUICK_ELECTION, wholeCib } from '../../cib/cib.ts';
 import { parseCib, toXml } from '../../cib/xml.ts';
+import { fileContains } from '../../facts/answers.ts';
 import type { Probe } from '../../facts/probe.ts';
 import type { Design } from '../design.ts';
 import { engineUnits } from '../files.ts';
@@ -90,8 +91,8 @@ function firstCibSteps(plan: Design, host: Inspection): Step[] {
         if ((await probe.exec('test', '-e', PACEMAKER_CIB)).code !== 0) return true;
         // Preflight refuses hosts with resources of another cluster.
         const signs = [`name="cluster-name" value="${name.value}"`, '<primitive'];
-        const found = signs.map((sign) => probe.exec('grep', '--quiet', sign, PACEMAKER_CIB));
-        return (await Promise.all(found)).some(({ code }) => code === 0);
+        const found = signs.map((sign) => fileContains(probe, PACEMAKER_CIB, sign));
+        return (await Promise.all(found)).includes(true);
       },
     }),
     commandStep(node, 'engine', 'first-cib', 'Have Pacemaker begin with it', {

@@ -1,7 +1,9 @@
 import { dirname, resolve } from 'node:path';
+import { MinimeError } from '../../../../contract/errors.ts';
 import type { DiskLayer, VmContent } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
+import { asQemu } from '../processes/asQemu.ts';
 
 /** The name of the backing file is in the first part of a qcow2 image, after a header of variable length. */
 const headerBytes = 4096;
@@ -16,21 +18,52 @@ const timeoutMs = 20_000;
  * layers by default. Another process reads them, because the storage may hang: one for all, since the disk of each
  * VM that runs is newer.
  */
-export async function layersAbove(runner: Runner, { xml }: VmContent): Promise<DiskLayer[]> {
+export async function layersAbove(runner: Pick<Runner, 'run'>, { xml }: VmContent): Promise<DiskLayer[]> {
   const found: DiskLayer[] = [];
   for (const { device, source } of parseDomain(xml).disks) {
     if (device !== 'disk' || source?.kind !== 'file') continue;
     const { path: disk } = source;
-    const images = ['-maxdepth', '1', '-type', 'f', '-size', '+8k', '-newer', disk];
-    const read = ['-exec', 'head', '--verbose', `--bytes=${headerBytes}`, '{}', '+'];
-    const argv = ['find', '-H', dirname(disk), ...images, ...read];
-    const { stdout } = await runner.run(argv, { timeoutMs, isBinary: true });
-    for (const [above, header] of headersIn(stdout)) {
+    for (const [above, header] of await newerFiles(runner, disk)) {
       const backing = backingFile(header);
       if (backing !== undefined && resolve(dirname(above), backing) === disk) found.push({ disk, above });
     }
   }
   return found;
+}
+
+/** The first bytes of the files beside `disk` that were written after it. Rejects with `storage` if reading fails. */
+async function newerFiles(runner: Pick<Runner, 'run'>, disk: string): Promise<Map<string, Buffer>> {
+  const folder = dirname(disk);
+  const images = [
+    'find',
+    '-H',
+    folder,
+    '-maxdepth',
+    '1',
+    '-ignore_readdir_race',
+    '-type',
+    'f',
+    '-size',
+    '+8k',
+    '-newer',
+    disk,
+  ];
+  const read = ['-exec', 'head', '--verbose', `--bytes=${headerBytes}`, '{}', '+'];
+  const options = { timeoutMs, isBinary: true };
+  const first = await runner.run([...images, ...read], options);
+  if (first.code === 0) return new Map(headersIn(first.stdout));
+  // On many NFS exports, only the user of QEMU may read images. A file that it may not read is no layer of its VM.
+  const second = await runner.run(await asQemu([...images, '-readable', ...read]), options);
+  // If the disk is missing or out of reach, libvirt gives the better reason.
+  const reach = await asQemu(['sh', '-c', 'test -e "$1" && test -r "$2"', 'sh', disk, folder]);
+  if (second.code === 0 || (await runner.run(reach, options)).code !== 0)
+    return new Map([...headersIn(first.stdout), ...headersIn(second.stdout)]);
+  throw new MinimeError({
+    kind: 'storage',
+    message: `Minime cannot check whether ${disk} has a newer snapshot: a file beside it cannot be read.`,
+    cause: second.stderr.trim().slice(0, 500),
+    remedy: 'Check the storage. If only that file is damaged, move it to another folder.',
+  });
 }
 
 /** The first bytes of each file, by path. */

@@ -57,8 +57,14 @@ const badMarker = (folder: string, what: string): MinimeError =>
 /** For a repository that has lost its marker. It can be read, and `makeRepository` gives it a new one. */
 const unmarkedId = '00000000';
 
-const holdsPoints = async (folder: string): Promise<boolean> =>
-  (await readdir(folder).catch(() => [])).some((name) => vmUuidSchema.safeParse(name).success);
+async function holdsPoints(folder: string): Promise<boolean> {
+  try {
+    return (await readdir(folder)).some((name) => vmUuidSchema.safeParse(name).success);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw explainError(error, folder);
+  }
+}
 
 /** Like `readMarker`, for reading: on the worst day, the folders of the VMs may be all that is left. */
 export async function identify(folder: string): Promise<{ id: string }> {
