@@ -1,5 +1,6 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { fipsFlag } from '../../../../src/provision/fips.ts';
+import { outputUnless } from './answers.ts';
 import type { Probe } from './probe.ts';
 
 /**
@@ -33,7 +34,7 @@ export async function dispatchFacts(probe: Probe): Promise<DispatchFacts> {
   const [client, host, shadow, ecdsaClient, ecdsaHost, fips] = await Promise.all([
     publicKey(probe, dispatchKeyPaths.client),
     publicKey(probe, dispatchKeyPaths.host),
-    probe.exec('getent', 'shadow', 'root'),
+    outputUnless(probe, 2, ['getent', 'shadow', 'root']),
     publicKey(probe, ecdsaKeyPaths.client),
     publicKey(probe, ecdsaKeyPaths.host),
     probe.text(fipsFlag),
@@ -42,7 +43,7 @@ export async function dispatchFacts(probe: Probe): Promise<DispatchFacts> {
     keys: { client, host },
     ecdsaKeys: { client: ecdsaClient, host: ecdsaHost },
     isFips: fips?.trim() === '1',
-    rootLocked: /^root:!/.test(shadow.stdout),
+    rootLocked: /^root:!/.test(shadow ?? ''),
   };
 }
 

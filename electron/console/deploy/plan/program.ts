@@ -76,14 +76,14 @@ export function programSteps({ node }: Inspection): Step[] {
  */
 async function startedBefore(probe: Probe, unit: string, path: string): Promise<boolean> {
   const [shown, written, clocks] = await Promise.all([
-    probe.exec('systemctl', 'show', '--property=ActiveState,ActiveEnterTimestampMonotonic', unit),
+    probe.output('systemctl', 'show', '--property=ActiveState,ActiveEnterTimestampMonotonic', unit),
     probe.exec('stat', '--format=%.3Y', path),
     // Both clocks are read in one command: their difference is the time of boot.
-    probe.exec('sh', '-c', 'date +%s.%N; cat /proc/uptime'),
+    probe.output('sh', '-c', 'date +%s.%N && cat /proc/uptime'),
   ]);
-  if (!shown.stdout.includes('ActiveState=active') || written.code !== 0) return false;
-  const monotonicUs = Number(/ActiveEnterTimestampMonotonic=(\d+)/.exec(shown.stdout)?.[1] ?? 0);
-  const [now, uptime] = clocks.stdout.split('\n').map((line) => Number.parseFloat(line));
+  if (!shown.includes('ActiveState=active') || written.code !== 0) return false;
+  const monotonicUs = Number(/ActiveEnterTimestampMonotonic=(\d+)/.exec(shown)?.[1] ?? 0);
+  const [now, uptime] = clocks.split('\n').map((line) => Number.parseFloat(line));
   const bootedAt = (now ?? 0) - (uptime ?? 0);
   return bootedAt + monotonicUs / 1e6 < Number(written.stdout);
 }

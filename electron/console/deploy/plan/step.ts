@@ -1,6 +1,7 @@
 import type { PlanStep } from '../../../../src/contract/deployment/deployment.ts';
 import { type Finding } from '../../../../src/contract/finding.ts';
 import type { Node } from '../context.ts';
+import { activeStates } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 
 export type PlannedFile = Omit<FileAction, 'kind'> & { title: string };
@@ -166,7 +167,10 @@ export async function allAre(
   units: readonly string[],
   wanted: string,
 ): Promise<boolean> {
-  const answer = await probe.exec('systemctl', question, ...units);
-  const states = answer.stdout.trim().split('\n');
+  // `is-enabled` has one exit code for "disabled" and for failures. The step then runs, and reports them.
+  const states =
+    question === 'is-active'
+      ? await activeStates(probe, units)
+      : (await probe.exec('systemctl', question, ...units)).stdout.trim().split('\n');
   return states.length === units.length && states.every((state) => state === wanted);
 }

@@ -153,13 +153,13 @@ export async function checkWatchdog(
       }),
     ];
   }
-  const manager = await probe.exec('systemctl', 'show', '--property=RuntimeWatchdogUSec', '--value');
-  if (!['', '0', 'infinity'].includes(manager.stdout.trim())) {
+  const manager = await probe.output('systemctl', 'show', '--property=RuntimeWatchdogUSec', '--value');
+  if (!['', '0', 'infinity'].includes(manager.trim())) {
     return [
       bad('watchdog-taken', `systemd uses the watchdog of ${host} itself.`, {
         host,
         subject: device,
-        cause: `RuntimeWatchdogSec is set to ${manager.stdout.trim()}; only one program can use the device.`,
+        cause: `RuntimeWatchdogSec is set to ${manager.trim()}; only one program can use the device.`,
         remedy: 'Take RuntimeWatchdogSec out of /etc/systemd/system.conf and reboot.',
       }),
     ];

@@ -79,7 +79,11 @@ export async function removeCluster(
   if (missing.length === 0 && record !== undefined && leader !== undefined) {
     const names = record.spec.hosts.map((host) => host.nodeName);
     steps.push(...names.map((name) => wipeQuorumDisk(leader, record, name)));
-    steps.push(...wipePoisonPills(leader, record.spec, Object.keys(record.nodeIds)));
+    steps.push(
+      ...wipePoisonPills(leader, record.spec, Object.keys(record.nodeIds), (one) =>
+        context.reporter.finding(one),
+      ),
+    );
   }
   await options.first?.();
   await execute(steps, context);

@@ -5,7 +5,7 @@ import type { HostConfig, Manifest } from '../../../../src/contract/host-api/man
 import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
-import type { Mount } from '../facts/hostStorage.ts';
+import { type Mount, mountsOf } from '../facts/hostStorage.ts';
 import type { Probe } from '../facts/probe.ts';
 import { WATCHDOG_DROP_IN } from '../facts/watchdogs.ts';
 import { DROP_IN_FOLDERS } from '../hostFiles.ts';
@@ -27,7 +27,7 @@ const OUR_UNITS = 'minime-*';
 
 async function failed(probe: Probe): Promise<string[]> {
   const argv = ['systemctl', 'list-units', '--all', '--plain', '--no-legend', '--state=failed', OUR_UNITS];
-  return (await probe.exec(...argv)).stdout.split('\n').filter((line) => line.trim() !== '');
+  return (await probe.output(...argv)).split('\n').filter((line) => line.trim() !== '');
 }
 
 /**
@@ -155,7 +155,8 @@ export const unmountBackupSteps = (node: Node, mounts: readonly Mount[]): Step[]
         `Unmount the backup disk ${basename(folder)}`,
         {
           argv: ['umount', folder],
-          done: async (probe) => (await probe.exec('mountpoint', '--quiet', folder)).code !== 0,
+          // Not by `mountpoint`, which fails on a file system that has shut down.
+          done: async (probe) => (await mountsOf(probe)).every((mount) => mount.folder !== folder),
           // An interrupted backup releases the disk within seconds.
           mayFail: true,
           wait: { timeoutMs: UNMOUNT_TIMEOUT_MS, again: true },

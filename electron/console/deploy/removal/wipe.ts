@@ -40,7 +40,7 @@ export function wipePoisonPills(
   leader: Node,
   spec: DeploymentSpec,
   nodeNames: readonly string[],
-  warn?: (finding: Finding) => void,
+  warn: (finding: Finding) => void,
 ): Step[] {
   if (spec.fencing.method !== 'sbd-disk') return [];
   return spec.fencing.devices.map((device, index) =>
@@ -61,7 +61,7 @@ export function wipePoisonPills(
           } catch (error) {
             const { kind, cause } = toErrorInfo(error);
             if (kind !== 'storage') throw error;
-            warn?.(notErased(leader.name, device, cause));
+            warn(notErased(leader.name, device, cause));
             return true;
           }
         },
