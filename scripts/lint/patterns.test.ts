@@ -12,6 +12,7 @@ test.each([
   ['vmware/a.ts', 'const [first, second] = [...all].sort();', 0],
   ['a.test.ts', "new URL('.', import.meta.url).pathname; const { pathname } = url;", 2],
   ['backup/a.ts', "import { open, rename } from 'node:fs/promises';", 1],
+  ['linux/a.ts', "run(['dd', 'iflag=direct']); run(['test', '-w', path]);", 2],
 ])('%s with %j has %i problems', (path, source, problems) => {
   expect(refusedPatterns(`src/host/${path}`, source)).toHaveLength(problems);
 });

@@ -41,6 +41,11 @@ const rules: readonly Rule[] = [
     refused: /\brename(Sync)?\b[^;]* from 'node:fs/g,
     why: 'rename through src/files, which waits for Windows to release the file',
   },
+  {
+    files: /^(electron|src)\//,
+    refused: /\b[io]flag=[\w,]*direct|'test', '-[rw]'/g,
+    why: "the Rust coreutils get this wrong; use src/provision/directIo.ts, or the shell's own test",
+  },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,
