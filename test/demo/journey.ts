@@ -67,9 +67,9 @@ async function journey(lab: Lab, console_: LabConsole): Promise<void> {
   await step('Check the restored database', () => check(node, copy, backup.committed));
 }
 
-await travel(async (app) => {
-  const lab = await step('Start three hosts', () =>
-    Lab.fresh({ name: labName, hosts: 3, onProgress: detail }),
+await travel(async (app, like) => {
+  const lab = await step(`Start three hosts${like === undefined ? '' : ` like ${like}`}`, () =>
+    Lab.fresh({ name: labName, hosts: 3, like, onProgress: detail }),
   );
   await journey(lab, await LabConsole.open(lab, app));
 });

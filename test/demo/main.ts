@@ -4,6 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Argument, Command, Option } from 'commander';
+import { type Like, likes } from '../lab/names.ts';
 import { duration, labName, type StepMessage, timedLine } from './steps.ts';
 
 /**
@@ -40,6 +42,14 @@ async function stopGroup(child: ChildProcess): Promise<void> {
   signalGroup(child, 'SIGKILL');
 }
 
+const command = new Command('demo')
+  .addArgument(new Argument('[kind]', 'the demo with simulated ESXi hosts').choices(['vmware']))
+  .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
+  .parse();
+const isVmware = command.args[0] === 'vmware';
+const { like = '' } = command.opts<{ like?: Like }>();
+if (isVmware && like !== '') command.error('The demo with ESXi hosts does not take --like.');
+
 const began = Date.now();
 const interrupted = new Promise<'interrupted'>((resolve) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve('interrupted'));
@@ -48,7 +58,7 @@ const interrupted = new Promise<'interrupted'>((resolve) => {
 process.stdout.on('error', () => undefined);
 
 const folder = await mkdtemp(join(tmpdir(), 'minime-demo-'));
-const journey = startApart(process.argv[2] === 'vmware' ? 'vmwareJourney.ts' : 'journey.ts', [folder], true);
+const journey = startApart(isVmware ? 'vmwareJourney.ts' : 'journey.ts', [folder, like], true);
 let step: StepMessage = { title: 'Start', hasLab: false };
 journey.on('message', (message: StepMessage) => {
   step = message;

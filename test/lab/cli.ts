@@ -8,11 +8,11 @@ import type { EsxiHost } from './esxi/host.ts';
 import { EsxiSite } from './esxi/site.ts';
 import type { GuestOptions } from './guestXml.ts';
 import { ensureImage } from './image/image.ts';
-import { Lab } from './lab.ts';
+import { Lab, systemName, type UpOptions } from './lab.ts';
 import { Bmcs } from './machine/bmc.ts';
 import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
 import { laySerialCable, serialPortTo } from './machine/serialCable.ts';
-import { labPassword, labUsers, maximumHosts, type Release, releases } from './names.ts';
+import { labPassword, labUsers, likes, maximumHosts, type Release, releases } from './names.ts';
 import { labNetworks } from './network.ts';
 import { installPrerequisites, requirePrerequisites } from './prerequisites.ts';
 import { listLabs, readState } from './state.ts';
@@ -38,8 +38,9 @@ program
   .option('--hosts <number>', 'how many hosts (1 to 32)', toNumber, 3)
   .option('--esxi <number>', 'how many simulated ESXi hosts beside them (up to 32)', toNumber)
   .addOption(releaseOption())
+  .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .addOption(keepLocksOption())
-  .action(async (wanted: { hosts: number; esxi?: number; release?: Release; keepLocks?: KeepLocks }) => {
+  .action(async (wanted: Omit<UpOptions, 'name'> & { esxi?: number }) => {
     const { esxi: count = 0 } = wanted;
     if (count < 0 || count > maximumHosts) program.error(`A lab has up to ${maximumHosts} ESXi hosts.`);
     const lab = await Lab.up({ ...wanted, name: labName(), onProgress: say });
@@ -319,7 +320,7 @@ async function printStatus(name: string): Promise<void> {
   const { cutLinks, partition } = await lab.faults();
   const slot = (await readState(name))?.slot ?? 0;
   say(
-    `Lab ${name}: Debian ${lab.release}; networks ${labNetworks(slot).join(', ')}; key ${lab.sshKeyPath}; password ${labPassword}`,
+    `Lab ${name}: ${systemName(lab)}; networks ${labNetworks(slot).join(', ')}; key ${lab.sshKeyPath}; password ${labPassword}`,
   );
   for (const host of lab.hosts) {
     const faults = [

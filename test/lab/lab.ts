@@ -7,6 +7,7 @@ import { Guests } from './guests.ts';
 import type { GuestOptions } from './guestXml.ts';
 import { cachedImage, ensureImage, type Image } from './image/image.ts';
 import { bringUp, prepareState, switchOn, takeDown } from './lifecycle.ts';
+import { ensureLayer, likeRelease } from './like/layer.ts';
 import { withLock } from './lock.ts';
 import { execIn, isPowered, waitUntilUp } from './machine/container.ts';
 import { checkKeepLocks, type KeepLocks } from './machine/keptLocks.ts';
@@ -14,6 +15,7 @@ import { cutPower } from './machine/powerCut.ts';
 import { hostKeyFingerprint, knownHostsPath, labKeyPath } from './machine/rootfs.ts';
 import {
   hostDirectory,
+  type Like,
   labNameSchema,
   lockPath,
   maximumHosts,
@@ -54,6 +56,8 @@ export interface UpOptions {
   hosts?: number;
   /** Debian release of the hosts. By default 13, or that of the existing lab. */
   release?: Release;
+  /** Gives the hosts the differences of this distribution. By default none, or those of the existing lab. */
+  like?: Like | undefined;
   /** Makes the shared directory behave like NFS in every power cut; see `setKeepLocks`. */
   keepLocks?: KeepLocks;
   onProgress?: (message: string) => void;
@@ -69,6 +73,8 @@ export class Lab {
   readonly name: string;
   /** Debian release of the hosts. */
   readonly release: Release;
+  /** The distribution that they imitate. */
+  readonly like: Like | undefined;
   readonly hosts: readonly LabHost[];
   readonly guests: Guests;
   /** Address of this machine on the management network. */
@@ -78,6 +84,7 @@ export class Lab {
   private constructor(state: LabState, hosts: LabHost[], image: Image) {
     this.name = state.name;
     this.release = state.release;
+    this.like = state.like;
     this.hosts = hosts;
     this.ownAddress = managementAddress(state.slot);
     this.#image = image;
@@ -96,17 +103,10 @@ export class Lab {
     await requirePrerequisites();
     return await locked(name, onProgress, async () => {
       const present = await readState(name);
-      const release = options.release ?? present?.release ?? releases[0];
-      if (present !== undefined && present.release !== release) {
-        throw new MinimeError({
-          kind: 'conflict',
-          message: `The hosts of lab ${name} run Debian ${present.release}, not ${release}.`,
-          remedy: `Bring it down first: "npm run lab -- down --lab ${name}".`,
-        });
-      }
+      const system = chooseSystem(options, present);
       const image =
-        present === undefined ? await ensureImage(release, onProgress) : await cachedImage(present.image);
-      const state = await prepareState(name, count, release, image);
+        present === undefined ? await imageOf(system, onProgress) : await cachedImage(present.image);
+      const state = await prepareState(name, count, system, image);
       if (keepLocks !== undefined) await writeState({ ...state, keepLocks });
       await bringUp(state, image, onProgress);
       return await Lab.#open(state);
@@ -340,6 +340,36 @@ export class Lab {
     });
   }
 }
+
+type System = Pick<LabState, 'release' | 'like'>;
+
+export const systemName = ({ release, like }: System): string =>
+  `Debian ${release}${like === undefined ? '' : ` like ${like}`}`;
+
+/** Throws if there is no such system, or if the existing lab has another. */
+function chooseSystem(options: UpOptions, present: LabState | undefined): System {
+  const release = options.release ?? present?.release ?? releases[0];
+  const like = options.like ?? present?.like;
+  if (present !== undefined && (present.release !== release || present.like !== like)) {
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The hosts of lab ${present.name} run ${systemName(present)}, not ${systemName({ release, like })}.`,
+      remedy: `Bring it down first: "npm run lab -- down --lab ${present.name}".`,
+    });
+  }
+  if (like !== undefined && release !== likeRelease) {
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `Only Debian ${likeRelease} can imitate ${like}.`,
+      remedy: 'Leave out --release.',
+    });
+  }
+  return { release, like };
+}
+
+/** Builds the image first if it is not cached. */
+export const imageOf = ({ release, like }: System, onProgress: (message: string) => void): Promise<Image> =>
+  like === undefined ? ensureImage(release, onProgress) : ensureLayer(like, onProgress);
 
 function checkName(name: string): string {
   const parsed = labNameSchema.safeParse(name);

@@ -15,7 +15,6 @@ import {
   labsDirectory,
   machineName,
   networks,
-  type Release,
   sharedPath,
   switchPath,
 } from './names.ts';
@@ -26,14 +25,14 @@ import { createState, type LabState, readableState, readState, writeState } from
 export async function prepareState(
   name: string,
   count: number,
-  release: Release,
+  system: Pick<LabState, 'release' | 'like'>,
   image: Image,
 ): Promise<LabState> {
   const wanted = Array.from({ length: count }, (_, index) => hostName(index + 1));
   const present = await readState(name);
   if (present === undefined) {
     const whole = { cutLinks: [], partition: [] };
-    return await createState({ name, image: image.key, release, hosts: wanted, ...whole });
+    return await createState({ name, image: image.key, ...system, hosts: wanted, ...whole });
   }
   if (present.hosts.length > count) {
     throw new MinimeError({

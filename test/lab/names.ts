@@ -10,6 +10,10 @@ export const cacheDirectory = '/var/cache/minime-lab';
 export const releases = ['13', '12'] as const;
 export type Release = (typeof releases)[number];
 
+/** Distributions whose differences from Debian the hosts can have. */
+export const likes = ['ubuntu-22.04', 'ubuntu-26.04', 'rhel-9'] as const;
+export type Like = (typeof likes)[number];
+
 /** Short, because interface names are limited to 15 characters and host names should stay readable. */
 export const labNameSchema = z
   .string()

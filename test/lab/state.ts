@@ -6,7 +6,7 @@ import { MinimeError } from '../../src/contract/errors.ts';
 import { must } from './command.ts';
 import { withLock } from './lock.ts';
 import { keepLocksSchema } from './machine/keptLocks.ts';
-import { labDirectory, labNameSchema, labsDirectory, lockPath, releases, slots } from './names.ts';
+import { labDirectory, labNameSchema, labsDirectory, likes, lockPath, releases, slots } from './names.ts';
 
 const stateSchema = z.object({
   name: labNameSchema,
@@ -16,6 +16,8 @@ const stateSchema = z.object({
   image: z.string(),
   /** Debian release of that image. */
   release: z.enum(releases),
+  /** The distribution that the image imitates. */
+  like: z.enum(likes).optional(),
   hosts: z.array(z.string()).min(1),
   /** Pulled cables: host and link number. */
   cutLinks: z.array(z.object({ host: z.string(), link: z.number().int() })),

@@ -19,6 +19,8 @@ import type { Operation } from '../../src/contract/console-api/operation.ts';
 import type { DeploymentSpec } from '../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../src/contract/errors.ts';
 import type { Lab } from '../lab/lab.ts';
+import { labUsers } from '../lab/names.ts';
+import { giveNode } from './nodeArchive.ts';
 import { noteProgress, stateOf, waitUntil } from './progress.ts';
 import { wizardDefaults } from './wizardDefaults.ts';
 
@@ -70,6 +72,8 @@ export class LabConsole {
   static async open(lab: Lab, app = current, otherKeys: readonly string[] = []): Promise<LabConsole> {
     const folder = await mkdtemp(join(tmpdir(), 'minime-console-'));
     process.env.HOME = folder;
+    // For hosts whose Node is too old. Without the file, the console would download one.
+    if (lab.like !== undefined) await giveNode(join(folder, 'data/node'));
     const core = await createConsoleCore({
       dataFolder: join(folder, 'data'),
       shell: 'web',
@@ -101,7 +105,8 @@ export class LabConsole {
       const { hostId } = await this.call('hosts.add', {
         address: host.address,
         port: host.sshPort,
-        user: 'root',
+        // Admins of Ubuntu use sudo.
+        user: this.lab.like?.startsWith('ubuntu') ? labUsers.freeSudo : labUsers.root,
         identityFile: this.lab.sshKeyPath,
       });
       this.hostIds.set(name, hostId);

@@ -49,8 +49,8 @@ const repositoryPackages = (release: Release): string[] => [
   ...['psmisc', 'xfsprogs'],
 ];
 
-const mirror = 'http://deb.debian.org';
-const sources = (release: Release): string[] => {
+export const mirror = 'http://deb.debian.org';
+export const sources = (release: Release): string[] => {
   const suite = suites[release];
   return [
     `deb ${mirror}/debian ${suite} main`,
@@ -62,20 +62,26 @@ const keepUnusedMs = 24 * 3600_000;
 const scripts = ['customize.sh', 'guest.asm', 'guest-init.sh', 'cpu-figures.sh'];
 
 export interface Image {
-  /** Hash of the build recipe. */
+  /** Hash of the build recipe. That of a layer follows the key of its stock image, after a dot. */
   key: string;
   /** The bare root file system shared by the hosts. Never written to. */
   root: string;
+  /** If `root` is only a layer: the root of the stock image. */
+  below: readonly string[];
   /** The apt repository. */
   packages: string;
   /** Boot sector of the guests, and kernel and initial RAM disk for guests with UEFI firmware. */
   boot: string;
 }
 
-const imageAt = (key: string): Image => {
-  const directory = join(cacheDirectory, key);
-  return { key, root: `${directory}/root`, packages: `${directory}/packages`, boot: `${directory}/boot` };
-};
+const stockKey = (key: string): string => key.split('.')[0] ?? key;
+
+export function imageAt(key: string): Image {
+  const own = join(cacheDirectory, key);
+  const stock = join(cacheDirectory, stockKey(key));
+  const below = own === stock ? [] : [`${stock}/root`];
+  return { key, root: `${own}/root`, below, packages: `${own}/packages`, boot: `${stock}/boot` };
+}
 
 /** The image of an existing lab. Throws `not-found` if the cache was emptied. */
 export async function cachedImage(key: string): Promise<Image> {
@@ -170,7 +176,7 @@ async function build(release: Release, key: string, onProgress: (message: string
  * False if the image does not exist. Otherwise updates its folder's time, so that it is not removed as
  * unused.
  */
-async function inUse(image: Image): Promise<boolean> {
+export async function inUse(image: Image): Promise<boolean> {
   if (!(await exists(image.root))) return false;
   const now = new Date();
   await utimes(dirname(image.root), now, now);
@@ -186,12 +192,11 @@ async function prune(): Promise<void> {
   const used = new Set<string>();
   for (const lab of await listLabs()) {
     const state = await readableState(lab);
-    if (state !== undefined) used.add(state.image);
+    if (state !== undefined) used.add(stockKey(state.image));
   }
   for (const entry of await readdir(cacheDirectory)) {
     const path = join(cacheDirectory, entry);
-    const [key = ''] = entry.split('.');
-    if (!used.has(key) && (await isOld(path))) await removeTree(path);
+    if (!used.has(stockKey(entry)) && (await isOld(path))) await removeTree(path);
   }
 }
 

@@ -69,10 +69,11 @@ export async function prepareRoot(state: LabState, host: string, image: Image): 
 
 /** From the top. */
 async function layersBelow({ snapshot }: LabState, host: string, image: Image): Promise<string[]> {
-  if (snapshot === undefined) return [image.root];
+  const shared = [image.root, ...image.below];
+  if (snapshot === undefined) return shared;
   const kept = keptChanges(snapshot, host);
   // A host that was added later has none.
-  return (await exists(kept)) ? [kept, image.root] : [image.root];
+  return (await exists(kept)) ? [kept, ...shared] : shared;
 }
 
 async function authorize(root: string, user: string, keys: string): Promise<void> {
