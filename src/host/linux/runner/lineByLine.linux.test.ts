@@ -11,7 +11,7 @@ it.each([
   argv[2] = `${before}${argv[2] ?? ''}`;
   const lines: string[] = [];
   const tool = new ChildRunner().follow(argv, (line) => lines.push(line));
-  onTestFinished(() => void tool.stop());
+  onTestFinished(() => tool.stop());
   await expect.poll(() => lines).toEqual(['Linux']);
   tool.stop();
   expect(await tool.ended).toEqual({ code: null, stderr: '' });
