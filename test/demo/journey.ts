@@ -1,4 +1,5 @@
 import { Lab } from '../lab/lab.ts';
+import { confirmDifferences } from '../lab/like/differences.ts';
 import type { Committed } from '../lab/real-guest/database.ts';
 import { LabConsole } from '../support/labConsole.ts';
 import { Admin } from './admin.ts';
@@ -71,5 +72,11 @@ await travel(async (app, like) => {
   const lab = await step(`Start three hosts${like === undefined ? '' : ` like ${like}`}`, () =>
     Lab.fresh({ name: labName, hosts: 3, like, onProgress: detail }),
   );
+  if (like !== undefined) {
+    await step('Check how they differ from Debian', async () => {
+      const found = await confirmDifferences(like, (argv) => lab.exec(home, argv));
+      detail(`${home} has ${found.join(', ')}.`);
+    });
+  }
   await journey(lab, await LabConsole.open(lab, app));
 });
