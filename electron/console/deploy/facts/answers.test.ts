@@ -11,3 +11,9 @@ it.each([
   host.answer = ([program]) => (program === tool ? { code, stderr } : undefined);
   await expect(existingCluster(probeOf(host))).rejects.toMatchObject({ info: { host: 'n1', cause: stderr } });
 });
+
+it('a host without systemd has no active units', async () => {
+  const host = new ScriptedHost('n1');
+  host.answer = () => ({ code: 1 });
+  expect(await existingCluster(probeOf(host))).toMatchObject({ corosyncRunning: false });
+});

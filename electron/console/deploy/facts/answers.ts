@@ -41,6 +41,8 @@ const stateCodes = [0, 3, 4];
 export async function activeStates(probe: Probe, units: readonly string[]): Promise<string[]> {
   const argv = ['systemctl', 'is-active', ...units];
   const answer = await probe.exec(...argv);
-  if (!stateCodes.includes(answer.code)) throw noAnswer(probe, argv, answer);
-  return answer.stdout.trim().split('\n');
+  if (stateCodes.includes(answer.code)) return answer.stdout.trim().split('\n');
+  // Without this folder, systemd does not run (sd_booted(3)).
+  if ((await probe.exec('test', '-d', '/run/systemd/system')).code === 1) return units.map(() => 'inactive');
+  throw noAnswer(probe, argv, answer);
 }
