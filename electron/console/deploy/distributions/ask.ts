@@ -16,6 +16,7 @@ export async function ask<T>(
     host: probe.label,
     message,
     cause:
+      query.reason?.(stdout + stderr)?.slice(0, 600) ||
       lastLines(stderr) ||
       lastLines(stdout) ||
       `The package manager ended with code ${code}, and printed nothing.`,

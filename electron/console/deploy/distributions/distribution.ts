@@ -3,12 +3,14 @@ import { type ExecResult } from '../../ssh/remoteHost.ts';
 
 export type Family = 'debian' | 'rhel' | 'suse';
 
-/** A question to a package manager, for `ask`. Read-only. Both functions return undefined if they find no answer. */
+/** A question to a package manager, for `ask`. Read-only. `parse` and `otherwise` return undefined if they find no answer. */
 export interface Query<T> {
   argv: readonly string[];
   parse(stdout: string): T | undefined;
   /** For tools that give some answers with an exit code other than 0. */
   otherwise?(result: ExecResult): T | undefined;
+  /** Finds the reason for a failure in the output. Default: its last lines. */
+  reason?(output: string): string | undefined;
 }
 
 /** What the first group of `pattern` matches, without the architecture that apt puts after a colon. */

@@ -4,6 +4,8 @@ import { newestOf, rpm } from './rpm.ts';
 
 const dnf = (...args: readonly string[]): string[] => ['dnf', '--assumeyes', '--quiet', ...args];
 const onlyRequired = '--setopt=install_weak_deps=False';
+/** Fedora's dnf would succeed without the repositories that are down. One whose own settings allow that is still skipped. */
+const strict = '--setopt=skip_if_unavailable=False';
 
 export const rhel: Distribution = {
   ...rpm,
@@ -31,7 +33,7 @@ export const rhel: Distribution = {
     packages: ['nodejs', 'nodejs-libs'],
     list: {
       // All modules: for a name that has none, dnf ends as it does after an error.
-      argv: ['dnf', '--quiet', 'module', 'list'],
+      argv: ['dnf', '--quiet', strict, 'module', 'list'],
       parse: (stdout) => firstGroups(stdout, /^nodejs +(\d+) /gm),
       // A dnf 5 that was built without modules does not know the command.
       otherwise: ({ code }) => (code === 2 ? [] : undefined),
@@ -39,7 +41,7 @@ export const rhel: Distribution = {
     switchTo: (stream) => dnf(onlyRequired, 'module', 'switch-to', `nodejs:${stream}`),
   },
   offered: (packages) => ({
-    argv: ['dnf', '--quiet', 'repoquery', '--queryformat', '%{name} %{version}\n', ...packages],
+    argv: ['dnf', '--quiet', strict, 'repoquery', '--queryformat', '%{name} %{version}\n', ...packages],
     parse: (stdout) => newestOf(stdout, /^(\S+) (\S+)$/gm),
   }),
   simulate: (packages) => ({
@@ -52,7 +54,8 @@ export const rhel: Distribution = {
   download: (packages) => dnf('install', onlyRequired, '--downloadonly', ...packages),
   install: (packages) => dnf('install', onlyRequired, ...packages),
   upgrade: (packages) => dnf('upgrade', onlyRequired, ...packages),
-  reason: (output) => /^ *(?:Problem|[Ee]rror): (\S.*)$/m.exec(output)?.[1],
+  reason: (output) =>
+    /^ *(?:Problem|[Ee]rror): (\S.*(?:\n +- .*)?)/m.exec(output)?.[1]?.replace(/\n +-/, ':'),
 };
 
 /** The new packages in the table of a transaction. The rest of a long row continues with more indentation. */

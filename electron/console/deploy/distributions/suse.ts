@@ -7,6 +7,10 @@ const zypper = (...args: readonly string[]): string[] => ['zypper', '--non-inter
 /** The exit code of a search that has no result. */
 const NOTHING_FOUND = 104;
 
+/** Also reads XML, where a message follows its tag. */
+const reason = (output: string): string | undefined =>
+  /(?:^|>)((?:Problem:|error:|Repository) [^<\n]+)/m.exec(output)?.[1]?.replaceAll('&apos;', "'");
+
 export const suse: Distribution = {
   ...rpm,
   family: 'suse',
@@ -31,12 +35,14 @@ export const suse: Distribution = {
   nodeStreams: null,
   offered: (packages) => ({
     argv: zypper('search', '--match-exact', '--details', '--type', 'package', ...packages),
+    reason,
     // Rows of `status | name | type | version | arch | repository`.
     parse: (stdout) => newestOf(stdout, /\| (\S+) +\| package +\| (?:\d+:)?(\S+) /g),
     otherwise: ({ code }) => (code === NOTHING_FOUND ? new Map() : undefined),
   }),
   simulate: (packages) => ({
     argv: zypper('--xmlout', 'install', '--dry-run', '--no-recommends', ...packages),
+    reason,
     parse: (stdout) =>
       firstGroups(stdout.split(/<\/?to-install>/)[1] ?? '', /<solvable type="package" name="([^"]+)"/g),
   }),
@@ -44,5 +50,5 @@ export const suse: Distribution = {
   download: (packages) => zypper('install', '--download-only', '--no-recommends', ...packages),
   install: (packages) => zypper('install', '--no-recommends', ...packages),
   upgrade: (packages) => zypper('update', '--no-recommends', ...packages),
-  reason: (output) => /^(?:Problem|error): (.+)$/m.exec(output)?.[1],
+  reason,
 };
