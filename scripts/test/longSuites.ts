@@ -395,6 +395,25 @@ export const longSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
+    name: 'package-managers',
+    needs: ['lab'],
+    runs: [lab('packageManagers')],
+    minutes: 4,
+    guards: [
+      'electron/console/deploy/distributions',
+      'electron/console/deploy/plan/packages',
+      'src/provision/findNode.ts',
+      'test/lab/package-managers',
+    ],
+  },
+  {
+    name: 'own-node',
+    needs: ['lab'],
+    runs: [lab('ownNode')],
+    minutes: 4,
+    guards: ['electron/console/deploy/own-node', 'electron/console/deploy/plan/packages'],
+  },
+  {
     name: 'debian-12',
     needs: ['lab', 'sshd'],
     runs: [lab('olderRelease')],
