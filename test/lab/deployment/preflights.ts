@@ -108,6 +108,18 @@ export function preflightTests(site: () => DeploymentSite): void {
     const asking = ['-p', 'tcp', '--dport', '7790', '-j', 'REJECT'];
     const [first] = lab.host('n2').heartbeatAddresses;
     await lab.exec('n2', ['iptables', '-I', 'INPUT', '-d', first, ...asking]);
+    await lab.exec('n2', [
+      'iptables',
+      '-I',
+      'INPUT',
+      '-p',
+      'tcp',
+      '--syn',
+      '--dport',
+      '49152:49215',
+      '-j',
+      'REJECT',
+    ]);
     await breaking('n1', ['iptables', '-I', 'INPUT', ...asking], ['iptables', '-F', 'INPUT']);
     await breaking(
       'n3',
@@ -136,6 +148,9 @@ export function preflightTests(site: () => DeploymentSite): void {
       [...['error n1 0', 'error n1 0', 'error n1 1', 'error n1 1'], ...['warning n2 0', 'warning n2 0']],
     );
     expect(unasked[0]?.remedy).toContain('-p tcp --dport 7790 -j ACCEPT');
+    const unmoved = report.findings.filter((one) => one.id === 'migration-blocked');
+    expect(unmoved.map(({ host }) => host)).toEqual(['n2', 'n2', 'n2', 'n2']);
+    expect(unmoved[0]?.remedy).toContain('-p tcp --dport 49152:49215 -j ACCEPT');
     const left = await readdir(lab.sharedDirectory);
     expect(left.filter((file) => file.startsWith('.minime-probe'))).toEqual([]);
   });
