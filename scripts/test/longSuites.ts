@@ -211,6 +211,17 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: [...deploying, 'test/lab/deployment', 'electron/console/clusters', 'electron/console/operations'],
   },
   {
+    name: 'firewalls',
+    needs: ['lab'],
+    runs: [lab('firewalls')],
+    minutes: 12,
+    guards: [
+      'electron/console/deploy/firewall',
+      'electron/console/deploy/plan/firewall.ts',
+      'electron/console/deploy/preflight',
+    ],
+  },
+  {
     name: 'single-host',
     needs: ['lab', 'chromium'],
     runs: [e2e('single-host')],
