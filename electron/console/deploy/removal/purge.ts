@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import type { DeployContext, Node } from '../context.ts';
-import { ask } from '../distributions/ask.ts';
 import type { Distribution, InterruptedInstall } from '../distributions/distribution.ts';
+import { ask } from '../facts/ask.ts';
 import { probeOf } from '../facts/probe.ts';
 import { findInterruptedInstall, repairSteps } from '../plan/packages/repair.ts';
 import { commandStep, type Step } from '../plan/step.ts';

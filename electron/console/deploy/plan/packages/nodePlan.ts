@@ -1,7 +1,7 @@
 import { compareVersions } from '../../../../../src/contract/version.ts';
 import { isNewEnough, USUAL_NODE } from '../../../../../src/provision/findNode.ts';
-import { ask } from '../../distributions/ask.ts';
 import type { Distribution } from '../../distributions/distribution.ts';
+import { ask } from '../../facts/ask.ts';
 import type { HostNodes } from '../../facts/hostNodes.ts';
 import type { Probe } from '../../facts/probe.ts';
 import { archOf } from '../../own-node/archives.ts';

@@ -1,11 +1,11 @@
 import type { FencingChoice } from '../../../../../src/contract/deployment/deployment.ts';
 import type { Node } from '../../context.ts';
-import { ask } from '../../distributions/ask.ts';
 import type { Capability, Distribution, InterruptedInstall } from '../../distributions/distribution.ts';
 import { toolsOf } from '../../distributions/fenceAgents.ts';
-import { isProven, type Proof, programs, proofs } from '../../distributions/proofs.ts';
+import { ask } from '../../facts/ask.ts';
 import { hostNodes } from '../../facts/hostNodes.ts';
 import type { Probe } from '../../facts/probe.ts';
+import { isProven, type Proof, programs, proofs } from '../../facts/proofs.ts';
 import { type Known, type NodePlan, nodePackageOf, planNode } from './nodePlan.ts';
 import { findInterruptedInstall } from './repair.ts';
 

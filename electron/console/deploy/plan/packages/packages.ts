@@ -1,4 +1,4 @@
-import { ask } from '../../distributions/ask.ts';
+import { ask } from '../../facts/ask.ts';
 import type { Probe } from '../../facts/probe.ts';
 import { type NodeArchives } from '../../own-node/archives.ts';
 import type { Inspection } from '../inspection.ts';

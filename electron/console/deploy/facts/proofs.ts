@@ -1,5 +1,5 @@
-import type { Probe } from '../facts/probe.ts';
-import type { Capability } from './distribution.ts';
+import type { Capability } from '../distributions/distribution.ts';
+import type { Probe } from './probe.ts';
 
 export const programs = (...names: readonly string[]): Proof => ({
   what: names.join(' and '),

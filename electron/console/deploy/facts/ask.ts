@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import type { Probe } from '../facts/probe.ts';
-import type { Query } from './distribution.ts';
+import type { Query } from '../distributions/distribution.ts';
+import type { Probe } from './probe.ts';
 
 /** Throws `tool-failed` with `message` if the package manager gives no answer. That never counts as "no packages". */
 export async function ask<T>(
