@@ -54,3 +54,35 @@ it('the hosts keep their key for a machine if it is not known whether a job or a
   const refused = () => Promise.reject(new MinimeError({ kind: 'auth-failed', message: 'The key is gone.' }));
   expect(await leave([], refused)).toEqual(['nas.example']);
 });
+
+const ed25519 = 'AAAAC3NzaC1lZDI1NTE5'.padEnd(68, 'A');
+const ecdsa = 'E'.repeat(140);
+
+it.each([
+  ['0', ed25519],
+  ['1', ecdsa],
+])('a machine is known by a host key that the hosts can check (FIPS mode: %s)', async (flag, key) => {
+  const says = async (stdout: string) => ({ code: 0, stdout, stderr: '' });
+  const view = hostView('n1', []);
+  // The place is complete when the hosts are asked for its keys.
+  const call = (_: string, { folder }: { folder: string }) =>
+    Promise.reject(new MinimeError({ kind: 'cancelled', message: folder }));
+  const session = {
+    view: () => view,
+    vmcl: () => ({ call }),
+    remote: () => ({ exec: () => says(`${flag}\n`) }),
+  };
+  const sessions = { views: () => [view], get: () => session } as unknown as Sessions;
+  const remote = { exec: () => says(`ecdsa-sha2-nistp256 ${ecdsa} root@nas\n`) };
+  const visited = {
+    remote,
+    user: 'backup',
+    hostname: 'nas.example',
+    port: 22,
+    hostKey: Buffer.from(ed25519, 'base64'),
+  };
+  const links = { visit: (_: unknown, work: (machine: unknown) => unknown) => work(visited) } as never;
+  const calls = createMachineCalls({ sessions, links, program: async () => Buffer.alloc(0) });
+  const order = { clusterId: CLUSTER, machine: { address: 'nas.example' }, folder: '/srv/backup' };
+  await expect(calls['backups.prepareMachine'](order)).rejects.toThrow(`${place}#${key}`);
+});

@@ -138,7 +138,9 @@ test('the key lets the keeper in, and is taken out only by the failed attempt th
     const keeper = hostView('n1');
     const call = async (name: string, params: unknown) =>
       name === 'vmware.key' ? { line: key.publicKey } : await setUp(params);
-    const sessions = { views: () => [keeper], get: () => ({ view: () => keeper, vmcl: () => ({ call }) }) };
+    const withoutFips = { exec: async () => ({ code: 0, stdout: '0\n', stderr: '' }) };
+    const ofKeeper = { view: () => keeper, vmcl: () => ({ call }), remote: () => withoutFips };
+    const sessions = { views: () => [keeper], get: () => ofKeeper };
     const calls = createVmwareCalls({ sessions: sessions as unknown as Sessions, found, editor: 'anna' });
     const host = { ...place, apiPort: 443 };
     await calls['vmware.add']({ clusterId: CLUSTER, foundId: 'f', host, folders: ['/srv/vms'] });
