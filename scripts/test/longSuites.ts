@@ -344,6 +344,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
   },
   {
+    name: 'fips',
+    needs: ['lab'],
+    runs: [lab('fips')],
+    minutes: 4,
+    guards: ['electron/console/deploy/plan', 'src/host/linux/ssh'],
+  },
+  {
     name: 'guest-files',
     needs: ['lab', 'guestfish'],
     runs: [lab('pointFiles')],
