@@ -76,6 +76,8 @@ if [ "$version" = 26.04 ]; then
     cp --archive "$1" "$1.distrib"
     ln -sf "$2" "$1"
   }
+  # The stock image links it to true. In Rust, all tools are one program, which goes by the name that it is called with.
+  ln -sf true.distrib /usr/bin/py3compile
   replace /usr/bin/sudo /usr/bin/sudo-rs
   for path in $(dpkg --listfiles coreutils | grep -E '^/usr/s?bin/' | grep -vE '/(cp|mv|rm)$'); do
     rust=/usr/lib/cargo/bin/coreutils/${path##*/}
