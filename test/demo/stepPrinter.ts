@@ -24,7 +24,7 @@ export class StepPrinter {
     const expected = step.host === null || this.#planned.has(step.title) ? alike.length : this.#hosts;
     if (step.state !== 'failed' && (open || alike.length < expected)) return;
     const shown = step.state === 'failed' ? [step] : alike;
-    const hosts = shown.map(({ host }) => host ?? 'cluster').toSorted();
+    const hosts = [...new Set(shown.map(({ host }) => host ?? 'cluster'))].toSorted();
     const state = shown.find((one) => one.state !== 'unchanged')?.state ?? 'unchanged';
     this.#say(`  ${hosts.join(' ').padEnd(9)} ${state.padEnd(9)} ${step.title}`);
   }
