@@ -65,12 +65,11 @@ async function runCommand(
       onLine,
     });
     if (result.code === 0 || command.mayFail === true) return result;
-    const output = result.stderr || result.stdout;
-    throw failed(
-      step,
-      output,
-      command.reason?.(output) ?? `${programOf(command.argv)} ended with code ${result.code}.`,
-    );
+    const { stdout, stderr, code } = result;
+    // apt passes the errors of dpkg to its standard output.
+    const reason = command.reason?.(stderr + stdout);
+    if (reason !== undefined) throw failed(step, stdout + stderr, reason);
+    throw failed(step, stderr || stdout, `${programOf(command.argv)} ended with code ${code}.`);
   };
   let result = await run();
   for (const finding of command.findings?.(result.stderr) ?? []) onFinding(finding);
