@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { OperationStep } from '../../../../src/contract/console-api/operation.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import type { Node } from '../context.ts';
+import { debian } from '../distributions/debian.ts';
 import { commandStep, fileStep, type Stage, type Step } from '../plan/step.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { execute } from './execute.ts';
@@ -73,6 +74,23 @@ describe('execution', () => {
     await execute([fileStep(n1, 'files', 'a', file)], context);
     const result = await execute([fileStep(n1, 'files', 'a', { ...file, ...change })], context);
     expect(result.done).toBe(1);
+  });
+
+  it('names the package that failed, which apt reports only on its standard output', async () => {
+    const { n1, context } = setUp();
+    const stdout = [
+      'dpkg: error processing package cluster-glue (--configure):',
+      ' installed cluster-glue package post-installation script subprocess returned error exit status 1',
+      '',
+    ].join('\r\n');
+    const stderr = 'E: Sub-process /usr/bin/dpkg returned an error code (1)\n';
+    n1.remote.answer = ([program]) => (program === 'apt-get' ? { code: 100, stdout, stderr } : {});
+    const install = { argv: ['apt-get'], reason: debian.reason, ...failing };
+    await expect(
+      execute([commandStep(n1, 'packages', 'install', 'Install', install)], context),
+    ).rejects.toMatchObject({
+      info: { cause: expect.stringMatching(/^cluster-glue: installed/) as string, details: stdout + stderr },
+    });
   });
 
   it('starts nothing more on any host after a failure, undoes, and reports', async () => {
