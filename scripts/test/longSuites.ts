@@ -351,6 +351,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['electron/console/deploy/plan', 'src/host/linux/ssh'],
   },
   {
+    name: 'freezing',
+    needs: ['lab'],
+    runs: [lab('freezing')],
+    minutes: 3,
+    guards: ['src/host/backup/sources/libvirt'],
+  },
+  {
     name: 'guest-files',
     needs: ['lab', 'guestfish'],
     runs: [lab('pointFiles')],
