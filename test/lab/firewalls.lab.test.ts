@@ -91,6 +91,7 @@ describe.sequential.each(firewalls)('a cluster behind $name', (firewall) => {
       expect.arrayContaining(['migration-ports -', 'storage-heartbeat n1', 'storage-heartbeat n2']),
     );
     expect((await site.openSteps(site.admin.spec(two))).open).toEqual([]);
+    expect.soft(report.findings.filter(({ id }) => id === 'migration-blocked')).toEqual([]);
     const reaches = async (name: string) =>
       (await site.lab.run(name, ['timeout', '3', 'bash', '-c', `: </dev/tcp/${addressOf('n1')}/7790`]))
         .exitCode === 0;
@@ -104,11 +105,9 @@ describe.sequential.each(firewalls)('a cluster behind $name', (firewall) => {
     );
     const report = new Report();
     await verify(cluster(two), context(report));
-    expect(report.problems('error', 'warning').toSorted()).toEqual([
-      'migration-blocked n2',
-      'storage-heartbeat-off n2',
-      'storage-heartbeat-unheard n1',
-    ]);
+    expect
+      .soft(report.problems('error', 'warning').toSorted())
+      .toEqual(['migration-blocked n2', 'storage-heartbeat-off n2', 'storage-heartbeat-unheard n1']);
     const { id, steps } = await reviewUpdate(cluster(two), context());
     expect(steps.map((step) => step.id)).toEqual([`n2/keys/firewall/${firewall.name}`]);
     await updateHostProgram(cluster(two), context(), { reviewed: id });

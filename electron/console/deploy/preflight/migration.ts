@@ -6,10 +6,10 @@ import { migrationPortsOf } from '../firewall/firewall.ts';
 import { rangeOf } from '../firewall/rules.ts';
 import { doubtful, good } from './findings.ts';
 import { firewallRemedy } from './firewall.ts';
-import { failingPaths } from './paths.ts';
+import { failingPaths, type Path } from './paths.ts';
 
 /**
- * Tries only the last port of each host's range. libvirt hands them out from the first, and a QEMU that waits there
+ * Tries only the end of each host's range. libvirt hands them out from the first, and a QEMU that waits there
  * would take the probe for its VM. Failovers need no migration, so a closed port is a warning.
  */
 export async function checkMigration(
@@ -21,7 +21,7 @@ export async function checkMigration(
   const tried = [...new Set(ranges.map(({ last }) => last))];
   const findings: Finding[] = [];
   for (const port of tried) {
-    for (const { sender, receiver, link, source, target } of await failingPaths(spec, nodes, port, signal)) {
+    for (const { sender, receiver, link, source, target } of await failingTwice(spec, nodes, port, signal)) {
       const range = ranges[nodes.indexOf(receiver)];
       if (range?.last !== port) continue;
       findings.push(
@@ -48,7 +48,21 @@ export async function checkMigration(
     : [
         good(
           'migration-ports',
-          `All hosts reach each other at the last port for migration (TCP ${tried.join(', ')}).`,
+          `All hosts reach each other at the end of the range for migration (up to TCP ${tried.join(', ')}).`,
         ),
       ];
+}
+
+/** The kernel also gives these ports to outgoing connections, and then the probe cannot listen. So the port below gets a try too. */
+async function failingTwice(
+  spec: DeploymentSpec,
+  nodes: readonly Node[],
+  port: number,
+  signal: AbortSignal,
+): Promise<Path[]> {
+  const failing = await failingPaths(spec, nodes, port, signal);
+  const again = failing.length === 0 ? [] : await failingPaths(spec, nodes, port - 1, signal);
+  return failing.filter((path) =>
+    again.some(({ source, target }) => source === path.source && target === path.target),
+  );
 }
