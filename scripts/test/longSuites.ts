@@ -1,4 +1,5 @@
 import { slowMotion } from '../../test/lab/machines/slowMotion.ts';
+import { likes } from '../../test/lab/names.ts';
 
 import { e2e, type LongSuite, lab } from './suites.ts';
 
@@ -203,6 +204,15 @@ export const longSuites = (seed: number): LongSuite[] => [
       'test/demo',
     ],
   },
+  ...likes.map(
+    (like): LongSuite => ({
+      name: `like-${like}`,
+      needs: ['lab'],
+      runs: [{ argv: ['npm', 'run', 'demo', '--', '--like', like] }],
+      minutes: 8,
+      guards: [...deploying, 'test/lab/like'],
+    }),
+  ),
   {
     name: 'deployment',
     needs: ['lab'],
