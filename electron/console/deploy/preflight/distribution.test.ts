@@ -10,7 +10,11 @@ import { checkDistribution } from './host.ts';
 async function wizardOn(osRelease: string) {
   const remote = new ScriptedHost('n1');
   await remote.writeFile('/etc/os-release', osRelease, { mode: '0644' });
-  remote.answer = ([tool]) => (tool === 'lsblk' ? { stdout: '{"blockdevices":[]}' } : undefined);
+  remote.answer = (argv) => {
+    if (argv.includes('minime-find-node')) return { stdout: 'good 20.19.2 /usr/bin/node\nmachine x86_64\n' };
+    if (argv[0] === 'rpm') return { stdout: 'bash\n' };
+    return argv[0] === 'lsblk' ? { stdout: '{"blockdevices":[]}' } : undefined;
+  };
   const spec = specOf(3);
   const host = await inspect({ name: 'n1', hostId: 'id-1', remote }, spec, new AbortController().signal);
   return { check: checkDistribution(host), review: warningsFor({ spec, hosts: [host] }) };
