@@ -208,7 +208,10 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
           changes: changesOf(cluster),
         },
         async (context) => {
-          const shrinking = deployment.shrink(cluster.ref, node, context);
+          const shrinking = deployment.shrink(cluster.ref, node, context, () => {
+            // Their running program has lost the ID of the cluster, and may report it as a foreign one.
+            for (const hostId of idsOf(false)) sessions.refreshIfThere(hostId);
+          });
           await refreshAfter(
             memberIds(cluster),
             noteAfter(idsOf(true), `${node} continues as a single host.`, shrinking),

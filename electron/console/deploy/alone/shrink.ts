@@ -10,7 +10,12 @@ import { setUpAlone } from './setUpAlone.ts';
  * Removes a cluster from all its hosts but `keep`, which continues alone with the jobs, the key and the history. VMs keep
  * running where they are. Safe to repeat.
  */
-export async function shrink(cluster: ClusterRef, keep: string, context: DeployContext): Promise<void> {
+export async function shrink(
+  cluster: ClusterRef,
+  keep: string,
+  context: DeployContext,
+  onOthersLeft?: () => void,
+): Promise<void> {
   // Needs all hosts: one that is away would come back as a cluster with the same ID.
   const nodes = nodesOf(cluster.members, context);
   const node = nodes.find(({ name }) => name === keep);
@@ -19,6 +24,7 @@ export async function shrink(cluster: ClusterRef, keep: string, context: DeployC
   await mustNotBeBehind(node, nodes, context.signal);
   await keepVmwareState(node, context);
   await removeCluster(cluster, context, { continuesAlone: keep });
+  onOthersLeft?.();
   await setUpAlone(node, context, { wasMember: true });
 }
 
