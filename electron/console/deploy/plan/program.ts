@@ -1,6 +1,7 @@
 import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { aloneFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
+import { activeStates } from '../facts/answers.ts';
 import { dispatchKeyPaths, ecdsaKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
@@ -13,6 +14,16 @@ import { allAre, commandStep, type Step } from './step.ts';
  * as long as cancelling migrations.
  */
 const RESTART_TIMEOUT_MS = 120_000;
+/** The heartbeat ends by itself when its files have changed, and systemd starts it again a second later. */
+const UNITS_MS = 15_000;
+
+async function unitsNotRunning(probe: Probe, units: readonly string[]): Promise<string> {
+  const states = await activeStates(probe, units);
+  const down = units.filter((_unit, index) => states[index] !== 'active');
+  if (down.length === 0)
+    return 'They run, but not all are enabled: see systemctl list-unit-files "minime-*".';
+  return down.map((unit) => `${unit} does not run: see journalctl --unit ${unit}.`).join(' ');
+}
 
 export function agentSteps(node: Node, units: readonly string[]): Step[] {
   return [
@@ -21,6 +32,7 @@ export function agentSteps(node: Node, units: readonly string[]): Step[] {
       done: async (probe) =>
         (await allAre(probe, 'is-enabled', units, 'enabled')) &&
         (await allAre(probe, 'is-active', units, 'active')),
+      wait: { timeoutMs: UNITS_MS, pending: (probe) => unitsNotRunning(probe, units) },
     }),
     commandStep(node, 'program', 'agent', `Restart ${AGENT_UNIT} if it runs an older program (VMs run on)`, {
       argv: ['systemctl', 'try-restart', AGENT_UNIT],
