@@ -361,6 +361,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['electron/console/deploy/plan', 'src/host/linux/ssh'],
   },
   {
+    name: 'self-test',
+    needs: ['lab'],
+    runs: [lab('selfTest')],
+    minutes: 9,
+    guards: ['src/host/self-test', 'src/host/linux/self-test'],
+  },
+  {
     name: 'freezing',
     needs: ['lab'],
     runs: [lab('freezing')],

@@ -67,7 +67,7 @@ export type FindingId =
   | 'readiness-policy-unknown' | 'rejoin-waits-for-hosts' | 'rejoin-waits-for-hypervisor' | 'resource-failed'
   | 'restore-points-not-copied' | 'restore-unfinished' | 'returned' | 'round-trip' | 'round-trip-failed'
   | 'run-record-unusable' | 'sbd-no-answer' | 'section-backups' | 'section-cluster' | 'section-failover'
-  | 'secrets-exposed' | 'secrets-moved'
+  | 'secrets-exposed' | 'secrets-moved' | 'self-test-failed'
   | 'section-history' | 'section-load' | 'section-not-understood' | 'section-policy' | 'section-quorumDisks'
   | 'section-system' | 'section-trials' | 'section-unreadable' | 'section-vms' | 'serial-cable'
   | 'serial-cable-ends' | 'serial-cable-silent' | 'serial-heartbeat-down' | 'serial-port-unfit'

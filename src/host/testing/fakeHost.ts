@@ -109,6 +109,7 @@ export class FakeHost extends FakeHypervisor {
         thinPools: () => this.thinPools(),
         networkCards: () => Promise.resolve({ bridges: ['vmbr0'], cards: ['eth0'] }),
         addresses: () => Promise.resolve([{ card: 'eth0', address: '192.0.2.1', prefixLength: 24 }]),
+        denials: () => Promise.resolve([]),
         hasTool: () => Promise.resolve(true),
         answersAt: (address) => Promise.resolve(this.answering.has(address)),
         clockSynchronised: () => Promise.resolve(true),

@@ -38,6 +38,7 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
     'norandmaps',
     // Its animation of the jobs that it waits for would slow them down.
     'systemd.show_status=no',
+    'systemd.setenv=VMCL_SELF_TEST=manual',
   ];
   const management = `net=10.99.0.0/24,hostfwd=tcp:127.0.0.1:${room.sshPorts[name]}-10.99.0.1${numbers[name]}:22`;
   return [

@@ -10,7 +10,9 @@ import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { folderProblems } from '../../protection/portability/sharedFolders.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
+import { newerSelfTest } from '../../run-files/selfTest.ts';
 import { newerTrials } from '../../run-files/trials.ts';
+import { readSelfTest } from '../../self-test/calls.ts';
 import { newerLateMoves } from '../../sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
@@ -33,6 +35,7 @@ export async function readSystem(
     ...locks.filter(({ id }) => id === 'storage-locks-never-end' || id === 'storage-locks-not-seen'),
   );
   problems.push(...(await newerFileProblems(host, nodeName)));
+  const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,
     nodeName,
@@ -42,7 +45,8 @@ export async function readSystem(
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
-    problems,
+    selfTest,
+    problems: [...problems, ...failures],
   };
 }
 
@@ -81,7 +85,14 @@ const mostNamed = 5;
 
 /** Reports the files of a newer release that this host does without. Their readers take them as empty. */
 export async function newerFileProblems(host: Host, nodeName: string): Promise<Finding[]> {
-  const looks = [newerJournal, newerTrials, newerBackupMemory, newerLateMoves, newerPolicyCopy];
+  const looks = [
+    newerJournal,
+    newerTrials,
+    newerBackupMemory,
+    newerLateMoves,
+    newerPolicyCopy,
+    newerSelfTest,
+  ];
   // A disk that cannot be read is a problem of its own.
   const results = await Promise.allSettled([...looks.map((look) => look(host)), newerRecords(host.paths)]);
   const newer = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []));

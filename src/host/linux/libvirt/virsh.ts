@@ -9,6 +9,8 @@ const uuidLine = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s?(.*)$/;
 /** libvirt writes the uuid before any element in which a user can write markup. */
 const uuidElement = /<uuid>([0-9a-f-]{36})<\/uuid>/;
 
+const isRealVm = (uuid: string): boolean => !isTrialUuid(uuid);
+
 const separator = '===';
 
 /** So many definitions are read with one line of commands, which an open virsh takes only up to a length. */
@@ -20,8 +22,11 @@ const mostAtOnce = 10;
  */
 export class Virsh {
   readonly #runner: Runner;
+  /** Which VMs its lists have. */
+  readonly shows: (uuid: string) => boolean;
 
-  constructor(runner: Runner) {
+  constructor(runner: Runner, shows = isRealVm) {
+    this.shows = shows;
     this.#runner = runner;
   }
 
@@ -76,7 +81,7 @@ export class Virsh {
 
   /** Names by uuid of the VMs that match `filter` (options of `virsh list`). */
   async list(filter: readonly string[]): Promise<Map<string, string>> {
-    return parseUuidList(await this.run(['list', '--uuid', '--name', ...filter]));
+    return parseUuidList(await this.run(['list', '--uuid', '--name', ...filter]), this.shows);
   }
 
   /**
@@ -117,12 +122,12 @@ export class Virsh {
   }
 }
 
-/** Parses every list of VMs from libvirt, and leaves out trial VMs. */
-export function parseUuidList(output: string): Map<string, string> {
+/** Parses every list of VMs from libvirt, by default without those of tests. */
+export function parseUuidList(output: string, shows = isRealVm): Map<string, string> {
   const found = new Map<string, string>();
   for (const line of output.split('\n')) {
     const [, uuid, name] = uuidLine.exec(line) ?? [];
-    if (uuid !== undefined && name !== undefined && !isTrialUuid(uuid)) found.set(uuid, name.trimEnd());
+    if (uuid !== undefined && name !== undefined && shows(uuid)) found.set(uuid, name.trimEnd());
   }
   return found;
 }
