@@ -19,7 +19,7 @@ export type FindingId =
   | 'autostart-not-taken-over' | 'autostart-unreadable' | 'backup-damaged' | 'backup-disk-not-mounted'
   | 'backup-does-not-boot' | 'backup-repository-full-soon' | 'backup-repository-unusable'
   | 'backup-settings-unreadable'
-  | 'autostart-withheld'
+  | 'autostart-withheld' | 'confinement-rules-missing'
   | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'
   | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'

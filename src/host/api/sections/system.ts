@@ -27,6 +27,8 @@ export async function readSystem(
   const version = await hypervisorVersion(host, nodeName, problems);
   // A hint only: neither Corosync nor Pacemaker compares the clocks of hosts.
   if ((await host.machine.clockSynchronised()) === false) problems.push(clockFinding(nodeName));
+  const lacking = await host.machine.lacksRules();
+  if (lacking !== undefined) problems.push(rulesFinding(lacking, nodeName));
   const trouble = await systemDiskTrouble(host);
   if (trouble !== undefined) problems.push(systemDiskFinding(trouble, nodeName));
   problems.push(...(await folderProblems(host, portability)));
@@ -79,6 +81,15 @@ const clockFinding = (host: string): Finding => ({
   title: 'The clock is not synchronised.',
   cause: 'No NTP service is in sync.',
   remedy: 'Install and start chrony or systemd-timesyncd, so that times in the history can be compared.',
+});
+
+const rulesFinding = (securityModule: string, host: string): Finding => ({
+  id: 'confinement-rules-missing',
+  severity: 'warning',
+  host,
+  title: `${securityModule} on ${host} lacks Minime's rules, so backups, test boots or restores may fail.`,
+  cause: `${securityModule} was switched on after Minime was set up, or the rules were removed.`,
+  remedy: `Leave ${securityModule} on, and choose "Update host program" on the Overview. VMs keep running.`,
 });
 
 const mostNamed = 5;
