@@ -437,6 +437,19 @@ export const longSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
+    name: 'selinux',
+    needs: ['machines'],
+    runs: [{ ...lab('selinux'), env: slowMotion }],
+    minutes: 17,
+    guards: [
+      'resources/host/selinux',
+      'resources/host/bin/vmcl',
+      'electron/console/deploy/plan/confinement',
+      'test/lab/selinux',
+      'test/lab/machines',
+    ],
+  },
+  {
     name: 'package-managers',
     needs: ['lab'],
     runs: [lab('packageManagers')],

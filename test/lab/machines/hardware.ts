@@ -32,6 +32,7 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
     ...['root=/dev/vda', 'rootfstype=ext4', 'rw', 'console=ttyS0', 'quiet', 'net.ifnames=0'],
     ...['init=/usr/local/sbin/lab-init', `number=${numbers[name]}`],
     ...clockOptions(),
+    ...(room.image.kernelOptions ?? []),
     // These cost much time when emulated, and change nothing that the product sees.
     ...['mitigations=off', 'init_on_alloc=0', 'cryptomgr.notests'],
     // With libraries at the same addresses in every process, QEMU translates them once: programs start three times as fast.
