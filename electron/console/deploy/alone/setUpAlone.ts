@@ -4,6 +4,7 @@ import { type HostConfig, isAlone, type Manifest } from '../../../../src/contrac
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
+import { testPath } from '../facts/answers.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import { describeDistribution } from '../facts/osRelease.ts';
@@ -92,7 +93,7 @@ export async function setUpAlone(
   };
   const tmpfiles = commandStep(node, 'files', 'tmpfiles', 'Make the folders for state', {
     argv: ['systemd-tmpfiles', '--create', TMPFILES],
-    done: async () => (await probe.exec('test', '-e', '/run/minime/booted')).code === 0,
+    done: () => testPath(probe, '-e', '/run/minime/booted'),
   });
   await execute(
     [

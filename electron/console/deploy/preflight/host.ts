@@ -2,6 +2,7 @@ import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deploym
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
 import { MiB } from '../../../../src/util/units.ts';
+import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
@@ -142,7 +143,7 @@ export async function checkWatchdog(
   const { device } = fencing.watchdog;
   const { devices, driver } = watchdogs;
   const isMade = devices.length === 0 && driver !== null && /^\/dev\/watchdog0?$/.test(device);
-  if (!isMade && (await probe.exec('test', '-c', device)).code !== 0) {
+  if (!isMade && !(await testPath(probe, '-c', device))) {
     return [
       bad('watchdog-missing', `${host} has no watchdog ${device}.`, {
         host,
