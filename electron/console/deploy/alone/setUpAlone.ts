@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type HostConfig, isAlone, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
 import { testPath } from '../facts/answers.ts';
@@ -115,7 +116,7 @@ async function mustHaveLibvirt(probe: Probe): Promise<void> {
     kind: 'unsupported',
     host: probe.label,
     message: `libvirt does not answer on ${probe.label}, so nothing was installed.`,
-    remedy: 'Install libvirt with virsh and QEMU, and start it: systemctl start libvirtd (or virtqemud).',
+    remedy: `Install libvirt with virsh and QEMU, and start it: ${libvirtControl('start')}.`,
     details: stderr,
   });
 }

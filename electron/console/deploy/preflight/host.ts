@@ -1,6 +1,7 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
+import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
 import { MiB } from '../../../../src/util/units.ts';
 import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
@@ -118,7 +119,7 @@ export async function checkHypervisor(probe: Probe, host: string): Promise<Findi
     bad('hypervisor-down', `libvirt on ${host} does not answer.`, {
       host,
       cause: answer.stderr.trim().split('\n').at(-1) || 'virsh is not installed.',
-      remedy: 'Start it with: systemctl enable --now libvirtd',
+      remedy: `Start it with: ${libvirtControl('enable --now')}.`,
     }),
   ];
 }

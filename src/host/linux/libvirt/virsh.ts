@@ -1,7 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { type Pause, type VmState, vmUuidSchema } from '../../../contract/vm/vm.ts';
+import { driverOff, libvirtControl } from '../../../provision/libvirtDaemons.ts';
 import type { Runner, RunResult } from '../../ports/runner.ts';
-import { toolFailed } from '../runner/childRunner.ts';
+import { virshFailure } from './failures.ts';
 import { isTrialUuid } from './trial/mark.ts';
 
 const uuidLine = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s?(.*)$/;
@@ -39,7 +40,7 @@ export class Virsh {
     const result = await this.#runner.run(argv, { timeoutMs });
     if (result.code === 0) return result.stdout;
     this.mustBeReachable(result);
-    throw toolFailed(argv, result);
+    throw virshFailure(argv, result);
   }
 
   /**
@@ -67,7 +68,7 @@ export class Virsh {
     const last = commands.length - 1;
     const parts = [...pieces.slice(0, last), pieces.slice(last).join('')];
     const failed = result.code !== 0 || /^error: /m.test(result.stderr);
-    return failed ? { parts, failure: toolFailed(argv, result) } : { parts };
+    return failed ? { parts, failure: virshFailure(argv, result) } : { parts };
   }
 
   isUnreachable(result: RunResult): boolean {
@@ -118,7 +119,7 @@ export class Virsh {
     const result = await this.#runner.run(argv);
     this.mustBeReachable(result);
     if (result.code === 0 || /failed to get domain|Domain not found/.test(result.stderr)) return undefined;
-    return toolFailed(argv, result).info.message;
+    return virshFailure(argv, result).info.message;
   }
 }
 
@@ -162,7 +163,7 @@ const isAnyIn = (stderr: string, texts: readonly string[]): boolean =>
   texts.some((text) => stderr.includes(text));
 
 export const isUnreachable = (stderr: string): boolean =>
-  isAnyIn(stderr, absentTexts) || isAnyIn(stderr, brokenTexts);
+  (isAnyIn(stderr, absentTexts) && !driverOff.test(stderr)) || isAnyIn(stderr, brokenTexts);
 
 /** True if the daemon may still carry out the command, although nobody learns the result. */
 export const wasCutOff = (stderr: string): boolean => isAnyIn(stderr, brokenTexts);
@@ -172,7 +173,7 @@ export const unreachable = (stderr: string): MinimeError =>
     kind: 'unreachable',
     message: 'libvirt does not answer on this host.',
     cause: stderr.trim().split('\n').at(-1) ?? 'The daemon is not running.',
-    remedy: 'Start it: systemctl start libvirtd (or virtqemud). Running VMs are not affected.',
+    remedy: `Start it: ${libvirtControl('start')}. Running VMs are not affected.`,
   });
 
 /**
