@@ -158,7 +158,9 @@ it.each([
   startVm();
   spoil(path, code);
   run('n2', 'perl', script);
-  await untilHeard('n2', { state: 'beating', ...beat });
+  await untilHeard('n2', { state: 'beating' });
+  const [, text = ''] = fs.readFileSync(beatFile(shared, 'c', 'n2'), 'utf8').split(' ');
+  expect(JSON.parse(text)).toMatchObject(beat);
 });
 
 it.each(['run/sbd.pid', 'etc/minime/cluster.key'])('keeps SBD running until %s can be read', async (path) => {
