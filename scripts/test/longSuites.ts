@@ -368,6 +368,13 @@ export const longSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/self-test', 'src/host/linux/self-test'],
   },
   {
+    name: 'modular-libvirt',
+    needs: ['lab'],
+    runs: [lab('modularLibvirt')],
+    minutes: 5,
+    guards: ['resources/host/systemd', 'src/host/linux/libvirt/migration', 'test/lab/like'],
+  },
+  {
     name: 'freezing',
     needs: ['lab'],
     runs: [lab('freezing')],
