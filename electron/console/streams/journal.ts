@@ -9,18 +9,7 @@ import {
 const units: Record<Exclude<LogGroup, 'important' | 'kernel' | 'all'>, readonly string[]> = {
   minime: ['minime-agent', 'minime-shutdown'],
   cluster: ['corosync', 'pacemaker', 'sbd', 'corosync-qdevice'],
-  vms: [
-    'libvirtd',
-    'virtqemud',
-    'virtlogd',
-    'virtlockd',
-    'virtnetworkd',
-    'virtstoraged',
-    'virtnodedevd',
-    'virtsecretd',
-    'virtnwfilterd',
-    'libvirt-guests',
-  ],
+  vms: ['libvirtd', 'virtqemud', 'virtlogd', 'virtlockd', 'virtnetworkd', 'virtstoraged', 'libvirt-guests'],
 };
 
 const since: Record<LogTime, string> = {

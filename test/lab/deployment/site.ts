@@ -29,9 +29,7 @@ export class DeploymentSite {
     this.bare = bare;
   }
 
-  static async open(
-    wanted: Pick<UpOptions, 'name' | 'hosts' | 'release' | 'like' | 'selfTests'>,
-  ): Promise<DeploymentSite> {
+  static async open(wanted: Pick<UpOptions, 'name' | 'hosts' | 'release' | 'like'>): Promise<DeploymentSite> {
     execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
     const lab = await Lab.fresh(wanted);
     try {

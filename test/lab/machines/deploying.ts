@@ -47,7 +47,7 @@ const specOf = ({ console: console_ }: Site): DeploymentSpec => ({
   sharedFolders: [sharedFolder],
 });
 
-export async function untilEnded(
+async function untilEnded(
   site: Site,
   what: string,
   { operationId }: { operationId: string },

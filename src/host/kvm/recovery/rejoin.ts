@@ -1,6 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { libvirtControl } from '../../../provision/libvirtDaemons.ts';
 import { pause } from '../../../util/time.ts';
 import { catchUp } from '../../copies/majority.ts';
 import { prepareDrillEnd } from '../../history/drillMark.ts';
@@ -124,7 +123,7 @@ class Rejoin {
             host: world.self,
             title: `The VMs of ${world.self} are waiting: libvirt does not answer.`,
             cause: error.info.cause ?? error.info.message,
-            remedy: `Start it: ${libvirtControl('start')}.`,
+            remedy: 'Start it: systemctl start libvirtd (or virtqemud).',
           },
         ];
         await this.#show(world);

@@ -40,10 +40,9 @@ export async function readListing(
   const [names = '', transient = '', autostart = '', figures = ''] =
     together.failure === undefined ? together.parts : await virsh.runTogether(lists);
   const stats = parseDomstats(figures);
-  const transients = parseUuidList(transient, virsh.shows);
-  const autostarts = parseUuidList(autostart, virsh.shows);
+  const [transients, autostarts] = [parseUuidList(transient), parseUuidList(autostart)];
   const listed = new Map<string, Listed>();
-  for (const [uuid, name] of parseUuidList(names, virsh.shows)) {
+  for (const [uuid, name] of parseUuidList(names)) {
     const { state = 'unknown', inHandover = false, pause, off } = stats.get(name) ?? {};
     listed.set(uuid, {
       ...{ name, state, inHandover, persistent: !transients.has(uuid), autostart: autostarts.has(uuid) },

@@ -2,7 +2,6 @@ import { MinimeError } from '../../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../../src/contract/hostPaths.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
-import { AGENT_UNIT } from '../../hostFiles.ts';
 import { commandStep, type Step } from '../step.ts';
 
 const MODULE = '/usr/lib/minime/minime.cil';
@@ -10,11 +9,11 @@ const MODULE = '/usr/lib/minime/minime.cil';
 const LOADED = `${hostPaths.state}/loaded.cil`;
 /** A disk that was just formatted for scratch files has no label. What is on it belongs to running VMs, and keeps theirs. */
 const RELABELLED = [
-  ['-R', '/usr/lib/minime', hostPaths.command],
+  ['-R', '/usr/lib/minime'],
   ['-i', '/var/lib/libvirt/minime-scratch'],
 ] as const;
 /** These get their domains when they start. VMs keep their connections to the socket. */
-const RESTARTED = ['minime-heartbeat.service', 'minime-restore-points.socket', AGENT_UNIT];
+const RESTARTED = ['minime-heartbeat.service', 'minime-restore-points.socket'];
 /** semodule links the whole policy again. */
 const TIMEOUT_MS = 900_000;
 const NOT_FOUND = 127;

@@ -1,5 +1,4 @@
 import type { DeploymentSpec } from '../../../../../src/contract/deployment/deployment.ts';
-import { testPath } from '../../facts/answers.ts';
 import { SOFTDOG, WATCHDOG_DROP_IN } from '../../facts/watchdogs.ts';
 import type { Inspection } from '../inspection.ts';
 import { commandStep, type PlannedFile, type Step } from '../step.ts';
@@ -55,7 +54,7 @@ export function watchdogSteps(spec: DeploymentSpec, host: Watched): Step[] {
   return [
     commandStep(host.node, 'engine', 'watchdog', `Load the watchdog driver ${module}`, {
       argv: ['modprobe', module],
-      done: (probe) => testPath(probe, '-c', device),
+      done: async (probe) => (await probe.exec('test', '-c', device)).code === 0,
       wait: {
         timeoutMs: APPEARS_MS,
         pending: () =>

@@ -1,5 +1,4 @@
 import { type ErrorKind, MinimeError } from '../../../../contract/errors.ts';
-import { libvirtControl } from '../../../../provision/libvirtDaemons.ts';
 import type { RunResult } from '../../../ports/runner.ts';
 import { reasonOf } from '../failures.ts';
 import { unreachable } from '../virsh.ts';
@@ -53,7 +52,7 @@ const known: readonly Known[] = [
   {
     says: /virt-ssh-helper: cannot connect/,
     message: (target) => `libvirt on ${target} does not answer.`,
-    remedy: (target) => `Start it on ${target}: ${libvirtControl('start')}.`,
+    remedy: (target) => `Start it on ${target}: systemctl start libvirtd (or virtqemud).`,
   },
   {
     // SSH names the methods it tried: "Permission denied (publickey)".

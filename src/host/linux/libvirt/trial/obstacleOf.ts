@@ -1,5 +1,4 @@
 import type { TrialObstacle } from '../../../../contract/vm/trial.ts';
-import { driverOff, libvirtLog, startDriver } from '../../../../provision/libvirtDaemons.ts';
 
 interface Known {
   pattern: RegExp;
@@ -12,11 +11,6 @@ interface Known {
  * receive the groups of the pattern.
  */
 const known: readonly Known[] = [
-  {
-    pattern: driverOff,
-    title: (daemon = '') => `libvirt's ${daemon} is off`,
-    remedy: (daemon = '') => `Start it there: ${startDriver(daemon)}.`,
-  },
   {
     pattern: /Cannot get interface MTU on '([^']+)': No such device/,
     title: (name = '') => `no bridge ${name}`,
@@ -144,7 +138,7 @@ export function obstacleOf(message: string): TrialObstacle {
   }
   return {
     title: message.replace(/\.$/, ''),
-    remedy: `Read the log of libvirt there: ${libvirtLog}.`,
+    remedy: 'Read the log of libvirt there: journalctl --unit=libvirtd --unit=virtqemud.',
   };
 }
 
