@@ -46,6 +46,11 @@ const rules: readonly Rule[] = [
     refused: /\b[io]flag=[\w,]*direct|'test', '-[rw]'/g,
     why: "the Rust coreutils get this wrong; use src/provision/directIo.ts, or the shell's own test",
   },
+  {
+    files: /^electron\/console\//,
+    refused: /\bexec\(\s*\[?'test',/g,
+    why: 'test says "no" after any error; use testPath of electron/console/deploy/facts/answers.ts',
+  },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,

@@ -6,6 +6,7 @@ import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { vmclProgram } from '../../src/host/api/cli/program.ts';
 import { backupCommand } from '../../src/host/api/cli/runProgram.ts';
 import { addScreenCommand } from '../../src/host/api/cli/screenCommand.ts';
+import { addSelfTestCommand } from '../../src/host/api/cli/selfTestCommand.ts';
 import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
 import { linuxHost } from '../../src/host/linuxHost.ts';
 import { commentsOf } from './comments.ts';
@@ -21,6 +22,7 @@ function wholeProgram(): Command {
   addBackupCommands(backupCommand(program), { host, runner, terminal, finish });
   addImport(program, { host, runner, terminal, finish });
   addScreenCommand(program, { runner, terminal, finish, clock: host.clock });
+  addSelfTestCommand(program, { host, runner, terminal, finish });
   return program;
 }
 

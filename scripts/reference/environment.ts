@@ -15,6 +15,10 @@ export const variables: Readonly<Record<string, readonly [readBy: string, meanin
     'How much it logs to standard error: `trace`, `debug`, `info`, `warn` (the default), `error`, `fatal` or `silent`.',
   ],
   VMCL_LOG: ['`vmcl`', 'The same for the host program, whose services log to the journal. Default: `info`.'],
+  VMCL_SELF_TEST: [
+    '`vmcl agent`',
+    '`manual`: the host runs only the [self-tests](../guide/self-test.md) that you start.',
+  ],
   MINIME_COMMAND: [
     'the console, on hosts',
     'Not for you to set: the console marks the commands that it runs with it, so that it cancels no other process.',

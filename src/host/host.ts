@@ -10,6 +10,7 @@ import type { Machine } from './ports/machine.ts';
 import type { Messenger } from './ports/messenger.ts';
 import type { Peers } from './ports/peers.ts';
 import type { QuorumDisks } from './ports/quorumDisks.ts';
+import { type SelfTests } from './ports/selfTests.ts';
 import type { VmwareHosts } from './ports/vmware.ts';
 
 /** Where this program keeps its own files. */
@@ -51,6 +52,7 @@ export type ExclusiveWork =
   | `order-${string}`
   | `power-on-${string}`
   | 'test-boot'
+  | 'self-test'
   | `start-${string}`
   | `backup-${string}`
   | `snapshots-${string}`
@@ -71,6 +73,8 @@ export interface Host {
   messenger: Messenger;
   backupWork: BackupWork;
   vmware: VmwareHosts;
+  /** Undefined on embedded hosts, which have no libvirt to prove. */
+  selfTests?: SelfTests;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

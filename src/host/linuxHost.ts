@@ -15,6 +15,7 @@ import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
 import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
+import { linuxSelfTests } from './linux/self-test/linuxSelfTests.ts';
 import { SshPeers } from './linux/ssh/peers.ts';
 import { openProcess } from './linux/ssh/ssh.ts';
 import { systemClock } from './ports/clock.ts';
@@ -51,11 +52,12 @@ export function linuxHost(
   const own = join(runFolder, aloneFolder);
   const folders = { kept: join(hostPaths.state, documentsFolder), run: join(own, documentsFolder) };
   const engine = shared ?? (alone === undefined ? pacemaker(runner) : aloneEngine(alone, folders));
+  const hypervisor = new LibvirtHypervisor(runner, runFolder, () => readHostConfig(), libvirt);
   const host: Host = {
     version,
     clock: systemClock,
     machine,
-    hypervisor: new LibvirtHypervisor(runner, runFolder, () => readHostConfig(), libvirt),
+    hypervisor,
     engine,
     quorumDisks:
       alone !== undefined
@@ -76,6 +78,7 @@ export function linuxHost(
     messenger: linuxMessenger(runner),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
     vmware: vmware ?? linuxVmware(runner),
+    selfTests: linuxSelfTests(runner, hypervisor),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

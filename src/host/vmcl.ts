@@ -132,7 +132,7 @@ async function run(): Promise<void> {
     await runProgram(program, argv, context);
     return;
   }
-  const { runVmcl, addScreenCommand, carryCables } = await import('./linuxCommands.ts');
+  const { runVmcl, addScreenCommand, addSelfTestCommand, carryCables } = await import('./linuxCommands.ts');
   await runVmcl(mine, argv, terminal, finish, {
     another: () => host(mine.engine),
     besideAgent: (signal) => carryCables(mine, runner, signal),
@@ -142,6 +142,7 @@ async function run(): Promise<void> {
       if (argv.includes('import')) (await backups()).addImport(program, context);
       else importCommand(program);
       addScreenCommand(program, { ...context, clock: mine.clock });
+      addSelfTestCommand(program, context);
     },
   });
 }

@@ -59,7 +59,7 @@ export function denialsIn(log: string, since: number): Denial[] {
 }
 
 export const denialRemedy = ({ by }: Denial): string =>
-  `Leave ${by} on. A deployment or an update restores Minime's own rules. ${
+  `Leave ${by} on. If Minime's own rules are missing, the Overview offers "Update host program". ${
     by === 'SELinux'
       ? 'For your own storage, audit2why names the label or boolean that is missing.'
       : 'For your own files, add a line to the profile that the denial names.'

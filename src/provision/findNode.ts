@@ -10,6 +10,13 @@ export const isNewEnough = (version: string): boolean =>
 /** What `vmcl` runs if `hostPaths.node` does not exist. */
 export const USUAL_NODE = '/usr/bin/node';
 
+/**
+ * A line for scripts that try a Node before Minime's module for SELinux is loaded. Debian's policy, which has this boolean,
+ * forbids even root the executable memory that Node compiles into.
+ */
+export const WITHOUT_COMPILER =
+  '[ ! -e /sys/fs/selinux/booleans/allow_execmem ] || export NODE_OPTIONS=--jitless';
+
 /** Best first. Fedora and SUSE install versions side by side, as node-24 and node24. */
 const places = [
   ...[hostPaths.node, USUAL_NODE, '/usr/bin/node-[0-9]*', '/usr/bin/node[0-9]*', '/usr/local/bin/node'],

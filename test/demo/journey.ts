@@ -2,6 +2,7 @@ import { Lab } from '../lab/lab.ts';
 import { confirmDifferences } from '../lab/like/differences.ts';
 import type { Committed } from '../lab/real-guest/database.ts';
 import { LabConsole } from '../support/labConsole.ts';
+import { passedSelfTests } from '../support/selfTests.ts';
 import { Admin } from './admin.ts';
 import { detail, labName, step } from './steps.ts';
 import { travel } from './travel.ts';
@@ -14,6 +15,9 @@ const copy = 'ledger-restored';
 
 async function journey(lab: Lab, console_: LabConsole): Promise<void> {
   const admin = await step('Deploy a cluster', () => Admin.deploy(console_));
+  await step('Wait until each host has tested itself', () =>
+    passedSelfTests(console_, [...console_.hostIds.keys()]),
+  );
 
   const vm = await step(`Start the guest ${guest} on ${home}`, async () => {
     await lab.addVm(home, { name: guest, real: true }, detail);
@@ -70,7 +74,7 @@ async function journey(lab: Lab, console_: LabConsole): Promise<void> {
 
 await travel(async (app, like) => {
   const lab = await step(`Start three hosts${like === undefined ? '' : ` like ${like}`}`, () =>
-    Lab.fresh({ name: labName, hosts: 3, like, onProgress: detail }),
+    Lab.fresh({ name: labName, hosts: 3, like, selfTests: true, onProgress: detail }),
   );
   if (like !== undefined) {
     await step('Check how they differ from Debian', async () => {

@@ -43,7 +43,7 @@ program
   .action(async (wanted: Omit<UpOptions, 'name'> & { esxi?: number }) => {
     const { esxi: count = 0 } = wanted;
     if (count < 0 || count > maximumHosts) program.error(`A lab has up to ${maximumHosts} ESXi hosts.`);
-    const lab = await Lab.up({ ...wanted, name: labName(), onProgress: say });
+    const lab = await Lab.up({ ...wanted, name: labName(), selfTests: true, onProgress: say });
     const { hosts } = await EsxiSite.attach(lab);
     if (hosts.length === 0 && count > 0) await EsxiSite.start({ hosts: count, lab });
     else if (count > 0 && count !== hosts.length) {

@@ -60,6 +60,8 @@ export interface UpOptions {
   like?: Like | undefined;
   /** Makes the shared directory behave like NFS in every power cut; see `setKeepLocks`. */
   keepLocks?: KeepLocks;
+  /** True if new hosts test themselves unasked, as real ones do. That takes both cores for a minute after each deployment. */
+  selfTests?: boolean;
   onProgress?: (message: string) => void;
 }
 
@@ -107,7 +109,9 @@ export class Lab {
       const image =
         present === undefined ? await imageOf(system, onProgress) : await cachedImage(present.image);
       const state = await prepareState(name, count, system, image);
-      if (keepLocks !== undefined) await writeState({ ...state, keepLocks });
+      if (keepLocks !== undefined) state.keepLocks = keepLocks;
+      if (options.selfTests === true) state.selfTests = true;
+      await writeState(state);
       await bringUp(state, image, onProgress);
       return await Lab.#open(state);
     });

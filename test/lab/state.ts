@@ -25,6 +25,8 @@ const stateSchema = z.object({
   partition: z.array(z.string()),
   /** How long the locks of a host stay after a power cut. Absent if they do not. */
   keepLocks: keepLocksSchema.optional(),
+  /** See `UpOptions`. */
+  selfTests: z.literal(true).optional(),
   /** The kept lab whose hosts these were. */
   snapshot: z.string().optional(),
 });

@@ -37,6 +37,7 @@ import { canonical } from '../../src/host/quorum-disk/format.ts';
 import { writeGuest } from '../../src/host/quorum-disk/guests.ts';
 import { changeMoved, readMoved } from '../../src/host/quorum-disk/movedVms.ts';
 import { type SealedKind, seal } from '../../src/host/quorum-disk/signed.ts';
+import { keepResult } from '../../src/host/run-files/selfTest.ts';
 import { keepTrials } from '../../src/host/run-files/trials.ts';
 import { changeOwnMoved } from '../../src/host/sync/lateMoves.ts';
 import { sync } from '../../src/host/sync/sync.ts';
@@ -144,6 +145,16 @@ describe('a host', () => {
   test.each<[string, () => Promise<unknown>]>([
     ['history/events.json', note],
     ['trials.json', () => keepTrials(host, [])],
+    [
+      'self-test.json',
+      () =>
+        keepResult(host, {
+          format: 1,
+          fingerprint: '',
+          failed: [],
+          report: { at: 1, system: {}, steps: [], denials: [] },
+        }),
+    ],
     ['backups.json', async () => (await BackupMemory.read(host)).setTold([])],
     ['policy.json', () => policyForFailover(host)],
     ['late-moves.json', () => changeOwnMoved(host, () => [])],

@@ -9,7 +9,8 @@ const exemptOnHosts = {
     failover.get drill.rehearse vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
     backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport vmware.key
     vmware.testBoard vmware.rehearse copies.preview`,
-  'it works on a VM or a definition of its own': 'quorumDisk.roundTrip trial.check vmware.probe',
+  'it works on a VM or a definition of its own':
+    'quorumDisk.roundTrip trial.check selfTest.start selfTest.cancel vmware.probe',
   'it only changes what admins are shown':
     'problems.acknowledge problems.withdraw notifications.set notifications.test',
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust

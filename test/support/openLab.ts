@@ -31,7 +31,7 @@ export function buildProduct(): void {
 }
 
 /** New hosts, without a cluster. */
-export const openBareLab = async (wanted: Wanted): Promise<OpenLab> =>
+export const openBareLab = async (wanted: Wanted & { selfTests?: boolean }): Promise<OpenLab> =>
   await connected(await Lab.fresh({ ...wanted, onProgress: say }));
 
 /**

@@ -55,6 +55,8 @@ export function createHostCalls(options: HostCallsOptions): HostCalls {
     },
     'hosts.loadHistory': async (question) => ({ samples: await loadHistory(sessions, question) }),
     'hosts.updates': async ({ hostId }) => ({ updates: await readUpdates(sessions.get(hostId)) }),
+    'hosts.selfTest': ({ hostId, action }) =>
+      sessions.get(hostId).vmcl().call(`selfTest.${action}`, {}, { timeoutMs: 90_000 }),
     'hosts.sync'({ hostId }) {
       const session = sessions.get(hostId);
       const { address } = session.view().entry;

@@ -5,6 +5,7 @@ import { HOST_PROTOCOL, SERVE_PREAMBLE } from '../../../src/contract/host-api/ho
 import { viewCommand } from '../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { compareVersions } from '../../../src/contract/version.ts';
+import { testCommand } from '../ssh/command/files.ts';
 import type { RemoteHost, RemoteStream } from '../ssh/remoteHost.ts';
 import {
   createVmclClient,
@@ -53,9 +54,9 @@ export async function openVmcl(
   { consoleVersion, isReadOnly, programDiffers, signal }: OpenOptions,
   events: VmclClientEvents,
 ): Promise<FoundVmcl> {
-  const { code } = await host.exec(['test', '-x', hostPaths.command], { signal });
+  const { code, stderr } = await host.exec(testCommand('-x', hostPaths.command), { signal });
   if (code === 1) return { kind: 'absent' };
-  if (code !== 0) throw cannotLook(host.label, code);
+  if (code !== 0) throw cannotLook(host.label, code, stderr);
 
   const remote = isReadOnly
     ? await openView(host, signal)
@@ -134,12 +135,12 @@ async function reasonOfEnd(remote: RemoteStream, label: string, error: MinimeErr
   });
 }
 
-function cannotLook(label: string, code: number): MinimeError {
+function cannotLook(label: string, code: number, stderr: string): MinimeError {
   return new MinimeError({
     kind: 'tool-failed',
     host: label,
     message: `${label} could not look for the host program.`,
-    cause: `The command test ended with exit code ${code}.`,
+    cause: stderr.trim().slice(-500) || `The command test ended with exit code ${code}.`,
     remedy: 'Minime tries again. If it keeps failing, look at the memory and the system disk of the host.',
   });
 }

@@ -9,7 +9,18 @@ import {
 const units: Record<Exclude<LogGroup, 'important' | 'kernel' | 'all'>, readonly string[]> = {
   minime: ['minime-agent', 'minime-shutdown'],
   cluster: ['corosync', 'pacemaker', 'sbd', 'corosync-qdevice'],
-  vms: ['libvirtd', 'virtqemud', 'virtlogd', 'virtlockd', 'virtnetworkd', 'virtstoraged', 'libvirt-guests'],
+  vms: [
+    'libvirtd',
+    'virtqemud',
+    'virtlogd',
+    'virtlockd',
+    'virtnetworkd',
+    'virtstoraged',
+    'virtnodedevd',
+    'virtsecretd',
+    'virtnwfilterd',
+    'libvirt-guests',
+  ],
 };
 
 const since: Record<LogTime, string> = {

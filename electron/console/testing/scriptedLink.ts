@@ -39,7 +39,7 @@ export function scriptedLink(label = 'n1'): ScriptedLink {
       if (state.state !== 'disconnected') link.set({ state: 'disconnected' });
     },
     exec: (argv) =>
-      argv[0] === 'test'
+      argv.includes('minime-test')
         ? Promise.resolve({ code: link.serve === null ? 1 : 0, stdout: '', stderr: '' })
         : unexpected(argv.join(' '))(),
     async openStream(_argv, _preamble, options) {

@@ -10,6 +10,7 @@ import { passedDeviceSchema } from '../vm/passedDevice.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
+import { vmAbilitiesSchema } from './selfTest.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
 import { vmListSchema } from './vmList.ts';
 
@@ -193,6 +194,13 @@ export const dispatchCalls = {
     params: z.object({ reread: z.string().startsWith('/dev/').optional() }),
     result: hostDisksSchema,
   },
+  /**
+   * Like `vm.expect`, for the VM of the caller's self-test. Returns what this host can run. Rejects with `busy` while it has
+   * work for real VMs.
+   */
+  'selfTest.expect': { params: nothing, result: vmAbilitiesSchema },
+  /** Removes the VM of the caller's self-test from this host. Safe to repeat. */
+  'selfTest.remove': { params: nothing, result: nothing },
   'failover.record': { params: z.object({ record: failoverRecordSchema }), result: nothing },
   'failover.list': {
     params: nothing,

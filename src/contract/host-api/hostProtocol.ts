@@ -315,6 +315,9 @@ export const hostCalls = {
   'backup.delete': backupWork.delete,
   /** Stops the moves that this host carries out. A VM that is being migrated stays here. */
   'moves.cancel': { params: empty, result: empty },
+  /** Returns once the self-test runs; see `selfTest` in the section `system`. Rejects with `busy` while real VMs need the host. */
+  'selfTest.start': { params: empty, result: empty },
+  'selfTest.cancel': { params: empty, result: empty },
   ...vmwareCalls,
   ...vmwareFailoverCalls,
 } as const;

@@ -10,6 +10,7 @@ import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
 import { trialsSectionSchema } from '../vm/trial.ts';
 import { pauseSchema, vmStates } from '../vm/vm.ts';
+import { selfTestStateSchema } from './selfTest.ts';
 import { vmStorageSchema } from './storage.ts';
 import { vmwareSectionSchema } from './vmwareSection.ts';
 
@@ -47,6 +48,8 @@ export const systemSectionSchema = z.object({
     /** True if it answers. */
     reachable: z.boolean(),
   }),
+  /** Its test of itself. Absent if it has none: on embedded hosts, and up to 0.3.0. */
+  selfTest: selfTestStateSchema.optional(),
   /** Current problems of this host. Never contains findings of severity `ok`. */
   problems: z.array(findingSchema),
 });

@@ -141,6 +141,10 @@ export class EmbeddedMachine implements Machine {
     return [];
   }
 
+  async lacksRules(): Promise<undefined> {
+    return undefined;
+  }
+
   async clockSynchronised(): Promise<boolean> {
     return true;
   }

@@ -178,6 +178,7 @@ export class Processes {
       finish(0);
       return;
     }
+    if (name === 'minime-test') return this.#ofSystem(['test', ...args.slice(3)])?.(process, args);
     const end = name === 'minime' ? this.#running.get(id) : undefined;
     if (end === undefined) {
       if (this.#cluster.bare !== undefined) return this.#ofSystem(['/bin/sh', ...args])?.(process, args);

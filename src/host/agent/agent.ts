@@ -22,6 +22,7 @@ import {
   vmwareStatusFile,
   vmwareStatusName,
 } from '../run-files/vmwareStatus.ts';
+import { SelfTestSchedule } from '../self-test/schedule.ts';
 import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
 import { EngineQuestions } from '../survey/throughEngine.ts';
 import { bringDocuments } from '../sync/keptDocuments.ts';
@@ -66,6 +67,7 @@ export class Agent {
   readonly #sync: PeriodicLoop;
   readonly #ownList: OwnListSender;
   readonly #standby: KeeperStandby;
+  readonly #selfTests: SelfTestSchedule | undefined;
   readonly #moves: RetryLoop;
   #load: PeriodicLoop | undefined;
   #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
@@ -86,6 +88,7 @@ export class Agent {
     this.#options = options;
     this.#vmwareStatus = vmwareStatusFile(host);
     this.#standby = new KeeperStandby(host, options.self, (state) => withoutAgent(state, host.clock.now()));
+    this.#selfTests = host.selfTests && new SelfTestSchedule(host, host.selfTests);
     const strays = new StrayKeeper(host);
     this.#ownList = new OwnListSender(host);
     this.#sync = new PeriodicLoop({
@@ -127,6 +130,8 @@ export class Agent {
       shown,
       self,
       standby: this.#standby,
+      selfTests: this.#selfTests,
+      isHypervisorLost: () => this.#hypervisorLost,
       startOwnVms: () => void this.startOwnVms(),
       requestSync: () => this.#sync.request(),
       failures: () =>
@@ -216,7 +221,12 @@ export class Agent {
     this.#backups?.loop.stop();
     this.#trials?.loop.stop();
     // Backups stop too: a VM that is being backed up cannot be moved.
-    await Promise.all([this.#moves.stop(), this.#backups?.keeper.stop(), this.#trials?.keeper.stop()]);
+    await Promise.all([
+      this.#moves.stop(),
+      this.#backups?.keeper.stop(),
+      this.#trials?.keeper.stop(),
+      this.#selfTests?.stop(),
+    ]);
   }
 
   /**
@@ -230,7 +240,9 @@ export class Agent {
     this.#backups?.loop.stop();
     this.#trials?.loop.stop();
     const homes = [...this.#homes.values()].map((each) => each.stop());
-    const keepers = [this.#backups?.keeper, this.#trials?.keeper].map((keeper) => keeper?.stop());
+    const keepers = [this.#backups?.keeper, this.#trials?.keeper, this.#selfTests].map((keeper) =>
+      keeper?.stop(),
+    );
     await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
     // Until then, this host may still be starting VMs, and silence would mean that it starts none.
     this.#questions?.stop();

@@ -1,6 +1,7 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
+import { type SelfTestSchedule } from '../self-test/schedule.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
 import { CopiesWatch } from './copiesWatch.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
@@ -13,6 +14,8 @@ export interface WatchOptions {
   shown: Host;
   self: string;
   standby: KeeperStandby;
+  selfTests: SelfTestSchedule | undefined;
+  isHypervisorLost: () => boolean;
   startOwnVms: () => void;
   requestSync: () => void;
   /** By home: why its failover or rejoin keeps failing. */
@@ -23,7 +26,17 @@ export interface WatchOptions {
 /** The loops that look out for trouble. They run apart from the sync, which may wait for storage. */
 export function beginWatches(
   host: Host,
-  { shown, self, standby, startOwnVms, requestSync, failures, die }: WatchOptions,
+  {
+    shown,
+    self,
+    standby,
+    selfTests,
+    isHypervisorLost,
+    startOwnVms,
+    requestSync,
+    failures,
+    die,
+  }: WatchOptions,
 ): PeriodicLoop[] {
   const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): PeriodicLoop =>
     new PeriodicLoop({
@@ -48,6 +61,10 @@ export function beginWatches(
     // The run record says which VMs are protected.
     if (await locks.look()) requestSync();
   };
+  const testItself = async (): Promise<void> => {
+    // A test would start a libvirt that an admin has stopped.
+    if (!isHypervisorLost()) await selfTests?.look();
+  };
   return [
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
@@ -55,5 +72,6 @@ export function beginWatches(
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
+    ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),
   ];
 }

@@ -91,6 +91,8 @@ export interface Machine {
   answersAt(address: string): Promise<boolean>;
   /** What SELinux or AppArmor has denied to Minime or to VMs in the last milliseconds, newest first. Never rejects. */
   denials(withinMs: number): Promise<Denial[]>;
+  /** The security module that is on, but lacks Minime's rules. Undefined also if that cannot be told. */
+  lacksRules(): Promise<Denial['by'] | undefined>;
   /** True if this program is installed. */
   hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */

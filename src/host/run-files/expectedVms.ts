@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
+import { selfTestPrefix } from '../ports/selfTests.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rename } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
@@ -66,8 +67,9 @@ export const expectedFrom = async (host: Host, from: string): Promise<ExpectedVm
     note.from === from ? [{ uuid: note.uuid, name: note.name }] : [],
   );
 
-/** True while another host may migrate a VM here. */
-export const expectsVm = async (host: Host): Promise<boolean> => (await validNotes(host)).length > 0;
+/** True while another host may migrate a real VM here. */
+export const expectsVm = async (host: Host): Promise<boolean> =>
+  (await validNotes(host)).some(({ uuid }) => !uuid.startsWith(selfTestPrefix.uuid));
 
 /** Uses up the permission. True for only one of several concurrent callers. */
 export async function takeExpected(host: Host, from: string, uuid: string): Promise<boolean> {

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { libvirtLog } from '../../provision/libvirtDaemons.ts';
 import { findingOf } from '../util/findingOf.ts';
 
 type Failure = Pick<Finding, 'id' | 'title' | 'cause' | 'remedy'>;
@@ -65,7 +66,7 @@ export const keptHidden = (host: string, subject: string): Finding => ({
   subject,
   title: `libvirt does not list ${subject}, but its definition is on this host.`,
   cause: 'libvirt could not load it; its saved definition is kept.',
-  remedy: 'Look for the reason in journalctl -u libvirtd.',
+  remedy: `Look for the reason in ${libvirtLog}.`,
 });
 
 export const keptMany = (host: string, subject: string): Finding => ({

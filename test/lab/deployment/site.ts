@@ -29,7 +29,9 @@ export class DeploymentSite {
     this.bare = bare;
   }
 
-  static async open(wanted: Pick<UpOptions, 'name' | 'hosts' | 'release' | 'like'>): Promise<DeploymentSite> {
+  static async open(
+    wanted: Pick<UpOptions, 'name' | 'hosts' | 'release' | 'like' | 'selfTests'>,
+  ): Promise<DeploymentSite> {
     execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' });
     const lab = await Lab.fresh(wanted);
     try {

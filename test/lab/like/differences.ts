@@ -15,6 +15,7 @@ const differences: Record<Like, readonly Difference[]> = {
   'rhel-9': [
     ['firewalld', 'firewall-cmd --list-services', /^cockpit dhcpv6-client ssh$/m],
     ['an old Node', "dnf --quiet repoquery --queryformat '%{version}' nodejs", /^1[26]\.\S+\s*$/],
+    ['virtqemud', 'virsh --quiet uri && systemctl is-active virtqemud', /^active$/m],
     ['no Perl', 'command -v perl || echo none', /^none/],
   ],
 };

@@ -17,6 +17,8 @@ interface Recipe {
   args?: readonly string[];
   /** Debian packages that are installed before it runs. */
   install: readonly string[];
+  /** A script of this folder that compiles what Debian has only as source. */
+  compile?: string;
   /** The version of the package `nodejs`, if it is not Debian's own. */
   oldNode?: '12' | '16';
 }
@@ -34,6 +36,7 @@ function recipeOf(like: Like): Recipe {
     case 'rhel-9':
       return {
         scripts: ['rhel.sh', 'rpms.sh'],
+        compile: 'modular.sh',
         install: ['firewalld', 'dnf', 'rpm', 'createrepo-c'],
         // No release of Debian has Node 16.
         oldNode: spawnSync('micromamba', ['--version']).status === 0 ? '16' : '12',
@@ -63,7 +66,7 @@ async function recipeKey(stock: Image, recipe: Recipe): Promise<string> {
   // A stock image that was built again has the same key, but other packages.
   const { birthtimeMs } = await stat(stock.root);
   const hash = createHash('sha256').update(JSON.stringify([recipe, birthtimeMs]));
-  for (const script of ['build.sh', ...recipe.scripts])
+  for (const script of ['build.sh', ...recipe.scripts].concat(recipe.compile ?? []))
     hash.update(await readFile(join(import.meta.dirname, script)));
   return hash.digest('hex').slice(0, 12);
 }
@@ -86,6 +89,7 @@ async function build(like: Like, recipe: Recipe, stock: Image, folder: string): 
         ...process.env,
         LAB_SOURCES: [...sources(likeRelease), ...debian11].join('\n'),
         LAB_INSTALL: recipe.install.join(' '),
+        LAB_COMPILE: recipe.compile ?? '',
         LAB_OLD_NODE: recipe.oldNode ?? '',
       },
     },

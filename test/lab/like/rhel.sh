@@ -36,3 +36,12 @@ rm -r /usr/bin/{apt,dpkg}* /etc/apt /etc/debian_version
 
 # For a unit that has an init script, systemctl would call a Perl program.
 rm /etc/init.d/*
+
+# --- libvirt's modular daemons. Only virtqemud starts at boot. The others start with a connection, and end after two idle minutes.
+cp -r /tmp/compiled/* /
+systemctl disable libvirtd.service libvirtd{,-ro,-admin}.socket
+systemctl mask libvirtd.service libvirtd{,-ro,-admin,-tcp,-tls}.socket
+systemctl enable virtqemud.service virt{network,storage,nodedev,secret,nwfilter}d.socket
+# RHEL's client is built to look for their sockets. Debian's does so only if it has an address. remote_mode = "direct" is no
+# substitute: with that, it refuses SSH, and so migrations.
+echo 'uri_default = "qemu:///system"' >>/etc/libvirt/libvirt.conf

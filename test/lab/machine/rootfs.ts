@@ -63,6 +63,11 @@ export async function prepareRoot(state: LabState, host: string, image: Image): 
     const target = `${root}/etc/ssh/ssh_host_ed25519_key${suffix}`;
     await copyFile(`${hostKeyPath(lab, host)}${suffix}`, target);
   }
+  if (state.selfTests !== true) {
+    const settings = `${root}/etc/systemd/system.conf.d`;
+    await mkdir(settings, { recursive: true });
+    await writeFile(`${settings}/manual-tests.conf`, '[Manager]\nDefaultEnvironment=VMCL_SELF_TEST=manual\n');
+  }
   const authorized = `${await publicKey(labKeyPath(lab))}\n`;
   for (const user of Object.values(labUsers)) await authorize(root, user, authorized);
 }

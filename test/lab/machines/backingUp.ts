@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
+import type { BackupTask } from '../../../src/contract/backups/backup.ts';
 import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
 import { vm } from './guest.ts';
 import type { HostName } from './hardware.ts';
 import { during, say } from './progress.ts';
 import type { Site } from './site.ts';
 
-/** Mounted from the NFS server. */
-const repository = { name: 'nas', folder: '/srv/backup' };
+/** Mounted from the NFS server, if there is one. */
+export const repository = { name: 'nas', folder: '/srv/backup' };
 
 export async function backUp(site: Site, node: HostName): Promise<void> {
   const clusterId = await site.clusterId();
@@ -15,7 +16,7 @@ export async function backUp(site: Site, node: HostName): Promise<void> {
   );
   assert.deepEqual(
     hosts.map(({ error }) => error),
-    [undefined, undefined],
+    Array.from(site.console.hostIds, () => undefined),
   );
   const settings = { repositories: [repository], jobs: [] };
   await during('the repository is in the settings', () =>
@@ -39,13 +40,17 @@ export async function testBoot(site: Site, node: HostName): Promise<void> {
   assert.equal(await site.machines[node].shell('virsh list --all --name | grep test-boot || true'), '');
 }
 
-/** Resolves with the result of the task, and throws if it fails. */
-async function carryOut(site: Site, node: HostName, request: BackupRequest): Promise<string> {
+export async function endedTask(site: Site, node: HostName, request: BackupRequest): Promise<BackupTask> {
   const clusterId = await site.clusterId();
   const { id } = await site.console.call('backups.ask', { clusterId, node, request });
-  const task = await site.untilHost(node, `the task "${request.kind}" has ended`, ({ backups }) =>
+  return await site.untilHost(node, `the task "${request.kind}" has ended`, ({ backups }) =>
     backups?.tasks.find((one) => one.id === id && one.endedAt !== undefined),
   );
+}
+
+/** Resolves with the result of the task, and throws if it fails. */
+export async function carryOut(site: Site, node: HostName, request: BackupRequest): Promise<string> {
+  const task = await endedTask(site, node, request);
   assert.equal(task.state, 'done', JSON.stringify(task));
   say(task.result ?? '');
   return task.result ?? '';

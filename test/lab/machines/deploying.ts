@@ -47,7 +47,7 @@ const specOf = ({ console: console_ }: Site): DeploymentSpec => ({
   sharedFolders: [sharedFolder],
 });
 
-async function untilEnded(
+export async function untilEnded(
   site: Site,
   what: string,
   { operationId }: { operationId: string },

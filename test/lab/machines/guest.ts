@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../command.ts';
-import { guestXml } from '../guestXml.ts';
+import { guestDiskPath, guestXml } from '../guestXml.ts';
 import { type HostName, hostNames } from './hardware.ts';
 import type { Machines } from './machines.ts';
 import { during, until } from './progress.ts';
@@ -12,8 +12,12 @@ const diskOnServer = `/export/vms/${vm.name}.qcow2`;
 /** The bracket keeps pgrep from finding the shell that runs it. */
 const findQemu = `pgrep --full '[g]uest=${vm.name},'`;
 
-/** Defines the lab's boot-sector guest with its disk on the NFS server, and starts it. */
-export async function startGuest(machines: Machines, host: HostName): Promise<void> {
+/** Defines the lab's boot-sector guest, and starts it. A shared disk is on the NFS server. */
+export async function startGuest(
+  machines: Machines,
+  host: HostName,
+  disk: 'shared' | 'local' = 'shared',
+): Promise<void> {
   const file = (extension: string): string => join(machines.room.folder, `guest.${extension}`);
   // A test boot ends as soon as a guest asks for a login, so this one does in every record.
   const source = await readFile(join(import.meta.dirname, '../image/guest.asm'), 'utf8');
@@ -23,9 +27,12 @@ export async function startGuest(machines: Machines, host: HostName): Promise<vo
   await must(['qemu-img', 'convert', '-f', 'raw', '-O', 'qcow2', file('raw'), file('qcow2')]);
   // Records of two hours.
   await must(['qemu-img', 'resize', '-q', file('qcow2'), '4M']);
-  await machines.nas.shell(`base64 --decode >${diskOnServer}`, await readFile(file('qcow2'), 'base64'));
+  const options = { name: vm.name, memoryMiB: 32, disk };
+  const [keeper, path] =
+    disk === 'shared' ? [machines.nas, diskOnServer] : [machines[host], guestDiskPath(options)];
+  await keeper.shell(`base64 --decode >${path}`, await readFile(file('qcow2'), 'base64'));
 
-  const xml = guestXml({ name: vm.name, memoryMiB: 32 }).replace('</name>', `</name><uuid>${vm.uuid}</uuid>`);
+  const xml = guestXml(options).replace('</name>', `</name><uuid>${vm.uuid}</uuid>`);
   const start = `cat >/run/guest.xml && virsh define /run/guest.xml && virsh start ${vm.name}`;
   await during(`libvirt on ${host} has started the VM`, () => machines[host].shell(start, xml));
 }

@@ -32,12 +32,14 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
     ...['root=/dev/vda', 'rootfstype=ext4', 'rw', 'console=ttyS0', 'quiet', 'net.ifnames=0'],
     ...['init=/usr/local/sbin/lab-init', `number=${numbers[name]}`],
     ...clockOptions(),
+    ...(room.image.kernelOptions ?? []),
     // These cost much time when emulated, and change nothing that the product sees.
     ...['mitigations=off', 'init_on_alloc=0', 'cryptomgr.notests'],
     // With libraries at the same addresses in every process, QEMU translates them once: programs start three times as fast.
     'norandmaps',
     // Its animation of the jobs that it waits for would slow them down.
     'systemd.show_status=no',
+    'systemd.setenv=VMCL_SELF_TEST=manual',
   ];
   const management = `net=10.99.0.0/24,hostfwd=tcp:127.0.0.1:${room.sshPorts[name]}-10.99.0.1${numbers[name]}:22`;
   return [

@@ -33,6 +33,19 @@ export interface MachineImage {
   initrd: string;
   /** A raw ext4 file system. Never written to. */
   disk: string;
+  kernelOptions?: readonly string[] | undefined;
+}
+
+/** What an image has on top of the usual one. */
+export interface Variant {
+  packages: readonly string[];
+  /** Runs after customize.sh, in the same way. */
+  hook: string;
+  /** The files that the hook reads. */
+  inputs: readonly string[];
+  /** Runs in the new root once nothing is mounted there, and no file changes any more. */
+  lastCommand: readonly string[];
+  kernelOptions: readonly string[];
 }
 
 const imageIn = (folder: string): MachineImage => ({
@@ -42,14 +55,18 @@ const imageIn = (folder: string): MachineImage => ({
 });
 
 /** The cached image for the current recipe. Builds it first if there is none, which needs the Debian archive. */
-export async function ensureMachineImage(): Promise<MachineImage> {
+export async function ensureMachineImage(variant?: Variant): Promise<MachineImage> {
   const recipe = createHash('sha256').update(JSON.stringify([packages, sources]));
   for (const script of [customize, join(import.meta.dirname, 'init.sh')])
     recipe.update(await readFile(script));
+  if (variant !== undefined) {
+    recipe.update(JSON.stringify([variant.packages, variant.lastCommand]));
+    for (const file of [variant.hook, ...variant.inputs]) recipe.update(await readFile(file));
+  }
   const folder = join(cache, recipe.digest('hex').slice(0, 12));
   const waiting = (): void => say('Another process is building the image.');
   const ensure = async (): Promise<void> => {
-    if (!(await exists(folder))) await build(folder);
+    if (!(await exists(folder))) await build(folder, variant);
     await utimes(folder, new Date(), new Date());
     await removeUnused();
   };
@@ -58,10 +75,10 @@ export async function ensureMachineImage(): Promise<MachineImage> {
     () => withLock(lockPath('machines-image'), waiting, ensure),
     () => lastLines(`${folder}.log`, 1),
   );
-  return imageIn(folder);
+  return { ...imageIn(folder), kernelOptions: variant?.kernelOptions };
 }
 
-async function build(folder: string): Promise<void> {
+async function build(folder: string, variant: Variant | undefined): Promise<void> {
   const building = `${folder}.building`;
   const root = join(building, 'root');
   const log = `${folder}.log`;
@@ -72,7 +89,9 @@ async function build(folder: string): Promise<void> {
     [
       ...['mmdebstrap', '--mode=root', '--variant=minbase', `--include=${packages.join(',')}`],
       ...['doc', 'man', 'locale'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
-      ...['--verbose', `--logfile=${log}`, `--customize-hook=${customize}`, 'trixie', root, '-'],
+      ...['--verbose', `--logfile=${log}`, `--customize-hook=${customize}`],
+      ...(variant ? [`--include=${variant.packages.join(',')}`, `--customize-hook=${variant.hook}`] : []),
+      ...['trixie', root, '-'],
     ],
     // The new root has no libfaketime.
     { stdin: `${sources.join('\n')}\n`, env: { ...process.env, LD_PRELOAD: '', MACHINES_OUT: building } },
@@ -81,6 +100,7 @@ async function build(folder: string): Promise<void> {
     await removeTree(building);
     throw new Error(`The image could not be built. From ${log}:\n${lastLines(log, 20)}\n${stderr}`);
   }
+  if (variant !== undefined) await must(['env', 'LD_PRELOAD=', 'chroot', root, ...variant.lastCommand]);
   // A test boot needs 2 GiB free. The file is sparse. What mkfs leaves for later, each machine would have to do.
   const complete = ['-E', 'lazy_itable_init=0,lazy_journal_init=0'];
   await must(['mkfs.ext4', '-q', ...complete, '-d', root, imageIn(building).disk, '6G']);

@@ -2,8 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type HostConfig, isAlone, type Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
+import { testPath } from '../facts/answers.ts';
 import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import { describeDistribution } from '../facts/osRelease.ts';
@@ -92,7 +94,7 @@ export async function setUpAlone(
   };
   const tmpfiles = commandStep(node, 'files', 'tmpfiles', 'Make the folders for state', {
     argv: ['systemd-tmpfiles', '--create', TMPFILES],
-    done: async () => (await probe.exec('test', '-e', '/run/minime/booted')).code === 0,
+    done: () => testPath(probe, '-e', '/run/minime/booted'),
   });
   await execute(
     [
@@ -114,7 +116,7 @@ async function mustHaveLibvirt(probe: Probe): Promise<void> {
     kind: 'unsupported',
     host: probe.label,
     message: `libvirt does not answer on ${probe.label}, so nothing was installed.`,
-    remedy: 'Install libvirt with virsh and QEMU, and start it: systemctl start libvirtd (or virtqemud).',
+    remedy: `Install libvirt with virsh and QEMU, and start it: ${libvirtControl('start')}.`,
     details: stderr,
   });
 }

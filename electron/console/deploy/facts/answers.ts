@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { type PathTest, testCommand, unreadablePath } from '../../ssh/command/files.ts';
 import type { ExecResult } from '../../ssh/remoteHost.ts';
 import type { Probe } from './probe.ts';
 
@@ -29,9 +30,28 @@ export async function outputUnless(
   return answer.stdout;
 }
 
+/** Like test(1), but rejects with `storage` if the path cannot be examined, as after EIO, ESTALE or EACCES. */
+export async function testPath(probe: Probe, test: PathTest, path: string): Promise<boolean> {
+  const { code, stderr } = await probe.exec(...testCommand(test, path));
+  if (code !== 0 && code !== 1) throw unreadablePath(probe.label, path, code, stderr);
+  return code === 0;
+}
+
+/** Standard output of a tool that reads `path`. Undefined if the tool fails and that path does not exist. */
+export async function outputIfThere(
+  probe: Probe,
+  path: string,
+  argv: readonly string[],
+): Promise<string | undefined> {
+  const answer = await probe.exec(...argv);
+  if (answer.code === 0) return answer.stdout;
+  if (await testPath(probe, '-e', path)) throw noAnswer(probe, argv, answer);
+  return undefined;
+}
+
 /** False if the file does not exist. */
 export const fileContains = async (probe: Probe, path: string, pattern: string): Promise<boolean> =>
-  (await probe.exec('test', '-e', path)).code === 0 &&
+  (await testPath(probe, '-e', path)) &&
   (await outputUnless(probe, 1, ['grep', '--quiet', pattern, path])) !== undefined;
 
 /** Exit codes of `systemctl is-active`: one is active, none is, none exists. Source: systemctl(1). */
@@ -43,6 +63,6 @@ export async function activeStates(probe: Probe, units: readonly string[]): Prom
   const answer = await probe.exec(...argv);
   if (stateCodes.includes(answer.code)) return answer.stdout.trim().split('\n');
   // Without this folder, systemd does not run (sd_booted(3)).
-  if ((await probe.exec('test', '-d', '/run/systemd/system')).code === 1) return units.map(() => 'inactive');
+  if (!(await testPath(probe, '-d', '/run/systemd/system'))) return units.map(() => 'inactive');
   throw noAnswer(probe, argv, answer);
 }

@@ -1,6 +1,6 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { compareVersions } from '../../../../src/contract/version.ts';
-import { FIND_NODE, USUAL_NODE } from '../../../../src/provision/findNode.ts';
+import { FIND_NODE, USUAL_NODE, WITHOUT_COMPILER } from '../../../../src/provision/findNode.ts';
 import { archiveFor, type NodeArchives } from '../own-node/archives.ts';
 import type { Probe } from './probe.ts';
 
@@ -26,6 +26,7 @@ export interface HostNodes {
 }
 
 const LOOK = `${FIND_NODE}
+${WITHOUT_COMPILER}
 find_node
 [ ! -L ${hostPaths.node} ] || echo linked
 if command -v tar >/dev/null && command -v gzip >/dev/null; then echo unpacks; fi

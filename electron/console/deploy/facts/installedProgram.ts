@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { aloneFiles, type HostResources } from '../hostFiles.ts';
+import { testPath } from './answers.ts';
 import { hostConfigOf } from './existingCluster.ts';
 import { hostNodes, isOutdated } from './hostNodes.ts';
 import type { Probe } from './probe.ts';
@@ -19,6 +20,6 @@ export async function programDiffers(probe: Probe, resources: HostResources): Pr
     ({ path, bytes }) => !lines.has(`${createHash('sha256').update(bytes).digest('hex')}  ${path}`),
   );
   if (differs) return true;
-  const mayHaveOwnNode = (await probe.exec('test', '-e', hostPaths.node)).code === 0;
+  const mayHaveOwnNode = await testPath(probe, '-e', hostPaths.node);
   return mayHaveOwnNode && isOutdated(await hostNodes(probe), resources.nodeArchives);
 }

@@ -6,6 +6,7 @@ import { parseCib } from '../cib/xml.ts';
 import type { Node } from '../context.ts';
 import type { Distribution } from '../distributions/distribution.ts';
 import { distribution } from '../distributions/families.ts';
+import { outputIfThere } from '../facts/answers.ts';
 import { type DispatchFacts, dispatchFacts } from '../facts/dispatchFacts.ts';
 import { type ExistingCluster, existingCluster } from '../facts/existingCluster.ts';
 import { describeDistribution } from '../facts/osRelease.ts';
@@ -75,9 +76,11 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
   };
 }
 
+const AUTOSTART = '/etc/libvirt/qemu/autostart';
+
 /** libvirt has a link there for each, and no such folder before the first. */
 const autostartOf = async (probe: Probe): Promise<string[]> =>
-  (await probe.exec('ls', '/etc/libvirt/qemu/autostart')).stdout.match(/^.+(?=\.xml$)/gm) ?? [];
+  (await outputIfThere(probe, AUTOSTART, ['ls', AUTOSTART]))?.match(/^.+(?=\.xml$)/gm) ?? [];
 
 /** Null while Pacemaker does not answer. */
 export async function liveCib(probe: Probe): Promise<XmlElement | null> {

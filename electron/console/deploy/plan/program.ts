@@ -1,7 +1,7 @@
 import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
 import { aloneFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
-import { activeStates } from '../facts/answers.ts';
+import { activeStates, testPath } from '../facts/answers.ts';
 import { dispatchKeyPaths, ecdsaKeyPaths } from '../facts/dispatchFacts.ts';
 import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
@@ -55,7 +55,7 @@ export function joiningSteps({ node, existing }: Inspection): Step[] {
       argv: ['sh', '-c', forget],
       done: async (probe) =>
         !(await allAre(probe, 'is-active', [AGENT_UNIT], 'active')) &&
-        (await probe.exec('test', '-e', '/run/minime/homes')).code !== 0,
+        !(await testPath(probe, '-e', '/run/minime/homes')),
       timeoutMs: RESTART_TIMEOUT_MS,
     }),
   ];

@@ -1,6 +1,7 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import type { Node } from '../context.ts';
+import { testPath } from '../facts/answers.ts';
 import { signatureOf } from '../facts/diskContent.ts';
 import type { Probe } from '../facts/probe.ts';
 import { QUORUM_DISK_LABEL, quorumDiskUuid } from '../identity.ts';
@@ -33,8 +34,7 @@ export async function quorumDiskContent(
   source: string,
   wanted: { clusterId: string; nodeName: string },
 ): Promise<QuorumDiskContent> {
-  const there = await probe.exec('test', '-e', source);
-  if (there.code !== 0) return { kind: 'missing' };
+  if (!(await testPath(probe, '-e', source))) return { kind: 'missing' };
   const signature = await signatureOf(probe, source);
   if (signature === undefined) return { kind: 'empty' };
   if (signature.type === 'sbd') return { kind: 'other', what: 'a poison-pill disk (SBD)' };
@@ -117,7 +117,7 @@ function imageSteps(plan: Design, nodeName: string, image: string, sizeMiB: numb
       'create',
       `Create the image of ${nodeName}'s quorum disk`,
       ['install', '--mode=0600', '/dev/null', unfinished],
-      async (probe) => (await probe.exec('test', '-e', unfinished)).code === 0,
+      (probe) => testPath(probe, '-e', unfinished),
     ),
     step(
       'allocate',
@@ -191,7 +191,7 @@ export function sightSteps(plan: Design, node: Node): Step[] {
  * another file.
  */
 async function refuseLink(node: Node, path: string, probe: Probe): Promise<void> {
-  if ((await probe.exec('test', '-L', path)).code !== 0) return;
+  if (!(await testPath(probe, '-L', path))) return;
   throw new MinimeError({
     kind: 'storage',
     host: node.name,

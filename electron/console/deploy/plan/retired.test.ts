@@ -30,7 +30,7 @@ it('removes old units and files, and lists them in the manifest until then', asy
   const there = new Set([unit, ...old]);
   remote.answer = (argv) => {
     if (argv[0] === 'rm' || argv[1] === 'disable') for (const word of argv) there.delete(word);
-    const isQuestion = argv[0] === 'test' || argv[1] === 'is-active';
+    const isQuestion = argv.includes('minime-test') || argv[1] === 'is-active';
     return isQuestion ? { code: there.has(argv.at(-1) ?? '') ? 0 : 1 } : undefined;
   };
   const steps = deploymentSteps(design, signal).filter(({ node }) => node === host.node);

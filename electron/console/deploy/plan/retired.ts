@@ -1,6 +1,7 @@
 import type { Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
+import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { UNIT_FOLDER } from '../hostFiles.ts';
 import { commandStep, type Step } from './step.ts';
@@ -38,7 +39,7 @@ export function retiredFileSteps(node: Node, { files }: Retired): Step[] {
   const paths = files.map(({ path }) => path);
   if (paths.length === 0) return [];
   const areGone = async (probe: Probe): Promise<boolean> =>
-    (await Promise.all(paths.map((path) => probe.exec('test', '-e', path)))).every(({ code }) => code !== 0);
+    (await Promise.all(paths.map((path) => testPath(probe, '-e', path)))).every((isThere) => !isThere);
   const remove = commandStep(
     node,
     'program',

@@ -20,7 +20,7 @@ it('closes the files that release 0.1.0 left open to every user, once', async ()
     if (program === 'systemd-tmpfiles')
       own = `${'600 hacluster regular empty file\n'.repeat(2)}700 root directory\n`;
     if (program === 'chmod') image = '600\n';
-    if (program === 'test') return { code: 1 };
+    if (args.includes('minime-test')) return { code: 1 };
     return program === 'stat' ? { stdout: args.includes('/srv/vms/quorum-n1.img') ? image : own } : undefined;
   };
   const steps = deploymentSteps(design, context.signal).filter(({ id }) =>
@@ -28,7 +28,7 @@ it('closes the files that release 0.1.0 left open to every user, once', async ()
   );
   await execute(steps, context);
   await execute(steps, context);
-  expect(remote.commands.filter((command) => !/^(stat|test) /.test(command))).toEqual([
+  expect(remote.commands.filter((command) => !/^stat | minime-test /.test(command))).toEqual([
     'systemd-tmpfiles --create /etc/tmpfiles.d/minime.conf',
     'chmod 0600 /srv/vms/quorum-n1.img',
   ]);

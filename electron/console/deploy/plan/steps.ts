@@ -1,5 +1,6 @@
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
+import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { HOST_UNITS, loadedUnits, TMPFILES } from '../hostFiles.ts';
 import { confinementSteps } from './confinement/confinement.ts';
@@ -70,7 +71,7 @@ function leftOverSteps(plan: Design, host: Inspection): Step[] {
     commandStep(host.node, 'packages', 'left-over', 'Delete what an interrupted deployment has left', {
       argv: ['rm', '--force', '--', COROSYNC_CONF],
       guard: stillFree(plan, host),
-      done: async (probe) => (await probe.exec('test', '-e', COROSYNC_CONF)).code !== 0,
+      done: async (probe) => !(await testPath(probe, '-e', COROSYNC_CONF)),
     }),
   ];
 }

@@ -1,7 +1,9 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
+import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
 import { MiB } from '../../../../src/util/units.ts';
+import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
@@ -117,7 +119,7 @@ export async function checkHypervisor(probe: Probe, host: string): Promise<Findi
     bad('hypervisor-down', `libvirt on ${host} does not answer.`, {
       host,
       cause: answer.stderr.trim().split('\n').at(-1) || 'virsh is not installed.',
-      remedy: 'Start it with: systemctl enable --now libvirtd',
+      remedy: `Start it with: ${libvirtControl('enable --now')}.`,
     }),
   ];
 }
@@ -142,7 +144,7 @@ export async function checkWatchdog(
   const { device } = fencing.watchdog;
   const { devices, driver } = watchdogs;
   const isMade = devices.length === 0 && driver !== null && /^\/dev\/watchdog0?$/.test(device);
-  if (!isMade && (await probe.exec('test', '-c', device)).code !== 0) {
+  if (!isMade && !(await testPath(probe, '-c', device))) {
     return [
       bad('watchdog-missing', `${host} has no watchdog ${device}.`, {
         host,

@@ -256,7 +256,7 @@ describe('a watchdog', () => {
     ['another one', ['/dev/watchdog1'], null, 1, ['watchdog-missing']],
   ])('may be: %s', async (_, devices, driver, code, expected) => {
     const host = new ScriptedHost('n1');
-    host.answer = (argv) => (argv[0] === 'test' ? { code } : undefined);
+    host.answer = (argv) => (argv.includes('minime-test') ? { code } : undefined);
     const inspected = inspection('n1', { watchdogs: { devices, driver } });
     const spec = specOf(3, { fencing: { method: 'sbd-watchdog', watchdog: chosen } });
     expect(ids(await checkWatchdog(probeOf(host), inspected, spec))).toEqual(expected);

@@ -3,6 +3,7 @@ import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { serverOf } from '../../../../src/contract/host-api/sharedFileSystems.ts';
 import type { Node } from '../context.ts';
+import { testPath } from '../facts/answers.ts';
 import { networkAddresses } from '../facts/hostFacts.ts';
 import { probeOf } from '../facts/probe.ts';
 import { bad, doubtful, good } from './findings.ts';
@@ -20,17 +21,8 @@ export async function checkSharedFolder(
   nodes: readonly Node[],
   signal: AbortSignal,
 ): Promise<Finding[]> {
-  const missing = await withoutFolder(folder, nodes, signal);
-  if (missing.length > 0) {
-    return missing.map(({ name }) =>
-      bad('shared-folder-missing', `${folder} does not exist on ${name}.`, {
-        host: name,
-        subject: folder,
-        cause: 'The shared storage is not mounted there, or under another path.',
-        remedy: 'Mount it under the same path on all hosts.',
-      }),
-    );
-  }
+  const missing = (await Promise.all(nodes.map((node) => missingOn(node, folder, signal)))).flat();
+  if (missing.length > 0) return missing;
   const run = randomBytes(8).toString('hex');
   const tokens = nodes.map((node) => ({
     node,
@@ -147,11 +139,22 @@ interface Token {
   content: string;
 }
 
-async function withoutFolder(folder: string, nodes: readonly Node[], signal: AbortSignal): Promise<Node[]> {
-  const there = await Promise.all(
-    nodes.map(async (node) => (await probeOf(node.remote, signal).exec('test', '-d', folder)).code === 0),
-  );
-  return nodes.filter((_, index) => there[index] !== true);
+async function missingOn({ name, remote }: Node, folder: string, signal: AbortSignal): Promise<Finding[]> {
+  const about = { host: name, subject: folder };
+  try {
+    if (await testPath(probeOf(remote, signal), '-d', folder)) return [];
+  } catch (error) {
+    const { kind, message, cause, remedy } = toErrorInfo(error);
+    if (kind !== 'storage') throw error;
+    return [bad('shared-folder-missing', message, { ...about, cause, remedy })];
+  }
+  return [
+    bad('shared-folder-missing', `${folder} does not exist on ${name}.`, {
+      ...about,
+      cause: 'The shared storage is not mounted there, or under another path.',
+      remedy: 'Mount it under the same path on all hosts.',
+    }),
+  ];
 }
 
 async function tokensNotSeen(

@@ -3,8 +3,10 @@ import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
 import { type Finding } from '../../../../src/contract/finding.ts';
 import type { HostConfig, Manifest } from '../../../../src/contract/host-api/manifest.ts';
 import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { testCommand } from '../../ssh/command/files.ts';
 import { property } from '../cib/compare.ts';
 import type { Node } from '../context.ts';
+import { outputIfThere, testPath } from '../facts/answers.ts';
 import { type Mount, mountsOf } from '../facts/hostStorage.ts';
 import type { Probe } from '../facts/probe.ts';
 import { WATCHDOG_DROP_IN } from '../facts/watchdogs.ts';
@@ -79,8 +81,8 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
       // command. Also skipped if an earlier removal has deleted the host program, since it did this first.
       done: async (probe) => {
         const needed = [AUTOSTART_RECORD, hostPaths.program];
-        const found = await Promise.all(needed.map((path) => probe.exec('test', '-e', path)));
-        return found.some(({ code }) => code !== 0);
+        const found = await Promise.all(needed.map((path) => testPath(probe, '-e', path)));
+        return found.includes(false);
       },
       verify: false,
       findings: (stderr) => withheldAutostart(node.name, stderr),
@@ -92,7 +94,7 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
             // An earlier attempt has saved them before it stopped Pacemaker.
             done: async (probe) =>
               (await down(['pacemaker.service'])(probe)) &&
-              (await probe.exec('test', '-d', `${hostPaths.state}/${documentsFolder}`)).code === 0,
+              (await testPath(probe, '-d', `${hostPaths.state}/${documentsFolder}`)),
             verify: false,
           }),
         ]
@@ -133,7 +135,8 @@ export function unmountSteps(node: Node, disks: readonly { home: string; source:
         // A loop device that is still open is marked for automatic removal on close, which is sufficient.
         done: async (probe) => {
           const argv = ['losetup', '--noheadings', '--output', 'AUTOCLEAR', '--associated', source];
-          if ((await probe.exec('test', '-f', source)).code !== 0) return true;
+          // A host whose storage has failed must still be removable. Its loop device then stays until it boots.
+          if ((await probe.exec(...testCommand('-f', source))).code !== 0) return true;
           return (await probe.output(...argv)).split('\n').every((mark) => mark.trim() !== '0');
         },
         // The device may disappear between listing and detaching it.
@@ -188,7 +191,7 @@ export function unloadSteps(node: Node, driver: string | null): Step[] {
   return [
     commandStep(node, 'clean', 'watchdog', `Unload the watchdog driver ${driver}`, {
       argv: ['modprobe', '--remove', driver],
-      done: async (probe) => (await probe.exec('test', '-e', `/sys/module/${driver}`)).code !== 0,
+      done: async (probe) => !(await testPath(probe, '-e', `/sys/module/${driver}`)),
       // Something else may be using the driver now. It will not be loaded at the next boot.
       mayFail: true,
       verify: false,
@@ -206,14 +209,17 @@ const ENGINE_STATE = ['/var/lib/pacemaker/cib', '/var/lib/pacemaker/pengine', '/
 const NEEDED_TO_REPEAT: readonly string[] = [hostPaths.command, hostPaths.hostConfig, hostPaths.manifest];
 
 const absent = (paths: readonly string[]) => async (probe: Probe) =>
-  (await Promise.all(paths.map((path) => probe.exec('test', '-e', path)))).every(
-    (answer) => answer.code !== 0,
-  );
+  (await Promise.all(paths.map((path) => testPath(probe, '-e', path)))).every((isThere) => !isThere);
 
 const deleteSteps = (node: Node, files: readonly string[]): Step[] => [
   commandStep(node, 'clean', 'engine-state', 'Delete what Corosync and Pacemaker remember', {
     argv: ['find', ...ENGINE_STATE, '-type', 'f', '-delete'],
-    done: async (probe) => (await probe.exec('find', ...ENGINE_STATE, '-type', 'f')).stdout.trim() === '',
+    done: async (probe) => {
+      const found = ENGINE_STATE.map((folder) =>
+        outputIfThere(probe, folder, ['find', folder, '-type', 'f']),
+      );
+      return (await Promise.all(found)).join('').trim() === '';
+    },
   }),
   commandStep(node, 'clean', 'files', 'Delete the files', {
     argv: ['rm', '--force', '--', ...files],

@@ -3,6 +3,7 @@ import { eitherName } from '../../../../src/contract/cluster/fencingNames.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import type { HostStatus } from '../../../../src/contract/host-api/hostState.ts';
 import type { TrialObstacle } from '../../../../src/contract/vm/trial.ts';
+import { libvirtLog } from '../../../../src/provision/libvirtDaemons.ts';
 import { bad, good } from '../preflight/findings.ts';
 
 /** Compares what one host reports about the cluster with what is expected. Pure. */
@@ -54,7 +55,7 @@ export function judgeTrial(
     bad('trial-start', `${host} cannot start VMs: ${title}.`, {
       host,
       cause: cause ?? 'A VM with nothing but an empty disk did not start there.',
-      remedy: remedy ?? 'Read the log of libvirt there: journalctl --unit=libvirtd --unit=virtqemud.',
+      remedy: remedy ?? `Read the log of libvirt there: ${libvirtLog}.`,
     }),
   );
 }

@@ -1,5 +1,6 @@
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { type ClusterRef, nodesOf, type ProofContext } from '../context.ts';
+import { testPath } from '../facts/answers.ts';
 import { parseJson, probeOf } from '../facts/probe.ts';
 import { checkMigration } from '../preflight/migration.ts';
 import { deploymentRecordSchema, recordPath } from '../record.ts';
@@ -17,7 +18,7 @@ export async function checkMigrationPorts(
   if (first === undefined || second === undefined) return [];
   const probe = probeOf(first.remote, context.signal);
   // An embedded cluster that was never deployed has no network to try.
-  if ((await probe.exec('test', '-e', recordPath)).code === 1) return [];
+  if (!(await testPath(probe, '-e', recordPath))) return [];
   const { spec } = parseJson(
     deploymentRecordSchema,
     (await probe.text(recordPath)) ?? '',

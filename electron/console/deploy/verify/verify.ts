@@ -1,13 +1,13 @@
 import { toErrorInfo } from '../../../../src/contract/errors.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import type { CheckName } from '../../../../src/contract/findingIds.ts';
+import { judgeHeartbeats } from '../../../../src/provision/heartbeats.ts';
 import type { VmclClient } from '../../sessions/vmclClient.ts';
 import { type ClusterRef, type Node, type ProofContext, pause } from '../context.ts';
 import { bad, good } from '../preflight/findings.ts';
 import { denialsOn } from './denials.ts';
 import { checkDispatch } from './dispatch.ts';
 import { checkFenceDevices } from './fenceDevices.ts';
-import { judgeHeartbeats } from './heartbeats.ts';
 import { judgeStatus, judgeTrial } from './judge.ts';
 import { checkMigrationPorts } from './migration.ts';
 import { withVmcl } from './vmclSession.ts';

@@ -28,10 +28,25 @@ mv -fT -- "$temporary" "$1" || exit ${EXIT.failed}
 sync -- "$folder"
 `;
 
+/**
+ * Defines `is`, which is `test` for a path, but ends the script if the path cannot be examined: `test` says "no" after any
+ * error. A shell sees no error numbers, and the host may lack Perl and Python. So this goes by the C library's words for
+ * ENOENT and ENOTDIR, which both kinds of coreutils pass on.
+ */
+const IS = `
+is() {
+  test "$1" "$2" && return
+  if [ "$1" = -L ]; then follow=; else follow=-L; fi
+  if said=$(LC_ALL=C stat $follow -c %f -- "$2" 2>&1); then test "$1" "$2"; return; fi
+  case \${said##*: } in 'No such file or directory'* | 'Not a directory'*) return 1 ;; esac
+  printf '%s\\n' "$said" >&2
+  exit ${EXIT.failed}
+}`;
+
 /** $1 path, $2 maximum number of bytes to print. */
-const READ_SCRIPT = `
-[ -e "$1" ] || [ -L "$1" ] || exit ${EXIT.absent}
-[ -f "$1" ] || exit ${EXIT.notAFile}
+const READ_SCRIPT = `${IS}
+is -e "$1" || [ -L "$1" ] || exit ${EXIT.absent}
+is -f "$1" || exit ${EXIT.notAFile}
 head -c "$2" -- "$1" || exit ${EXIT.failed}
 `;
 
@@ -46,6 +61,28 @@ export function writeCommand(path: string, mode: string, size: number): string[]
 export function readCommand(path: string, maxBytes: number): string[] {
   checkPath(path);
   return ['/bin/sh', '-c', READ_SCRIPT, 'minime-read', path, String(maxBytes + 1)];
+}
+
+/** An option of test(1). */
+export type PathTest = '-b' | '-c' | '-d' | '-e' | '-f' | '-L' | '-x';
+
+/** Exits with 0 for yes and 1 for no. Any other code means that the answer is unknown. */
+export function testCommand(test: PathTest, path: string): string[] {
+  return ['/bin/sh', '-c', `${IS}\nis "$1" "$2"`, 'minime-test', test, path];
+}
+
+export function unreadablePath(
+  host: string,
+  path: string,
+  code: number,
+  stderr: Buffer | string,
+): MinimeError {
+  return storage(
+    host,
+    `${path} could not be read on ${host}.`,
+    firstLine(stderr) || `The command ended with exit code ${code}, and printed nothing.`,
+    'Check the state of that file system on the host (mount, dmesg).',
+  );
 }
 
 export function checkWritten(host: string, path: string, { code, stderr }: RawResult): void {
@@ -67,10 +104,7 @@ export function readResult(host: string, path: string, maxBytes: number, result:
       message: `${path} on ${host} is not a regular file.`,
     });
   }
-  if (result.code !== 0) {
-    const remedy = 'Check the state of that file system on the host (mount, dmesg).';
-    throw storage(host, `${path} could not be read on ${host}.`, firstLine(result.stderr), remedy);
-  }
+  if (result.code !== 0) throw unreadablePath(host, path, result.code, result.stderr);
   if (result.stdout.length > maxBytes) {
     throw new MinimeError({
       kind: 'tool-failed',
@@ -87,8 +121,8 @@ function checkPath(path: string): void {
   throw new MinimeError({ kind: 'invalid-input', message: `"${path}" is not the absolute path of a file.` });
 }
 
-function firstLine(stderr: Buffer): string {
-  return stderr.toString('utf8').trim().split('\n')[0] ?? '';
+function firstLine(stderr: Buffer | string): string {
+  return stderr.toString().trim().split('\n')[0] ?? '';
 }
 
 function storage(host: string, message: string, cause: string, remedy: string): MinimeError {

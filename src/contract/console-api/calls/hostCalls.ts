@@ -26,6 +26,8 @@ export const hostCalls = {
   /** Updates of the host's own packages. Null if Minime cannot find out on its distribution. */
   'hosts.updates': { input: hostId, output: z.object({ updates: hostUpdatesSchema.nullable() }) },
   'hosts.sync': { input: hostId, output: operationStarted },
+  /** The host reports progress and result in its section `system`. */
+  'hosts.selfTest': { input: hostId.extend({ action: z.enum(['start', 'cancel']) }), output: nothing },
   /**
    * The admin confirms that these hosts are the members that they claim to be. Rejects with `conflict` if a
    * host now reports something other than what was shown.

@@ -24,16 +24,18 @@ const tests: Record<string, (entry: Entry) => boolean> = {
   '-x': ({ kind, mode }) => kind === 'file' && (mode & 0o111) !== 0,
 };
 
+export const testPath: Tool = async ({ args: [what = '', path = ''], system, cluster, boot }) => {
+  // Files of the host program are not in this tree, but in its own view.
+  if (what === '-e' && path.startsWith(`${hostPaths.state}/`)) {
+    return yesOrNo(await cluster.folders.hasState(boot.host, path.slice(hostPaths.state.length + 1)));
+  }
+  const entry = system.at(path);
+  return yesOrNo(entry !== undefined && tests[what]?.(entry) === true);
+};
+
 /** Tools that read and change files. */
 export const fileTools: Record<string, Tool> = {
-  test: async ({ args: [what = '', path = ''], system, cluster, boot }) => {
-    // Files of the host program are not in this tree, but in its own view.
-    if (what === '-e' && path.startsWith(`${hostPaths.state}/`)) {
-      return yesOrNo(await cluster.folders.hasState(boot.host, path.slice(hostPaths.state.length + 1)));
-    }
-    const entry = system.at(path);
-    return yesOrNo(entry !== undefined && tests[what]?.(entry) === true);
-  },
+  test: testPath,
 
   stat: ({ args, system }) => {
     const format = valueOf(args, '--format') ?? '%n';

@@ -2,7 +2,7 @@ import { packageOf } from '../packages.ts';
 import { fails, says, succeeds, type Tool, type ToolAnswer, type ToolRun } from '../tool.ts';
 import { diskScripts, diskTools } from './disks.ts';
 import { engineTools } from './engine.ts';
-import { fileTools } from './files.ts';
+import { fileTools, testPath } from './files.ts';
 import { keyScript, keyTools } from './keys.ts';
 import { lockHost } from './lock.ts';
 import { networkTools } from './network.ts';
@@ -68,6 +68,7 @@ async function answered(tool: Tool, run: ToolRun): Promise<ToolAnswer> {
 
 function script([, text = '', name = '']: readonly string[]): Tool {
   if (name === 'minime-read') return readFile;
+  if (name === 'minime-test') return testPath;
   if (name === 'minime-write') return writeFile;
   if (name === 'minime-lock') return lockHost;
   if (name === 'minime-find-node') return findNode;

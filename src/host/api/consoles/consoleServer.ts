@@ -32,6 +32,8 @@ import { setNotifications } from '../../notify/settings.ts';
 import { acknowledge, withdrawAcknowledgement } from '../../policy/acknowledged.ts';
 import { setPolicy } from '../../policy/policy.ts';
 import { checkTrial } from '../../protection/trials/check.ts';
+import { askToCancel } from '../../run-files/selfTest.ts';
+import { startSelfTest } from '../../self-test/calls.ts';
 import { roundTrip } from '../../sync/roundTrip.ts';
 import { sync } from '../../sync/sync.ts';
 import { boundedConnection } from '../../util/boundedConnection.ts';
@@ -96,6 +98,8 @@ export function consoleHandlers(
     sync: () => sync(host),
     'quorumDisk.roundTrip': () => roundTrip(host),
     'trial.check': (_params, { signal }) => checkTrial(host, signal),
+    'selfTest.start': (_params, { signal }) => done(startSelfTest(host, signal)),
+    'selfTest.cancel': () => done(askToCancel(host, 'it was cancelled')),
     'fence.test': ({ target, by }, context) => fenceTest(host, target, { ...context, by }),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),

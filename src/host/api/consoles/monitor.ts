@@ -7,6 +7,7 @@ import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import type { Watch } from '../../ports/watch.ts';
 import { folderLocksFile } from '../../run-files/folderLocks.ts';
+import { selfTestFile } from '../../run-files/selfTest.ts';
 import { isStartingVms } from '../../run-files/starting.ts';
 import { standbyStatusName, vmwareStatusName } from '../../run-files/vmwareStatus.ts';
 import { collectEvents } from '../../sync/collectEvents.ts';
@@ -61,6 +62,7 @@ const collectAfterMs = settleMs + 1000;
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
   if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
   if (file === vmwareStatusName || file === standbyStatusName) return ['vmware'];
+  if (file === selfTestFile) return ['system'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];

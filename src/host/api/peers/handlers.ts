@@ -20,11 +20,13 @@ import { moveTo } from '../../migration/calls.ts';
 import { homeListedHere } from '../../migration/homeOf.ts';
 import { isLeaving } from '../../migration/leaving.ts';
 import { noteMoved } from '../../migration/noteMoved.ts';
+import { testVmOf } from '../../ports/selfTests.ts';
 import { mustHaveFilesOf } from '../../protection/portability/sameFile.ts';
 import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
 import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { expectVm } from '../../run-files/expectedVms.ts';
+import { expectTestVm, isTestVmLeaving, testsOf } from '../../self-test/calls.ts';
 import { forgetVm } from '../../stale-copies/forgetVm.ts';
 import { fateSeenHere } from '../../survey/fates.ts';
 import { surveyHost } from '../../survey/ownSurvey.ts';
@@ -72,7 +74,9 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       await noteHomeEarly(host, vm);
       return {};
     },
-    'vm.leaving': async ({ uuid }) => ({ leaving: await isLeaving(host, uuid, asker) }),
+    'vm.leaving': async ({ uuid }) => ({
+      leaving: (await isLeaving(host, uuid, asker)) || (await isTestVmLeaving(host, uuid, asker)),
+    }),
     'vm.home': ({ uuid }) => homeListedHere(host, uuid),
     'vm.moved': (vm) => noteMoved(host, vm),
     'vm.moveTo': async (vm) => {
@@ -86,6 +90,11 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     'drill.check': (params) => drillCheck(host, params),
     'trial.vms': () => vmsToTry(host),
     'trial.vm': ({ uuid }) => vmToTry(host, uuid),
+    'selfTest.expect': () => expectTestVm(host, asker),
+    'selfTest.remove': async () => {
+      await testsOf(host).remove(testVmOf(asker));
+      return {};
+    },
     'disk.marked': async ({ path, mark }) => ({ marked: await host.machine.hasMark(path, mark) }),
     'disk.locked': async ({ path }) => {
       const [locked, nfs] = await Promise.all([host.machine.isLocked(path), host.machine.nfsAt(path)]);

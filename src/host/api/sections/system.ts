@@ -10,7 +10,9 @@ import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { folderProblems } from '../../protection/portability/sharedFolders.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
+import { newerSelfTest } from '../../run-files/selfTest.ts';
 import { newerTrials } from '../../run-files/trials.ts';
+import { readSelfTest } from '../../self-test/calls.ts';
 import { newerLateMoves } from '../../sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
@@ -25,6 +27,8 @@ export async function readSystem(
   const version = await hypervisorVersion(host, nodeName, problems);
   // A hint only: neither Corosync nor Pacemaker compares the clocks of hosts.
   if ((await host.machine.clockSynchronised()) === false) problems.push(clockFinding(nodeName));
+  const lacking = await host.machine.lacksRules();
+  if (lacking !== undefined) problems.push(rulesFinding(lacking, nodeName));
   const trouble = await systemDiskTrouble(host);
   if (trouble !== undefined) problems.push(systemDiskFinding(trouble, nodeName));
   problems.push(...(await folderProblems(host, portability)));
@@ -33,6 +37,7 @@ export async function readSystem(
     ...locks.filter(({ id }) => id === 'storage-locks-never-end' || id === 'storage-locks-not-seen'),
   );
   problems.push(...(await newerFileProblems(host, nodeName)));
+  const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,
     nodeName,
@@ -42,7 +47,8 @@ export async function readSystem(
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
-    problems,
+    selfTest,
+    problems: [...problems, ...failures],
   };
 }
 
@@ -77,11 +83,27 @@ const clockFinding = (host: string): Finding => ({
   remedy: 'Install and start chrony or systemd-timesyncd, so that times in the history can be compared.',
 });
 
+const rulesFinding = (securityModule: string, host: string): Finding => ({
+  id: 'confinement-rules-missing',
+  severity: 'warning',
+  host,
+  title: `${securityModule} on ${host} lacks Minime's rules, so backups, test boots or restores may fail.`,
+  cause: `${securityModule} was switched on after Minime was set up, or the rules were removed.`,
+  remedy: `Leave ${securityModule} on, and choose "Update host program" on the Overview. VMs keep running.`,
+});
+
 const mostNamed = 5;
 
 /** Reports the files of a newer release that this host does without. Their readers take them as empty. */
 export async function newerFileProblems(host: Host, nodeName: string): Promise<Finding[]> {
-  const looks = [newerJournal, newerTrials, newerBackupMemory, newerLateMoves, newerPolicyCopy];
+  const looks = [
+    newerJournal,
+    newerTrials,
+    newerBackupMemory,
+    newerLateMoves,
+    newerPolicyCopy,
+    newerSelfTest,
+  ];
   // A disk that cannot be read is a problem of its own.
   const results = await Promise.allSettled([...looks.map((look) => look(host)), newerRecords(host.paths)]);
   const newer = results.flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []));

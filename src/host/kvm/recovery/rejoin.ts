@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { libvirtControl } from '../../../provision/libvirtDaemons.ts';
 import { pause } from '../../../util/time.ts';
 import { catchUp } from '../../copies/majority.ts';
 import { prepareDrillEnd } from '../../history/drillMark.ts';
@@ -123,7 +124,7 @@ class Rejoin {
             host: world.self,
             title: `The VMs of ${world.self} are waiting: libvirt does not answer.`,
             cause: error.info.cause ?? error.info.message,
-            remedy: 'Start it: systemctl start libvirtd (or virtqemud).',
+            remedy: `Start it: ${libvirtControl('start')}.`,
           },
         ];
         await this.#show(world);

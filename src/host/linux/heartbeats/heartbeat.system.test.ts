@@ -140,3 +140,36 @@ it.each([
   await untilHeard('n2', { state: 'stopped' });
   expect(fs.readFileSync(image, 'utf8')).toBe('data');
 });
+
+/** Makes a path of n2 fail when it is opened (ELOOP) or read (EIO). Returns what undoes that. */
+function spoil(name: string, code: 'ELOOP' | 'EIO') {
+  const path = join(base, 'n2', name);
+  if (fs.existsSync(path)) fs.renameSync(path, `${path}.good`);
+  fs.symlinkSync(code === 'EIO' ? '/proc/self/mem' : path, path);
+  return () => fs.renameSync(`${path}.good`, path);
+}
+
+it.each([
+  ['run/libvirt/qemu', 'ELOOP', { vms: 1 }],
+  ['run/libvirt/qemu/web.pid', 'ELOOP', { vms: 1 }],
+  ['run/libvirt/qemu/web.pid', 'EIO', { vms: 1 }],
+  ['run/minime/sbd-stopping', 'EIO', { canBeFenced: false }],
+] as const)('still beats if %s fails with %s, and says %o', async (path, code, beat) => {
+  startVm();
+  spoil(path, code);
+  run('n2', 'perl', script);
+  await untilHeard('n2', { state: 'beating' });
+  const [, text = ''] = fs.readFileSync(beatFile(shared, 'c', 'n2'), 'utf8').split(' ');
+  expect(JSON.parse(text)).toMatchObject(beat);
+});
+
+it.each(['run/sbd.pid', 'etc/minime/cluster.key'])('keeps SBD running until %s can be read', async (path) => {
+  startVm();
+  const mend = spoil(path, 'EIO');
+  const disarm = run('n2', 'perl', script, 'disarm');
+  const said = await new Promise((resolve) => disarm.stderr.once('data', resolve));
+  expect(String(said)).toContain(`${path}: Input/output error`);
+  mend();
+  await waitUntil('SBD may stop', () => disarm.exitCode === 0);
+  expect(fs.readFileSync(beatFile(shared, 'c', 'n2'), 'utf8')).toContain('"canBeFenced":false');
+});

@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { libvirtControl } from '../../../provision/libvirtDaemons.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Virsh } from './virsh.ts';
 
@@ -72,5 +73,5 @@ export const notEnded = (uuid: string): MinimeError =>
     kind: 'busy',
     message: 'The backup job of this VM could not be ended: libvirt does not end it.',
     cause: 'As long as it lasts it takes more and more room, and the VM cannot be migrated.',
-    remedy: `Restart libvirtd (VMs keep running), then: virsh domjobabort ${uuid}`,
+    remedy: `Run ${libvirtControl('restart')}; VMs keep running. Then: virsh domjobabort ${uuid}`,
   });

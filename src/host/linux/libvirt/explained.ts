@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { libvirtLog } from '../../../provision/libvirtDaemons.ts';
 import { reasonOf } from './failures.ts';
 
 /** What libvirt and QEMU say, with its cause and a remedy. The first that matches counts. */
@@ -70,7 +71,7 @@ export function explained(error: unknown): unknown {
   const [
     ,
     what = 'libvirt or QEMU has refused a step.',
-    remedy = 'See journalctl --unit libvirtd, and the log of the VM in /var/log/libvirt/qemu.',
+    remedy = `See ${libvirtLog}, and the log of the VM in /var/log/libvirt/qemu.`,
   ] = known.find(([pattern]) => pattern.test(said)) ?? [];
   const cause = said === '' ? undefined : `It says: ${said.replace(/\.?$/, '.')}`;
   return new MinimeError(

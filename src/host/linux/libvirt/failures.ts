@@ -1,6 +1,19 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { driverOff, startDriver } from '../../../provision/libvirtDaemons.ts';
 import type { RunResult } from '../../ports/runner.ts';
 import { toolFailed } from '../runner/childRunner.ts';
+
+/** The error of a virsh command that libvirt has answered. */
+export function virshFailure(argv: readonly string[], result: RunResult): MinimeError {
+  const failure = toolFailed(argv, result);
+  const daemon = driverOff.exec(result.stderr)?.[1];
+  if (daemon === undefined) return failure;
+  return new MinimeError({
+    ...failure.info,
+    message: `libvirt's ${daemon} is off on this host.`,
+    remedy: `Start it: ${startDriver(daemon)}.`,
+  });
+}
 
 /**
  * The error of a failed virsh command for a domain, with QEMU's own message as the reason. virsh prints one
@@ -8,7 +21,7 @@ import { toolFailed } from '../runner/childRunner.ts';
  */
 export function domainFailure(argv: readonly string[], result: RunResult): MinimeError {
   const reason = reasonOf(result.stderr);
-  const { info } = toolFailed(argv, result);
+  const { info } = virshFailure(argv, result);
   return new MinimeError(reason === '' ? info : { ...info, message: reason });
 }
 

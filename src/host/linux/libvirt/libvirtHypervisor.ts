@@ -39,7 +39,6 @@ import { rebootVm } from './reboot.ts';
 import { layersAbove } from './snapshots/layersAbove.ts';
 import { Snapshots } from './snapshots/snapshots.ts';
 import { type NvramFiles, nvramFiles } from './state-files/nvramFiles.ts';
-import { isTrialUuid } from './trial/mark.ts';
 import { LibvirtTrials } from './trial/trials.ts';
 import { unreachable, Virsh } from './virsh.ts';
 import { VmContents } from './vmContents.ts';
@@ -52,6 +51,8 @@ const factsValidMs = 10 * 60_000;
 export interface LibvirtOptions {
   nvram?: NvramFiles | undefined;
   known?: KnownDefinitions;
+  /** Which VMs it sees. Default: all but those of tests. */
+  shows?: (uuid: string) => boolean;
 }
 
 /** libvirt with QEMU, through virsh. Works with libvirtd and with the modular virtqemud. */
@@ -76,11 +77,11 @@ export class LibvirtHypervisor implements Hypervisor {
     runner: Runner,
     runFolder: string,
     config: () => Promise<HostConfig | undefined> = () => Promise.resolve(undefined),
-    { nvram = nvramFiles, known = new KnownDefinitions() }: LibvirtOptions = {},
+    { nvram = nvramFiles, known = new KnownDefinitions(), shows }: LibvirtOptions = {},
   ) {
     this.#known = known;
     this.#runner = runner;
-    this.#virsh = new Virsh(runner);
+    this.#virsh = new Virsh(runner, shows);
     this.snapshots = new Snapshots(runner, this.#virsh);
     this.#contents = new VmContents({ virsh: this.#virsh, snapshots: this.snapshots, nvram, known });
     this.trials = new LibvirtTrials(runner, this.#virsh, runFolder);
@@ -159,7 +160,7 @@ export class LibvirtHypervisor implements Hypervisor {
   }
 
   async usage(): Promise<VmUsage[]> {
-    return (await this.#usage.read()).filter(({ uuid }) => !isTrialUuid(uuid));
+    return (await this.#usage.read()).filter(({ uuid }) => this.#virsh.shows(uuid));
   }
 
   facts(): Promise<HypervisorFacts> {
@@ -247,7 +248,7 @@ export class LibvirtHypervisor implements Hypervisor {
 
   async processes(): Promise<string[]> {
     const uuids = (await qemuProcesses()).map(({ uuid }) => uuid);
-    return [...new Set(uuids)].filter((uuid) => !isTrialUuid(uuid));
+    return [...new Set(uuids)].filter(this.#virsh.shows);
   }
 
   migrate(uuid: string, target: string, options: MigrationOptions = {}): Promise<void> {

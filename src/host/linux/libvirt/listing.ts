@@ -40,9 +40,10 @@ export async function readListing(
   const [names = '', transient = '', autostart = '', figures = ''] =
     together.failure === undefined ? together.parts : await virsh.runTogether(lists);
   const stats = parseDomstats(figures);
-  const [transients, autostarts] = [parseUuidList(transient), parseUuidList(autostart)];
+  const transients = parseUuidList(transient, virsh.shows);
+  const autostarts = parseUuidList(autostart, virsh.shows);
   const listed = new Map<string, Listed>();
-  for (const [uuid, name] of parseUuidList(names)) {
+  for (const [uuid, name] of parseUuidList(names, virsh.shows)) {
     const { state = 'unknown', inHandover = false, pause, off } = stats.get(name) ?? {};
     listed.set(uuid, {
       ...{ name, state, inHandover, persistent: !transients.has(uuid), autostart: autostarts.has(uuid) },

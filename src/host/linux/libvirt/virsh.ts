@@ -1,13 +1,16 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { type Pause, type VmState, vmUuidSchema } from '../../../contract/vm/vm.ts';
+import { driverOff, libvirtControl } from '../../../provision/libvirtDaemons.ts';
 import type { Runner, RunResult } from '../../ports/runner.ts';
-import { toolFailed } from '../runner/childRunner.ts';
+import { virshFailure } from './failures.ts';
 import { isTrialUuid } from './trial/mark.ts';
 
 const uuidLine = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\s?(.*)$/;
 
 /** libvirt writes the uuid before any element in which a user can write markup. */
 const uuidElement = /<uuid>([0-9a-f-]{36})<\/uuid>/;
+
+const isRealVm = (uuid: string): boolean => !isTrialUuid(uuid);
 
 const separator = '===';
 
@@ -20,8 +23,11 @@ const mostAtOnce = 10;
  */
 export class Virsh {
   readonly #runner: Runner;
+  /** Which VMs its lists have. */
+  readonly shows: (uuid: string) => boolean;
 
-  constructor(runner: Runner) {
+  constructor(runner: Runner, shows = isRealVm) {
+    this.shows = shows;
     this.#runner = runner;
   }
 
@@ -34,7 +40,7 @@ export class Virsh {
     const result = await this.#runner.run(argv, { timeoutMs });
     if (result.code === 0) return result.stdout;
     this.mustBeReachable(result);
-    throw toolFailed(argv, result);
+    throw virshFailure(argv, result);
   }
 
   /**
@@ -62,7 +68,7 @@ export class Virsh {
     const last = commands.length - 1;
     const parts = [...pieces.slice(0, last), pieces.slice(last).join('')];
     const failed = result.code !== 0 || /^error: /m.test(result.stderr);
-    return failed ? { parts, failure: toolFailed(argv, result) } : { parts };
+    return failed ? { parts, failure: virshFailure(argv, result) } : { parts };
   }
 
   isUnreachable(result: RunResult): boolean {
@@ -76,7 +82,7 @@ export class Virsh {
 
   /** Names by uuid of the VMs that match `filter` (options of `virsh list`). */
   async list(filter: readonly string[]): Promise<Map<string, string>> {
-    return parseUuidList(await this.run(['list', '--uuid', '--name', ...filter]));
+    return parseUuidList(await this.run(['list', '--uuid', '--name', ...filter]), this.shows);
   }
 
   /**
@@ -113,16 +119,16 @@ export class Virsh {
     const result = await this.#runner.run(argv);
     this.mustBeReachable(result);
     if (result.code === 0 || /failed to get domain|Domain not found/.test(result.stderr)) return undefined;
-    return toolFailed(argv, result).info.message;
+    return virshFailure(argv, result).info.message;
   }
 }
 
-/** Parses every list of VMs from libvirt, and leaves out trial VMs. */
-export function parseUuidList(output: string): Map<string, string> {
+/** Parses every list of VMs from libvirt, by default without those of tests. */
+export function parseUuidList(output: string, shows = isRealVm): Map<string, string> {
   const found = new Map<string, string>();
   for (const line of output.split('\n')) {
     const [, uuid, name] = uuidLine.exec(line) ?? [];
-    if (uuid !== undefined && name !== undefined && !isTrialUuid(uuid)) found.set(uuid, name.trimEnd());
+    if (uuid !== undefined && name !== undefined && shows(uuid)) found.set(uuid, name.trimEnd());
   }
   return found;
 }
@@ -157,7 +163,7 @@ const isAnyIn = (stderr: string, texts: readonly string[]): boolean =>
   texts.some((text) => stderr.includes(text));
 
 export const isUnreachable = (stderr: string): boolean =>
-  isAnyIn(stderr, absentTexts) || isAnyIn(stderr, brokenTexts);
+  (isAnyIn(stderr, absentTexts) && !driverOff.test(stderr)) || isAnyIn(stderr, brokenTexts);
 
 /** True if the daemon may still carry out the command, although nobody learns the result. */
 export const wasCutOff = (stderr: string): boolean => isAnyIn(stderr, brokenTexts);
@@ -167,7 +173,7 @@ export const unreachable = (stderr: string): MinimeError =>
     kind: 'unreachable',
     message: 'libvirt does not answer on this host.',
     cause: stderr.trim().split('\n').at(-1) ?? 'The daemon is not running.',
-    remedy: 'Start it: systemctl start libvirtd (or virtqemud). Running VMs are not affected.',
+    remedy: `Start it: ${libvirtControl('start')}. Running VMs are not affected.`,
   });
 
 /**

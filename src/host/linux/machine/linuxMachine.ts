@@ -15,6 +15,7 @@ import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { toolEnvironment } from '../runner/startTool.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
+import { lacksRules } from './lacksRules.ts';
 import { hasMark, withMark } from './marks.ts';
 import { lvsCommand, parseThinPools } from './thinPools.ts';
 
@@ -240,6 +241,10 @@ export class LinuxMachine implements Machine {
 
   denials(withinMs: number): Promise<Denial[]> {
     return recentDenials((...argv) => this.#runner.run(argv, { timeoutMs: logsTimeoutMs }), withinMs);
+  }
+
+  lacksRules(): Promise<Denial['by'] | undefined> {
+    return lacksRules();
   }
 
   async clockSynchronised(): Promise<boolean | undefined> {

@@ -20,6 +20,7 @@ const commands = {
   dumpxml: () => console.log('<domain>\\n</domain>\\n'),
   fail: () => error('failed to get domain'),
   restarted: () => { error('Disconnected from qemu:///system due to end of file'); error('Reconnected to the hypervisor'); },
+  'pool-list': () => error('internal error: client socket is closed'),
   die: () => process.exit(0),
   hang: () => { hangs = true; },
 };
@@ -77,6 +78,12 @@ describe('virsh commands in one virsh', () => {
   it('succeed after libvirt was restarted, and the next ones get a new connection', async () => {
     expect(await run('restarted; echo a')).toEqual({ code: 0, stdout: 'a\n', stderr: '' });
     expect(await run('echo', 'b')).toMatchObject({ stdout: 'b\n' });
+    expect(await starts()).toBe(2);
+  });
+
+  it('get a new connection after the daemon of a driver was restarted', async () => {
+    expect(await run('pool-list')).toMatchObject({ code: 1 });
+    await run('echo', 'b');
     expect(await starts()).toBe(2);
   });
 

@@ -80,6 +80,12 @@ const quoted = (word: string): string =>
  */
 const aboutConnection = /^error: (Disconnected from .*|Reconnected to the hypervisor)\n/gm;
 
+/**
+ * virtqemud connects to the daemon of another driver once for each client. After a restart of that daemon, its commands fail
+ * like this for as long as the client stays.
+ */
+const lostDriver = /client socket is closed|Cannot (recv|write) data|End of file while/;
+
 /** It says so whenever it ends: `toolEnvironment` leaves no place for a history of our commands. */
 const aboutHistory = /^error: Failed to create '\/dev\/null\/.*\n/gm;
 
@@ -172,7 +178,7 @@ class OpenVirsh {
     const said = stderr.slice(0, stderr.lastIndexOf(`error: ${mark} over\n`));
     const errors = said.replace(aboutConnection, '');
     // The next command gets a new connection.
-    if (errors !== said) this.#close();
+    if (errors !== said || lostDriver.test(said)) this.#close();
     listener.output('stdout', Buffer.from(between(stdout, `${mark} begin\n`, `${mark} end\n`)));
     listener.output('stderr', Buffer.from(errors));
     listener.ended(/^error: /m.test(errors) ? 1 : 0, null);

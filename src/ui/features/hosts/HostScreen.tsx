@@ -8,6 +8,7 @@ import { HostLinksPanel } from './panels/HostLinksPanel.tsx';
 import { HostProblems } from './panels/HostProblems.tsx';
 import { HostQuorumDisks } from './panels/HostQuorumDisks.tsx';
 import { HostVmsPanel } from './panels/HostVmsPanel.tsx';
+import { SelfTestPanel } from './panels/SelfTestPanel.tsx';
 import { SystemPanel } from './panels/SystemPanel.tsx';
 import { UpdatesPanel } from './panels/UpdatesPanel.tsx';
 
@@ -37,6 +38,7 @@ function HostState({ host, cluster, row }: HostWithCluster) {
             <MovedAwayPanel host={host} clusterKey={cluster.key} clusterId={cluster.id} />
           )}
           <HostVmsPanel host={host} clusterKey={cluster?.key ?? null} />
+          {cluster === null ? null : <SelfTestPanel key={host.id} host={host} />}
         </div>
         <div className="mm-column">
           <ConnectionPanel host={host} />

@@ -4,7 +4,7 @@ import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { Command } from '../../components/Command.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
-import { useCall } from '../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { Problem } from '../../store/selectors/problems/problems.ts';
 import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
@@ -61,6 +61,8 @@ function Action({ cluster, clusterId, action }: ActionProps) {
   switch (action.kind) {
     case 'open':
       return <a href={action.href}>{action.text}</a>;
+    case 'self-test':
+      return <TestAgain hostId={action.hostId} />;
     case 'copy':
       return <Command text={action.command} />;
     case 'test-fencing':
@@ -102,6 +104,26 @@ function Action({ cluster, clusterId, action }: ActionProps) {
         </>
       );
   }
+}
+
+function TestAgain({ hostId }: { hostId: string }) {
+  const call = useCall();
+  const runs = useConsole((state) => state.sections.system[hostId]?.selfTest?.step !== undefined);
+  const { run, pending, error } = useAction(() => call('hosts.selfTest', { hostId, action: 'start' }));
+  return (
+    <>
+      <Button
+        variant="secondary"
+        size="sm"
+        isDisabled={pending || runs}
+        isLoading={pending || runs}
+        onClick={() => void run()}
+      >
+        {words.testAgain}
+      </Button>
+      {error === null ? null : <ErrorNotice error={error} />}
+    </>
+  );
 }
 
 /** Resumes paused VMs. If that works, the problem goes away. */

@@ -11,6 +11,7 @@ export type ProblemAction =
   | { kind: 'test-fencing' }
   | { kind: 'fence'; host: string }
   | { kind: 'sync'; hostId: string; host: string }
+  | { kind: 'self-test'; hostId: string }
   | { kind: 'connect'; hostId: string }
   | { kind: 'open'; text: string; href: string }
   | { kind: 'copy'; command: string };
@@ -62,6 +63,8 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   if (fixedBySync.has(id) && host?.freshness === 'live')
     actions.push({ kind: 'sync', hostId: host.id, host: host.name });
   if (id === 'host-disconnected' && hostId !== null) actions.push({ kind: 'connect', hostId });
+  if (id === 'self-test-failed' && host?.freshness === 'live')
+    actions.push({ kind: 'self-test', hostId: host.id });
   const place = places.find(({ ids }) => isOfFamily(id, ...ids));
   if (place !== undefined) {
     const href = routeHref({ screen: 'cluster', key: cluster.key, tab: place.tab });

@@ -19,6 +19,7 @@ const actions = {
   openNotifications: 'Open notifications',
   openPriorities: 'Open priorities',
   showLog: 'Show log',
+  testAgain: 'Test again',
   testFencing: 'Test fencing…',
   fence: (host: string) => `Fence ${host}…`,
   connect: 'Connect',

@@ -12,6 +12,7 @@ import * as failovers from '../fixtures/failovers.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
 import { editedElsewhere, policySection } from '../fixtures/policy.ts';
 import * as scenarios from '../fixtures/scenarios.ts';
+import { selfTested } from '../fixtures/selfTests.ts';
 import * as vmware from '../fixtures/vmware.ts';
 import { ScriptedBridge } from '../scriptedBridge.ts';
 import { scriptedHandlers } from './handlers.ts';
@@ -28,6 +29,7 @@ const known: Record<string, () => Snapshot> = {
   outdatedCopies,
   backedUpHostDown,
   hostDown: scenarios.hostDown,
+  selfTested,
   softdog: scenarios.softdog,
   unconfirmed: scenarios.unconfirmed,
   storageFull: scenarios.storageFull,

@@ -3,10 +3,11 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { apparmorFileOf } from '../../../../../src/provision/apparmor.ts';
 import { execute } from '../../execute/execute.ts';
 import { probeOf } from '../../facts/probe.ts';
 import { ScriptedHost } from '../../testing/scriptedHost.ts';
-import { apparmorFileOf, apparmorRemovalSteps } from './apparmor.ts';
+import { apparmorRemovalSteps } from './apparmor.ts';
 import { confinementSteps } from './confinement.ts';
 
 const context = {

@@ -1,31 +1,13 @@
+import { hasLine, LINE, LOCAL_FILE, MARK, OWN_FILE } from '../../../../../src/provision/apparmor.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
 import { commandStep, type Step } from '../step.ts';
-
-const FOLDER = '/etc/apparmor.d';
-const OWN_FILE = `${FOLDER}/abstractions/libvirt-qemu.d/minime`;
-/** Older versions of libvirt read only this file, which also has the admin's lines. */
-const LOCAL_FILE = `${FOLDER}/local/abstractions/libvirt-qemu`;
-const MARK = '# added by Minime';
-const LINE = `/run/minime/restore-points.sock rw, ${MARK}`;
 
 /** The admin's last line may lack its line feed. */
 const APPEND = `umask 022
 mkdir -p "\${1%/*}"
 if [ -s "$1" ] && [ -n "$(tail -c 1 "$1")" ]; then echo >>"$1"; fi
 echo "$2" >>"$1"`;
-
-/** The file that the profile of every VM includes. Undefined if AppArmor is off, or libvirt has no such profile. */
-export async function apparmorFileOf(probe: Probe): Promise<string | undefined> {
-  if ((await probe.text('/sys/module/apparmor/parameters/enabled'))?.trim() !== 'Y') return undefined;
-  const profile = (await probe.text(`${FOLDER}/abstractions/libvirt-qemu`)) ?? '';
-  const included = [...profile.matchAll(/^[ \t]*#?include (?:if exists )?<(\S+)>/gm)].map(([, path]) => path);
-  if (included.includes('abstractions/libvirt-qemu.d')) return OWN_FILE;
-  return included.includes('local/abstractions/libvirt-qemu') ? LOCAL_FILE : undefined;
-}
-
-const hasLine = async (probe: Probe, path: string): Promise<boolean> =>
-  (await probe.text(path))?.split('\n').includes(LINE) === true;
 
 /** Nothing is reloaded: libvirt compiles the profile of a VM when it starts it. */
 export const apparmorStep = (node: Node, path: string): Step =>

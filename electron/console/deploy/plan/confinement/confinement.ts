@@ -1,7 +1,8 @@
+import { apparmorFileOf } from '../../../../../src/provision/apparmor.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
 import type { Step } from '../step.ts';
-import { apparmorFileOf, apparmorStep } from './apparmor.ts';
+import { apparmorStep } from './apparmor.ts';
 import { hasSelinux, selinuxStep } from './selinux.ts';
 
 /** The security modules that confine QEMU, sshd and systemd on a host. */

@@ -2,6 +2,7 @@ import { MinimeError } from '../../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../../src/contract/hostPaths.ts';
 import type { Node } from '../../context.ts';
 import type { Probe } from '../../facts/probe.ts';
+import { AGENT_UNIT } from '../../hostFiles.ts';
 import { commandStep, type Step } from '../step.ts';
 
 const MODULE = '/usr/lib/minime/minime.cil';
@@ -9,11 +10,11 @@ const MODULE = '/usr/lib/minime/minime.cil';
 const LOADED = `${hostPaths.state}/loaded.cil`;
 /** A disk that was just formatted for scratch files has no label. What is on it belongs to running VMs, and keeps theirs. */
 const RELABELLED = [
-  ['-R', '/usr/lib/minime'],
+  ['-R', '/usr/lib/minime', hostPaths.command],
   ['-i', '/var/lib/libvirt/minime-scratch'],
 ] as const;
 /** These get their domains when they start. VMs keep their connections to the socket. */
-const RESTARTED = ['minime-heartbeat.service', 'minime-restore-points.socket'];
+const RESTARTED = ['minime-heartbeat.service', 'minime-restore-points.socket', AGENT_UNIT];
 /** semodule links the whole policy again. */
 const TIMEOUT_MS = 900_000;
 const NOT_FOUND = 127;

@@ -1,7 +1,7 @@
 import { element, findAll, type XmlElement } from '../../../../../src/util/xml.ts';
 import { QUICK_ELECTION, wholeCib } from '../../cib/cib.ts';
 import { parseCib, toXml } from '../../cib/xml.ts';
-import { fileContains } from '../../facts/answers.ts';
+import { fileContains, testPath } from '../../facts/answers.ts';
 import type { Probe } from '../../facts/probe.ts';
 import type { Design } from '../design.ts';
 import { engineUnits } from '../files.ts';
@@ -88,7 +88,7 @@ function firstCibSteps(plan: Design, host: Inspection): Step[] {
     commandStep(node, 'engine', 'former-cib', 'Have Pacemaker forget any other cluster', {
       argv: ['find', CIB_FOLDER, '-type', 'f', '-delete'],
       done: async (probe) => {
-        if ((await probe.exec('test', '-e', PACEMAKER_CIB)).code !== 0) return true;
+        if (!(await testPath(probe, '-e', PACEMAKER_CIB))) return true;
         // Preflight refuses hosts with resources of another cluster.
         const signs = [`name="cluster-name" value="${name.value}"`, '<primitive'];
         const found = signs.map((sign) => fileContains(probe, PACEMAKER_CIB, sign));
@@ -97,7 +97,7 @@ function firstCibSteps(plan: Design, host: Inspection): Step[] {
     }),
     commandStep(node, 'engine', 'first-cib', 'Have Pacemaker begin with it', {
       argv: ['install', '--owner=hacluster', '--group=haclient', '--mode=0600', FIRST_CIB, PACEMAKER_CIB],
-      done: async (probe) => (await probe.exec('test', '-e', PACEMAKER_CIB)).code === 0,
+      done: (probe) => testPath(probe, '-e', PACEMAKER_CIB),
     }),
   ];
 }

@@ -20,7 +20,7 @@ async function startsWith(cib: string, running: string | null = null): Promise<s
   files.set(`${folder}/cib.xml.sig`, { content: Buffer.from('a checksum'), mode: '0600' });
   remote.answer = (argv) => {
     const path = argv.at(-1) ?? '';
-    if (argv[0] === 'test') return { code: files.has(path) ? 0 : 1 };
+    if (argv.includes('minime-test')) return { code: files.has(path) ? 0 : 1 };
     if (argv[0] === 'grep') {
       const [pattern = ''] = argv.slice(2);
       return { code: files.get(path)?.content.includes(pattern) === true ? 0 : 1 };

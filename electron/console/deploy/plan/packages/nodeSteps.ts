@@ -1,7 +1,12 @@
 import { dirname } from 'node:path/posix';
 import { MinimeError } from '../../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../../src/contract/hostPaths.ts';
-import { FIND_NODE, OLDEST_NODE, USUAL_NODE } from '../../../../../src/provision/findNode.ts';
+import {
+  FIND_NODE,
+  OLDEST_NODE,
+  USUAL_NODE,
+  WITHOUT_COMPILER,
+} from '../../../../../src/provision/findNode.ts';
 import type { Node } from '../../context.ts';
 import type { Distribution } from '../../distributions/distribution.ts';
 import { hostNodes, isOutdated, whyRejected } from '../../facts/hostNodes.ts';
@@ -18,6 +23,7 @@ const timeoutMs = 1_800_000;
  * off. The Node that is in use is replaced only by one that has run here and is on the disk.
  */
 const UNPACK = `
+${WITHOUT_COMPILER}
 umask 022
 trap 'rm -f -- "$1.new"' EXIT
 mkdir -p -- "\${1%/*}" && rm -f -- "$1.new" && tar -xzOf - "$2" >"$1.new" && chmod 755 "$1.new" || exit
@@ -28,6 +34,7 @@ sync "$1.new" && mv -f -- "$1.new" "$1"
 
 /** The search is done once, here, so that it costs nothing when `vmcl` starts. */
 const USE = `${FIND_NODE}
+${WITHOUT_COMPILER}
 umask 022
 find_node >/dev/null || exit
 case $node in

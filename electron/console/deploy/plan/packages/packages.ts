@@ -1,3 +1,4 @@
+import { testPath } from '../../facts/answers.ts';
 import { ask } from '../../facts/ask.ts';
 import type { Probe } from '../../facts/probe.ts';
 import { type NodeArchives } from '../../own-node/archives.ts';
@@ -46,8 +47,7 @@ export function packageSteps(
     const all = packages.wanted.every((name) => there.includes(name));
     return all && (await findInterruptedInstall(probe, distribution)) === null;
   };
-  const held = async (probe: Probe) =>
-    (await probe.exec('test', '-e', '/run/systemd/system/corosync.service')).code === 0;
+  const held = (probe: Probe) => testPath(probe, '-e', '/run/systemd/system/corosync.service');
   const installsNode = packages.node?.way === 'package' || packages.node?.way === 'stream';
   const names = packages.missing.length === 0 ? packages.wanted : packages.missing;
   return [

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../../src/contract/errors.ts';
 import type { Node } from '../../context.ts';
+import { testPath } from '../../facts/answers.ts';
 import { signatureOf, startOf } from '../../facts/diskContent.ts';
 import { type Probe, probeOf } from '../../facts/probe.ts';
 import { readSbdHeader, SBD_AREA, type SbdHeader } from '../../facts/sbdHeader.ts';
@@ -14,7 +15,7 @@ export type PoisonPillContent =
 
 /** Rejects with `storage` if the disk cannot be read. */
 export async function poisonPillContent(probe: Probe, device: string): Promise<PoisonPillContent> {
-  if ((await probe.exec('test', '-b', device)).code !== 0) return { kind: 'missing' };
+  if (!(await testPath(probe, '-b', device))) return { kind: 'missing' };
   const header = readSbdHeader(await startOf(probe, device, SBD_AREA));
   if (header !== null) return { kind: 'sbd', header };
   const signature = await signatureOf(probe, device);

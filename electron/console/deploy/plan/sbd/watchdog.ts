@@ -1,4 +1,5 @@
 import type { DeploymentSpec } from '../../../../../src/contract/deployment/deployment.ts';
+import { testPath } from '../../facts/answers.ts';
 import { SOFTDOG, WATCHDOG_DROP_IN } from '../../facts/watchdogs.ts';
 import type { Inspection } from '../inspection.ts';
 import { commandStep, type PlannedFile, type Step } from '../step.ts';
@@ -54,7 +55,7 @@ export function watchdogSteps(spec: DeploymentSpec, host: Watched): Step[] {
   return [
     commandStep(host.node, 'engine', 'watchdog', `Load the watchdog driver ${module}`, {
       argv: ['modprobe', module],
-      done: async (probe) => (await probe.exec('test', '-c', device)).code === 0,
+      done: (probe) => testPath(probe, '-c', device),
       wait: {
         timeoutMs: APPEARS_MS,
         pending: () =>

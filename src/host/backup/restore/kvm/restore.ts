@@ -67,7 +67,7 @@ export async function planImages(source: Source, into: string, options: RestoreO
 export async function planNewVm(
   host: Host,
   source: Source,
-  { into: wanted, name }: { into?: string | undefined; name: string },
+  { into: wanted, name, uuid = randomUUID() }: { into?: string | undefined; name: string; uuid?: string },
   options: RestoreOptions,
 ): Promise<Plan<Restored & Required<Pick<Restored, 'vm'>>>> {
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
@@ -82,7 +82,7 @@ export async function planNewVm(
     { here },
     options,
   );
-  const vm = { uuid: randomUUID(), name };
+  const vm = { uuid, name };
   const nvramPath = await freePath(source, libvirtPaths.nvram, `${name}_VARS`, 'fd');
   const { xml, notes: more } = await restoredDefinition(
     source,

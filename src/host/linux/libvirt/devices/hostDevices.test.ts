@@ -45,6 +45,22 @@ describe('devices of a host', () => {
     expect(await freeOnes(['/dev/vfio/00'])).not.toContain('GPU 10de:1eb8');
   });
 
+  it.each(['class/block', 'class/net/eth0/flags', 'bus/pci/devices/0000:03:00.0/vfio-dev'])(
+    'do not count as free if %s cannot be read',
+    async (path) => {
+      await pci('0000:03:00.0', '0x0c0330');
+      await files('class/net', { bonding_masters: '' });
+      expect(await freeOnes()).toHaveLength(1);
+      await files('', { [path]: `->${join(sys, path)}` });
+      await expect(freeOnes()).rejects.toThrow(`${path} cannot be read`);
+    },
+  );
+
+  it('do not count as closed if the open files of a VM cannot be listed', async () => {
+    await files('7', { fd: '->fd' });
+    await expect(openDevices([7], sys)).rejects.toThrow('fd cannot be read');
+  });
+
   it('are never free if the disks of this host depend on them, or if they hold data', async () => {
     await pci('0000:01:00.0', '0x010802', { driver: '->../../drivers/nvme' });
     await pci('0000:02:00.0', '0x010802', { driver: '->../../drivers/vfio-pci' });

@@ -20,7 +20,10 @@ export async function openDevices(pids: readonly number[], proc = '/proc'): Prom
   const open = await Promise.all(
     pids.map(async (pid) => {
       const folder = join(proc, String(pid), 'fd');
-      return await Promise.all((await namesIn(folder)).map((name) => linkAt(join(folder, name))));
+      const read = async (): Promise<string[]> =>
+        await Promise.all((await namesIn(folder)).map((name) => linkAt(join(folder, name))));
+      // The links of a process that is just ending fail with EACCES. The second time, it is gone.
+      return await read().catch(read);
     }),
   );
   return new Set(open.flat().filter((path) => /^\/dev\/(vfio|bus\/usb)\//.test(path)));

@@ -1,4 +1,4 @@
-import { readdir, readFile, readlink } from 'node:fs/promises';
+import { readFile, readlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { TrialDevice } from '../../../../contract/vm/trial.ts';
@@ -8,6 +8,7 @@ import { libvirtPaths } from '../paths.ts';
 import type { Virsh } from '../virsh.ts';
 import type { HostDevice } from './hostDevices.ts';
 import { hasAddress } from './hostUse.ts';
+import { namesIn } from './sysfs.ts';
 
 /** Network cards that a VM has for itself, without being a passed-through device in its definition. */
 export interface OwnCards {
@@ -101,14 +102,14 @@ async function freeCardsIn(network: string, sources: CardSources): Promise<numbe
 /** The virtual functions that a network card offers, as PCI addresses. */
 async function virtualFunctions(card: string, { sys = '/sys' }: CardSources): Promise<string[]> {
   const folder = join(sys, 'class/net', basename(card), 'device');
-  const names = (await readdir(folder).catch(() => [])).filter((name) => name.startsWith('virtfn'));
+  const names = (await namesIn(folder)).filter((name) => name.startsWith('virtfn'));
   return await Promise.all(names.map(async (name) => basename(await readlink(join(folder, name)))));
 }
 
 /** An interface is taken if this host uses it, or if something is stacked on it, such as another VM's connection. */
 async function isFreeInterface(card: string, { sys = '/sys', proc }: CardSources): Promise<boolean> {
-  const names = await readdir(join(sys, 'class/net', basename(card))).catch(() => undefined);
-  if (names === undefined || names.some((name) => name === 'master' || name.startsWith('upper_')))
+  const names = await namesIn(join(sys, 'class/net', basename(card)));
+  if (names.length === 0 || names.some((name) => name === 'master' || name.startsWith('upper_')))
     return false;
   return !hasAddress(card, proc);
 }

@@ -1,4 +1,5 @@
 import { type ErrorKind, MinimeError } from '../../../../contract/errors.ts';
+import { libvirtControl } from '../../../../provision/libvirtDaemons.ts';
 import type { RunResult } from '../../../ports/runner.ts';
 import { reasonOf } from '../failures.ts';
 import { unreachable } from '../virsh.ts';
@@ -52,7 +53,7 @@ const known: readonly Known[] = [
   {
     says: /virt-ssh-helper: cannot connect/,
     message: (target) => `libvirt on ${target} does not answer.`,
-    remedy: (target) => `Start it on ${target}: systemctl start libvirtd (or virtqemud).`,
+    remedy: (target) => `Start it on ${target}: ${libvirtControl('start')}.`,
   },
   {
     // SSH names the methods it tried: "Permission denied (publickey)".

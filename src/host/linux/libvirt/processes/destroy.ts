@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
+import { libvirtLog } from '../../../../provision/libvirtDaemons.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { type Virsh, wasCutOff } from '../virsh.ts';
@@ -86,7 +87,7 @@ const notCertain = (uuid: string): MinimeError =>
     kind: 'timeout',
     message: `It is not certain that the VM ${uuid} is off.`,
     cause: 'It has no process, but libvirt gave no answer and may be about to start it.',
-    remedy: 'Look at journalctl -u libvirtd; restarting libvirtd does not touch running VMs.',
+    remedy: `Look at ${libvirtLog}; restarting libvirt does not touch running VMs.`,
   });
 
 const notGone = (uuid: string): MinimeError =>

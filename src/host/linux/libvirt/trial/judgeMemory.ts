@@ -1,7 +1,7 @@
-import { readdir, readFile } from 'node:fs/promises';
 import type { TrialDevice, TrialObstacle } from '../../../../contract/vm/trial.ts';
 import { attribute, child, parseXml, type XmlElement } from '../../../../util/xml.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
+import { namesIn, textAt } from '../devices/sysfs.ts';
 
 const defaultPageKib = 2048;
 const kibIn: Readonly<Record<string, number>> = { KiB: 1, M: 1024, MiB: 1024, G: 2 ** 20, GiB: 2 ** 20 };
@@ -18,10 +18,10 @@ const pagesOf = (kib: number): string => `huge pages of ${mib(kib * 1024)}`;
 
 /** How many huge pages of each size this host has free. Those promised to running programs are not. */
 export async function freePages(folder = pagesFolder): Promise<Map<string, number>> {
-  const names = await readdir(folder).catch(() => []);
+  const names = await namesIn(folder);
   const sizes = names.flatMap((name) => /^hugepages-(\d+)kB$/.exec(name)?.[1] ?? []);
   const count = async (kib: string, name: string): Promise<number> =>
-    Number(await readFile(`${folder}/hugepages-${kib}kB/${name}`, 'utf8').catch(() => '0'));
+    Number(await textAt(`${folder}/hugepages-${kib}kB/${name}`));
   const entries = sizes.map(async (kib): Promise<[string, number]> => {
     const [free, promised] = await Promise.all([count(kib, 'free_hugepages'), count(kib, 'resv_hugepages')]);
     return [pagesOf(Number(kib)), Math.max(0, free - promised)];

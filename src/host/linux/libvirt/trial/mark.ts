@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { selfTestPrefix, type TestVm, testVmNamed } from '../../../ports/selfTests.ts';
 import { libvirtPaths } from '../paths.ts';
 
 /**
@@ -12,19 +13,23 @@ export const bootVm = { name: 'minime-test-boot', uuid: '6d696e69-6d65-4000-8000
 
 const all: readonly { name: string; uuid: string }[] = [trialVm, bootVm];
 
-/** Every list of VMs leaves these out: the rest of the program never sees them. */
-export const isTrialUuid = (uuid: string): boolean => all.some((vm) => vm.uuid === uuid);
-export const isTrialName = (name: string): boolean => all.some((vm) => vm.name === name);
+/** Every list of VMs leaves out these and the VMs of self-tests: the rest of the program never sees them. */
+export const isTrialUuid = (uuid: string): boolean =>
+  all.some((vm) => vm.uuid === uuid) || uuid.startsWith(selfTestPrefix.uuid);
+export const isTrialName = (name: string): boolean =>
+  all.some((vm) => vm.name === name) || testVmNamed(name) !== undefined;
 
 /** True for the files that libvirt keeps for such a VM: the state of its TPM, and its UEFI variables. */
 export const isTrialFile = (file: string): boolean =>
-  isTrialUuid(file) || all.some(({ name }) => file.startsWith(`${name}_VARS.`));
+  isTrialUuid(file) ||
+  testVmNamed(file) !== undefined ||
+  all.some(({ name }) => file.startsWith(`${name}_VARS.`));
 
 /**
  * Files that remain after such a VM: logs of QEMU and swtpm, its AppArmor profile, and the UEFI variables that
  * libvirt creates if the definition only asks for UEFI.
  */
-export const filesLeftBy = ({ name, uuid }: typeof trialVm | typeof bootVm): string[] => [
+export const filesLeftBy = ({ name, uuid }: TestVm): string[] => [
   join(libvirtPaths.logs, `${name}.log`),
   join('/var/log/swtpm/libvirt/qemu', `${name}-swtpm.log`),
   join('/etc/apparmor.d/libvirt', `libvirt-${uuid}`),

@@ -1,4 +1,5 @@
 import type { TrialObstacle } from '../../../../contract/vm/trial.ts';
+import { driverOff, libvirtLog, startDriver } from '../../../../provision/libvirtDaemons.ts';
 
 interface Known {
   pattern: RegExp;
@@ -11,6 +12,11 @@ interface Known {
  * receive the groups of the pattern.
  */
 const known: readonly Known[] = [
+  {
+    pattern: driverOff,
+    title: (daemon = '') => `libvirt's ${daemon} is off`,
+    remedy: (daemon = '') => `Start it there: ${startDriver(daemon)}.`,
+  },
   {
     pattern: /Cannot get interface MTU on '([^']+)': No such device/,
     title: (name = '') => `no bridge ${name}`,
@@ -138,7 +144,7 @@ export function obstacleOf(message: string): TrialObstacle {
   }
   return {
     title: message.replace(/\.$/, ''),
-    remedy: 'Read the log of libvirt there: journalctl --unit=libvirtd --unit=virtqemud.',
+    remedy: `Read the log of libvirt there: ${libvirtLog}.`,
   };
 }
 

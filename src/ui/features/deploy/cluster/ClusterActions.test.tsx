@@ -107,6 +107,17 @@ it.each([
   expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(buttons);
 });
 
+it('offers the update if a host lacks the rules for SELinux', async () => {
+  const snapshot = healthy();
+  snapshot.hosts[1]?.sections.system?.problems.push({
+    id: 'confinement-rules-missing',
+    severity: 'warning',
+    title: 'No rules',
+  });
+  await act(async () => renderConsole(<Shown />, snapshot));
+  expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(1);
+});
+
 it('offers its actions unless all hosts are read-only here, no matter whose view is shown', async () => {
   const snapshot = healthy();
   const [first, ...others] = snapshot.hosts;

@@ -12,7 +12,8 @@ export const needsUpdate =
   (cluster: Cluster) =>
   (state: ConsoleState): boolean => {
     const programs = programsOf(cluster, state);
-    return !programs.includes('newer') && (programs.includes('different') || wasInterrupted(cluster, state));
+    if (programs.includes('newer')) return false;
+    return programs.includes('different') || wasInterrupted(cluster, state) || lacksRules(cluster, state);
   };
 
 function programsOf({ hosts }: Cluster, { app, sections }: ConsoleState): Connection['program'][] {
@@ -25,6 +26,14 @@ function programsOf({ hosts }: Cluster, { app, sections }: ConsoleState): Connec
     return program ?? (age < 0 || state === 'version-mismatch' ? 'different' : undefined);
   });
 }
+
+/** An update also adds the rules for a security module that was switched on later. */
+const lacksRules = ({ hosts }: Cluster, { sections }: ConsoleState): boolean =>
+  hosts.some(
+    ({ host }) =>
+      host !== null &&
+      sections.system[host.id]?.problems.some(({ id }) => id === 'confinement-rules-missing'),
+  );
 
 /** Operations are listed newest first. A deployment does everything that an update does. */
 function wasInterrupted({ name }: Cluster, { operations }: ConsoleState): boolean {

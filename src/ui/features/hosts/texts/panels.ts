@@ -103,3 +103,17 @@ export const vms = {
 
 /** For a host that is not connected. */
 export const was = (state: string): string => `was ${state}`;
+
+export const selfTest = {
+  title: 'Self-test',
+  purpose: 'Takes about a minute, on a tiny VM of its own. Your VMs are not touched.',
+  start: 'Test this host',
+  cancel: 'Cancel the test',
+  never: 'not run yet',
+  passed: 'passed',
+  failed: 'failed',
+  skipped: 'skipped',
+  incomplete: 'passed in part',
+  running: (step: string) => `Testing: ${step}`,
+  copy: 'Copy the report, without names',
+};

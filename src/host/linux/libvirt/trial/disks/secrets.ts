@@ -1,10 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { TrialObstacle } from '../../../../../contract/vm/trial.ts';
 import { attribute, child, children, parseXml, type XmlElement } from '../../../../../util/xml.ts';
 import { type DiskSecret, secretsOfDisks } from '../../definitions/diskSecrets.ts';
-import { namesIn } from '../../devices/sysfs.ts';
+import { namesIn, textAt } from '../../devices/sysfs.ts';
 import { libvirtPaths } from '../../paths.ts';
 import type { Virsh } from '../../virsh.ts';
 import { obstacleOf } from '../obstacleOf.ts';
@@ -44,11 +43,8 @@ export async function secretValue(virsh: Pick<Virsh, 'run'>, secret: XmlElement)
   const uuid = name === '' ? undefined : uuidIn(await virsh.run(['secret-list']), name);
   const found = uuid === undefined ? 'missing' : await valueOf(virsh, uuid, libvirtPaths.secrets);
   if (typeof found !== 'string') return found.value;
-  const kept =
-    found === 'private'
-      ? await readFile(join(libvirtPaths.secrets, `${uuid}.base64`), 'utf8').catch(() => '')
-      : '';
-  if (kept !== '') return kept.trim();
+  const kept = found === 'private' ? await textAt(join(libvirtPaths.secrets, `${uuid}.base64`)) : '';
+  if (kept !== '') return kept;
   const why = {
     missing: 'libvirt on this host has no such secret',
     'without value': 'it has no value',

@@ -1,7 +1,6 @@
-import type { ClusterSection } from '../../../../src/contract/cluster/clusterState.ts';
-import type { Heartbeat } from '../../../../src/contract/cluster/heartbeats.ts';
-import type { Finding } from '../../../../src/contract/finding.ts';
-import { bad, doubtful, good } from '../preflight/findings.ts';
+import type { ClusterSection } from '../contract/cluster/clusterState.ts';
+import type { Heartbeat } from '../contract/cluster/heartbeats.ts';
+import type { Finding } from '../contract/finding.ts';
 
 const RISK = 'A failover then relies on the fencing alone, or waits for an admin.';
 
@@ -14,21 +13,27 @@ export function judgeHeartbeats(
   if (cluster === undefined || cluster.alone === true) return [];
   if (cluster.heartbeats === undefined) {
     return [
-      doubtful('storage-heartbeat-unheard', `The heartbeats on the storage were not checked on ${host}.`, {
+      {
+        id: 'storage-heartbeat-unheard',
+        severity: 'warning',
+        title: `The heartbeats on the storage were not checked on ${host}.`,
         host,
         cause: 'Its host program is too old to report them.',
         remedy: 'Update the host program from the cluster page.',
-      }),
+      },
     ];
   }
   const onStorage = cluster.heartbeats.filter(({ via }) => via === 'storage');
   if (onStorage.length === 0) {
     return [
-      bad('storage-heartbeat-off', `${host} has no heartbeat on the shared storage.`, {
+      {
+        id: 'storage-heartbeat-off',
+        severity: 'error',
+        title: `${host} has no heartbeat on the shared storage.`,
         host,
         cause: `minime-heartbeat.service does not run, or knows no shared folder. ${RISK}`,
         remedy: 'See journalctl --unit minime-heartbeat there, then deploy again.',
-      }),
+      },
     ];
   }
   const places = [...new Set(onStorage.map(({ place }) => place))];
@@ -48,7 +53,14 @@ export function judgeHeartbeats(
   });
   return problems.length > 0
     ? problems
-    : [good('storage-heartbeat', `${host} hears the heartbeat of every host on the storage.`, { host })];
+    : [
+        {
+          id: 'storage-heartbeat',
+          severity: 'ok',
+          title: `${host} hears the heartbeat of every host on the storage.`,
+          host,
+        },
+      ];
 }
 
 function unheard(
@@ -58,16 +70,15 @@ function unheard(
 ): Finding {
   const whose = name === host ? 'its own heartbeat' : `the heartbeat of ${name}`;
   const why = cause ?? (state === 'stopped' ? 'It has stopped.' : 'There is none with a valid signature.');
-  return (isEverywhere ? bad : doubtful)(
-    'storage-heartbeat-unheard',
-    `${host} does not hear ${whose} in ${place}.`,
-    {
-      host,
-      subject: name,
-      cause: isEverywhere ? `${why} ${RISK}` : why,
-      remedy: why.includes('Permission denied')
-        ? 'Let root read and write there: export NFS with no_root_squash. With SELinux, deploy again.'
-        : `Check that all hosts have the same storage mounted there, and see journalctl --unit minime-heartbeat on ${name}.`,
-    },
-  );
+  return {
+    id: 'storage-heartbeat-unheard',
+    severity: isEverywhere ? 'error' : 'warning',
+    title: `${host} does not hear ${whose} in ${place}.`,
+    host,
+    subject: name,
+    cause: isEverywhere ? `${why} ${RISK}` : why,
+    remedy: why.includes('Permission denied')
+      ? 'Let root read and write there: export NFS with no_root_squash. With SELinux, deploy again.'
+      : `Check that all hosts have the same storage mounted there, and see journalctl --unit minime-heartbeat on ${name}.`,
+  };
 }

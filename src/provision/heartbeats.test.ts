@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Heartbeat } from '../../../../src/contract/cluster/heartbeats.ts';
+import type { Heartbeat } from '../contract/cluster/heartbeats.ts';
 import { judgeHeartbeats } from './heartbeats.ts';
 
 const beat = (host: string, rest: Partial<Heartbeat> = {}): Heartbeat => ({

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { anonymous } from './anonymous.ts';
+
+const names = ['kvm1', 'Lohn (München)', '/srv/acme vms', ''];
+
+it.each([
+  ['kvm1 does not hear kvm10.', 'NAME does not hear kvm10.'],
+  ['VMs of a failed host (Lohn (München)).', 'VMs of a failed host (NAME).'],
+  ['No beat in /srv/acme vms/x. Look.', 'No beat in PATH. Look.'],
+  ["Could not open '/home/anna m/a.iso': denied", "Could not open 'PATH': denied"],
+  ['at 192.0.2.7:49152 and [2001:db8::7]:49152', 'at ADDRESS:49152 and [ADDRESS]:49152'],
+  ['nas.acme.example:/export, anna@acme.example', 'NAME:PATH, NAME'],
+  ['qemu+ssh://root@other:7790/system failed', 'URL failed'],
+  [`export ${'ab'.repeat(16)} of minime-self-test-0123456789ab`, 'export ID of minime-self-test'],
+  [
+    'node=x avc: denied name="tax.img" path=2F61206220 UID="anna"',
+    'node=NAME avc: denied name=NAME path=NAME UID=NAME',
+  ],
+  [
+    'profile="libvirt-11111111-2222-4333-8444-555555555555" name="/var/log/libvirt/qemu/gone.log"',
+    'profile="libvirt-ID" name="PATH"',
+  ],
+])('hides what is private in %s', (text, wanted) => expect(anonymous(text, names)).toBe(wanted));
+
+it.each([
+  'avc: denied { connectto } comm="qemu-kvm" path="/run/minime/restore-points.sock" scontext=system_u:system_r:svirt_t:s0:c12,c34',
+  'Input/output error of libvirt 11.3.0 in /var/lib/libvirt. See minime-heartbeat.service.',
+])('keeps %s', (text) => expect(anonymous(text, names)).toBe(text));

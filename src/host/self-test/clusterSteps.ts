@@ -1,0 +1,95 @@
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import type { VmAbilities } from '../../contract/host-api/selfTest.ts';
+import { judgeHeartbeats } from '../../provision/heartbeats.ts';
+import { startOnKvm } from '../copies/gate.ts';
+import { showProgress } from '../run-files/selfTest.ts';
+import type { TestContext } from './context.ts';
+import { failed, type Step, skipped } from './steps.ts';
+import { guestXml } from './tinyGuest.ts';
+
+/** By then, a service that was restarting is back, and a host that has died is no member any more. */
+const settleMs = 15_000;
+const calling = { timeoutMs: 60_000 };
+
+export function clusterSteps(context: TestContext): Step[] {
+  const twice = (work: (context: TestContext) => Promise<void>) => () =>
+    work(context).catch(async (error: unknown) => {
+      if (toErrorInfo(error).kind === 'busy') throw error;
+      await context.host.clock.sleep(settleMs, context.signal);
+      await work(context);
+    });
+  return [
+    { step: 'migration', needs: 'start', run: twice(migrate) },
+    { step: 'heartbeats', run: twice(listen) },
+  ];
+}
+
+/** The other members, beginning with the next by name: if all hosts test themselves, each receives one VM. */
+async function othersOf({ host, self }: TestContext): Promise<string[]> {
+  const names = (await host.engine.state()).members
+    .flatMap(({ name, online }) => (online ? name : []))
+    .sort();
+  const others = [...names.filter((name) => name > self), ...names.filter((name) => name < self)];
+  if (others.length === 0) throw skipped('No other host is in the cluster now.');
+  return others;
+}
+
+async function findTarget(context: TestContext): Promise<{ to: string; there: VmAbilities }> {
+  const { host, signal } = context;
+  for (const to of await othersOf(context)) {
+    await showProgress(host, { step: 'migration', to });
+    try {
+      return { to, there: await host.peers.call(to, 'selfTest.expect', {}, { ...calling, signal }) };
+    } catch (error) {
+      const info = toErrorInfo(error);
+      if (info.kind !== 'busy' && info.kind !== 'unsupported')
+        throw new MinimeError({ ...info, message: `${to} cannot take the test VM: ${info.message}` });
+    }
+  }
+  throw skipped('The other hosts are busy, or have an older host program.');
+}
+
+/** The VM has no disk, so nothing is left on shared storage. Trials check who reaches the disks of real VMs. */
+async function migrate(context: TestContext): Promise<void> {
+  const { host, vm, tests, abilities, signal } = context;
+  const { to, there } = await findTarget(context);
+  const xml = guestXml(vm, [await abilities(), there]);
+  if (xml === undefined)
+    throw failed(
+      `${to} has no machine type in common with this host.`,
+      'Install the same distribution and QEMU on all hosts.',
+    );
+  await tests.remove(vm);
+  await host.hypervisor.define(vm.uuid, { xml, tpm: [] });
+  await startOnKvm(host, vm, signal);
+  try {
+    await host.hypervisor.migrate(vm.uuid, to, { signal });
+  } finally {
+    // Otherwise the agent there removes it.
+    await host.peers.call(to, 'selfTest.remove', {}, calling).catch(() => undefined);
+  }
+}
+
+async function listen(context: TestContext): Promise<void> {
+  const { host, self } = context;
+  const others = await othersOf(context);
+  const heartbeats = await host.heartbeats.heard();
+  const problem = judgeHeartbeats(self, { heartbeats }, [self, ...others]).find(
+    ({ severity }) => severity !== 'ok',
+  );
+  if (problem !== undefined) throw failed(`${problem.title} ${problem.cause ?? ''}`, problem.remedy);
+  const { links } = await host.engine.state();
+  const unheard = [
+    ...links.flatMap(({ link, peers }) =>
+      peers.flatMap(({ peer, connected }) => (connected ? [] : { peer, where: `link ${link}` })),
+    ),
+    ...heartbeats.flatMap(({ host: peer, via, state }) =>
+      via === 'serial' && state !== 'beating' ? { peer, where: 'the serial cable' } : [],
+    ),
+  ].find(({ peer }) => others.includes(peer));
+  if (unheard !== undefined)
+    throw failed(
+      `${self} does not hear ${unheard.peer} on ${unheard.where}.`,
+      'Check the cables, switches and firewalls between them.',
+    );
+}
