@@ -74,7 +74,7 @@ export async function verifyResult(
   const started = Date.now();
   const findings = await verify({ clusterId: plan.clusterId, members }, context);
   const doubt = findings.find((finding) => finding.severity === 'error');
-  if (doubt !== undefined) throw notVerified(doubt.title, doubt.host);
+  if (doubt !== undefined) throw notVerified(doubt);
   const { done, unchanged, durations } = execution;
   return {
     clusterId: plan.clusterId,
@@ -133,12 +133,13 @@ function changed(): MinimeError {
   });
 }
 
-function notVerified(title: string, host: string | undefined): MinimeError {
+function notVerified({ title, host, cause }: Finding): MinimeError {
   return new MinimeError({
     kind: 'tool-failed',
     host,
     message: 'The cluster is deployed and running, but the verification found an error.',
     cause: title,
     remedy: 'Fix what is listed as an error, then verify again.',
+    details: cause,
   });
 }
