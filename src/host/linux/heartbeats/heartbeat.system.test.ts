@@ -173,3 +173,14 @@ it.each(['run/sbd.pid', 'etc/minime/cluster.key'])('keeps SBD running until %s c
   await waitUntil('SBD may stop', () => disarm.exitCode === 0);
   expect(fs.readFileSync(beatFile(shared, 'c', 'n2'), 'utf8')).toContain('"canBeFenced":false');
 });
+
+// Unlike memory, a disk refuses direct I/O from a buffer that is not aligned.
+it.each(['disk', 'Plätte', '存储'])('beats on a disk, in the folder %s', async (name) => {
+  const folder = join(base, name);
+  fs.mkdirSync(folder);
+  fs.writeFileSync(beatFile(folder, 'c', 'n1'), '');
+  const config = JSON.parse(fs.readFileSync(join(base, 'n2/etc/minime/host.json'), 'utf8'));
+  write('n2', 'etc/minime/host.json', JSON.stringify({ ...config, sharedFolders: [folder] }));
+  run('n2', 'perl', script);
+  await untilHeard('n2', { state: 'beating', place: folder, canBeFenced: true });
+});
