@@ -1,0 +1,66 @@
+import { slowMotion } from '../../../test/lab/machines/slowMotion.ts';
+import { type LongSuite, lab } from '../suites.ts';
+
+const backingUp = ['src/host/backup', 'src/host/api/cli/backup'];
+
+export const backupSuites: readonly LongSuite[] = [
+  {
+    name: 'demo',
+    needs: ['lab'],
+    runs: [{ argv: ['npm', 'run', 'demo'] }],
+    minutes: 8,
+    guards: [
+      'src/host/backup/restore/kvm/boot',
+      'src/host/backup/restore/kvm',
+      'src/host/backup/restore/kvm/served',
+      'test/demo',
+    ],
+  },
+  {
+    name: 'backup',
+    needs: ['lab', 'sshd'],
+    runs: [lab('backup')],
+    minutes: 6,
+    guards: [...backingUp, 'test/lab/backup'],
+  },
+  {
+    name: 'backup-disks',
+    needs: ['lab'],
+    runs: [lab('backupDisks')],
+    minutes: 6,
+    guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
+  },
+  {
+    name: 'self-test',
+    needs: ['lab'],
+    runs: [lab('selfTest')],
+    minutes: 9,
+    guards: ['src/host/self-test', 'src/host/linux/self-test'],
+  },
+  {
+    name: 'freezing',
+    needs: ['lab'],
+    runs: [lab('freezing')],
+    minutes: 3,
+    guards: ['src/host/backup/sources/libvirt'],
+  },
+  {
+    name: 'guest-files',
+    needs: ['lab', 'guestfish'],
+    runs: [lab('pointFiles')],
+    minutes: 2,
+    guards: ['src/host/backup/restore/files'],
+  },
+  {
+    name: 'machines',
+    needs: ['machines'],
+    runs: [{ ...lab('machines'), env: slowMotion }],
+    minutes: 29,
+    guards: [
+      'src/host/backup/restore/kvm/boot',
+      'src/host/backup/restore/kvm/served',
+      'src/host/backup/sources/libvirt',
+      'test/lab/machines',
+    ],
+  },
+];

@@ -1,0 +1,102 @@
+import { slowMotion } from '../../../test/lab/machines/slowMotion.ts';
+import { likes } from '../../../test/lab/names.ts';
+import { e2e, type LongSuite, lab } from '../suites.ts';
+
+const deploying = ['electron/console/deploy', 'src/provision', 'resources/host'];
+
+export const deploymentSuites: readonly LongSuite[] = [
+  ...likes.map(
+    (like): LongSuite => ({
+      name: `like-${like}`,
+      needs: ['lab'],
+      runs: [{ argv: ['npm', 'run', 'demo', '--', '--like', like] }],
+      minutes: 8,
+      guards: [...deploying, 'test/lab/like'],
+    }),
+  ),
+  {
+    name: 'deployment',
+    needs: ['lab'],
+    runs: [lab('deployment')],
+    minutes: 9,
+    guards: [...deploying, 'test/lab/deployment', 'electron/console/clusters', 'electron/console/operations'],
+  },
+  {
+    name: 'firewalls',
+    needs: ['lab'],
+    runs: [lab('firewalls')],
+    minutes: 12,
+    guards: [
+      'electron/console/deploy/firewall',
+      'electron/console/deploy/plan/firewall.ts',
+      'electron/console/deploy/preflight',
+    ],
+  },
+  {
+    name: 'single-host',
+    needs: ['lab', 'chromium'],
+    runs: [e2e('single-host')],
+    minutes: 9,
+    guards: ['src/host/linux/alone', 'electron/console/deploy/alone'],
+  },
+  {
+    name: 'fips',
+    needs: ['lab'],
+    runs: [lab('fips')],
+    minutes: 4,
+    guards: ['electron/console/deploy/plan', 'src/host/linux/ssh'],
+  },
+  {
+    name: 'modular-libvirt',
+    needs: ['lab'],
+    runs: [lab('modularLibvirt')],
+    minutes: 5,
+    guards: ['resources/host/systemd', 'src/host/linux/libvirt/migration', 'test/lab/like'],
+  },
+  {
+    name: 'update',
+    needs: ['system', 'lab', 'sshd'],
+    runs: [lab('update', 'updateAlone')],
+    minutes: 19,
+    guards: [...deploying, 'src/contract', 'test/lab/update'],
+  },
+  {
+    name: 'selinux',
+    needs: ['machines'],
+    runs: [{ ...lab('selinux'), env: slowMotion }],
+    minutes: 17,
+    guards: [
+      'resources/host/selinux',
+      'resources/host/bin/vmcl',
+      'electron/console/deploy/plan/confinement',
+      'test/lab/selinux',
+      'test/lab/machines',
+    ],
+  },
+  {
+    name: 'package-managers',
+    needs: ['lab'],
+    runs: [lab('packageManagers')],
+    minutes: 4,
+    guards: [
+      'electron/console/deploy/distributions',
+      'electron/console/deploy/plan/packages',
+      'src/provision/findNode.ts',
+      'test/lab/package-managers',
+    ],
+  },
+  {
+    name: 'own-node',
+    needs: ['lab'],
+    runs: [lab('ownNode')],
+    minutes: 4,
+    guards: ['electron/console/deploy/own-node', 'electron/console/deploy/plan/packages'],
+  },
+  {
+    name: 'debian-12',
+    needs: ['lab', 'sshd'],
+    runs: [lab('olderRelease')],
+    minutes: 2,
+    guards: deploying,
+  },
+];
