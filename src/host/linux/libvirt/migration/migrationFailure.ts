@@ -51,6 +51,11 @@ const known: readonly Known[] = [
     remedy: (target) => `Check that its storage is mounted on ${target}, with the same rights as here.`,
   },
   {
+    says: /Cannot use direct socket mode/,
+    message: (target) => `The settings of libvirt on this host forbid connecting to ${target}.`,
+    remedy: () => 'Take the line remote_mode out of /etc/libvirt/libvirt.conf.',
+  },
+  {
     says: /virt-ssh-helper: cannot connect/,
     message: (target) => `libvirt on ${target} does not answer.`,
     remedy: (target) => `Start it on ${target}: ${libvirtControl('start')}.`,
