@@ -104,7 +104,7 @@ test('too little room fails the backup', async () => {
 test('images that cannot track changes fail the increment', async () => {
   await wrapping(
     'qemu-img',
-    `for file; do case $1$file in create*/disk.qcow2) exec /opt/real/qemu-img create -f qcow2 -o compat=0.10 "$file" 16M ;; esac; done`,
+    'case $1$(readlink /proc/self/fd/3) in create*/disk.qcow2) shift; set -- create -o compat=0.10 "$@" ;; esac',
   );
   expect(await failures()).toEqual({ increment: expect.stringContaining('had to read the whole disk') });
 });

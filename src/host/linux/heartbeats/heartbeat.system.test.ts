@@ -183,4 +183,5 @@ it.each(['disk', 'Plätte', '存储'])('beats on a disk, in the folder %s', asyn
   write('n2', 'etc/minime/host.json', JSON.stringify({ ...config, sharedFolders: [folder] }));
   run('n2', 'perl', script);
   await untilHeard('n2', { state: 'beating', place: folder, canBeFenced: true });
+  expect(fs.statSync(beatFile(folder, 'c', 'n2')).size).toBe(4096);
 });
