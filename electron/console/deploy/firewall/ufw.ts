@@ -1,3 +1,4 @@
+import { outputUnless } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { openingOf, type Rule, type RuleList, rangeOf } from './rules.ts';
 
@@ -9,13 +10,13 @@ const RULE =
 
 /** Empty if ufw is not installed. */
 export async function ufwLists(probe: Probe): Promise<RuleList[]> {
-  const status = await probe.exec('ufw', 'status');
-  if (status.code === NOT_FOUND) return [];
+  const status = await outputUnless(probe, NOT_FOUND, ['ufw', 'status']);
+  if (status === undefined) return [];
   return [
     {
       id: 'ufw',
       title: 'ufw',
-      isActive: status.stdout.startsWith('Status: active'),
+      isActive: status.startsWith('Status: active'),
       read: async (now) => rulesIn(await now.output('ufw', 'show', 'added')),
       rulesFor: (opening) => [{ ...opening, isOurs: true }],
       commands: (change, rules) =>

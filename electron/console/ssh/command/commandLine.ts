@@ -16,6 +16,8 @@ import { checkCommandLength, encodeArgument } from './encode.ts';
  */
 const START_SCRIPT =
   'PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin LC_ALL=C.UTF-8 MINIME_COMMAND=$1-$2; export PATH LC_ALL MINIME_COMMAND; ' +
+  // It goes before LC_ALL for Python, and so for dnf and ufw, and for older versions of glibc.
+  'unset LANGUAGE; ' +
   'printf "\\n%s-%s\\n" "$1" "$2" >&2; printf "\\n%s-%s %s\\n" "$1" "$2" "$$"; ' +
   'case $3 in -) ;; *) while IFS= read -r mm_arg; do case $mm_arg in "$3") break;; esac; done;; esac; ' +
   'shift 3; mm_left=$#; set -f; ' +
@@ -40,7 +42,7 @@ export const SUDO_PROMPT = 'minime-sudo-password:';
  * sudo.
  */
 const SUDO_SCRIPT =
-  'LC_ALL=C.UTF-8; export LC_ALL; printf "\\n%s-%s\\n" "$2" "$1" >&2; shift 2; exec sudo "$@"';
+  'LC_ALL=C.UTF-8; export LC_ALL; unset LANGUAGE; printf "\\n%s-%s\\n" "$2" "$1" >&2; shift 2; exec sudo "$@"';
 
 /** `-k` ignores cached credentials, so that earlier commands do not affect whether sudo asks. */
 const SUDO_OPTIONS: Record<Exclude<Elevation, 'none'>, string> = {

@@ -40,6 +40,7 @@ export type StartTool = (start: ToolStart, listener: ToolListener) => StartedToo
 export const toolEnvironment = (): NodeJS.ProcessEnv => ({
   ...process.env,
   LC_ALL: 'C',
+  LANGUAGE: 'C',
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   TERM: 'dumb',
   INPUTRC: '/dev/null',

@@ -61,7 +61,7 @@ def run(argv, seconds):
     # A VM keeps the output of the vmrun that has started it, and must outlive this session.
     with tempfile.TemporaryFile() as output:
         process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-            start_new_session=True, env=dict(os.environ, LC_ALL='C.UTF-8'))
+            start_new_session=True, env=dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='C'))
         try: process.wait(seconds)
         except subprocess.TimeoutExpired: pass
         return {'code': process.returncode, 'said': os.pread(output.fileno(), 1 << 20, 0).decode('utf-8', 'replace')}

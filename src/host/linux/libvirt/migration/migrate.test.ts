@@ -239,6 +239,10 @@ describe('libvirt output', () => {
   it.each([
     ["error: Cannot get interface MTU on 'vmbr0': No such device", 'n2 has no network bridge vmbr0.'],
     [
+      'error: Operation not supported: Cannot use direct socket mode for ssh transport',
+      'The settings of libvirt on this host forbid connecting to n2.',
+    ],
+    [
       "error: End of file while reading data: virt-ssh-helper: cannot connect to '/var/run/libvirt/libvirt-sock': Failed to connect socket to '/var/run/libvirt/libvirt-sock': No such file or directory: Input/output error",
       'libvirt on n2 does not answer.',
     ],
