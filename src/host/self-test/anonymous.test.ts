@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { anonymous } from './anonymous.ts';
 
-const names = ['kvm1', 'Lohn (München)', '/srv/acme vms', ''];
+const names = ['kvm1', 'Lohn (München)', '/srv/acme vms', '', 'kvm', 'minime', 'test'];
 
 it.each([
   ['kvm1 does not hear kvm10.', 'NAME does not hear kvm10.'],
@@ -24,5 +24,6 @@ it.each([
 
 it.each([
   'avc: denied { connectto } comm="qemu-kvm" path="/run/minime/restore-points.sock" scontext=system_u:system_r:svirt_t:s0:c12,c34',
+  "The test VM cannot open '/usr/share/seabios/bios.bin' or /etc/libvirt/hooks/qemu.",
   'Input/output error of libvirt 11.3.0 in /var/lib/libvirt. See minime-heartbeat.service.',
 ])('keeps %s', (text) => expect(anonymous(text, names)).toBe(text));

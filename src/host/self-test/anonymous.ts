@@ -4,13 +4,22 @@
 const commonPath =
   /^\/(usr\/(s?bin|libexec|lib\/minime)\/[\w.-]+|dev\/(kvm|null|urandom|vhost-\w+|net\/tun)|run\/minime(\/restore-points\.sock)?|(var\/)?run\/libvirt\/[a-z]+-sock|var\/(lib|log)\/libvirt(\/qemu|\/minime-scratch|\/minime-(test-boot|self-test)[\w./-]*)?)$/;
 
-const keepCommon = (path: string): string => (commonPath.test(path) ? path : 'PATH');
+/** Where only the distribution puts files, and libvirt's own settings. */
+const packagedPath =
+  /^\/((usr\/)?lib(64|exec)?\/[\w./+-]+|usr\/share\/[\w./+-]+|etc\/libvirt\/(hooks\/qemu|\w+\.conf))$/;
+
+/** As a name, such a word tells nothing. Hiding it would garble the report, and show what the name is. */
+const commonWord =
+  /^(backup|boot|cluster|disk|file|guest|host|kvm|libvirt|log|minime|network|qemu|restore|server|storage|system|test|virt|vm)s?$/i;
+
+const keepCommon = (path: string): string =>
+  commonPath.test(path) || packagedPath.test(path) ? path : 'PATH';
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
 /** `names`: those that no pattern can find: of hosts, VMs, the cluster and its folders. */
 export function anonymous(text: string, names: readonly string[]): string {
   const known = names
-    .filter((name) => name !== '')
+    .filter((name) => name !== '' && !commonWord.test(name))
     .sort((a, b) => b.length - a.length)
     .map(escaped);
   const edge = String.raw`[\p{L}\p{N}]`;

@@ -50,8 +50,12 @@ export function guestXml(
   hosts: readonly VmAbilities[],
   disk?: string,
 ): string | undefined {
+  // Only those with a version can be sorted. Ubuntu also has some that are named after its releases.
   const machine = hosts[0]?.machines
-    .filter((type) => /^pc-q35-[\w.-]+$/.test(type) && hosts.every(({ machines }) => machines.includes(type)))
+    .filter(
+      (type) =>
+        /^pc-q35-[a-z]*\d[\d.]*$/.test(type) && hosts.every(({ machines }) => machines.includes(type)),
+    )
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .at(-1);
   if (machine === undefined) return undefined;

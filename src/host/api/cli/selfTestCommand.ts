@@ -32,6 +32,7 @@ export function addSelfTestCommand(program: Command, { host, runner, terminal, f
     const result = await untilStopped((signal) => runSelfTest(host, { runner, signal, tell }));
     for (const { step, cause, remedy = '' } of result.failed)
       tell(`“${stepTitle(step)}” failed. ${cause} ${remedy}`);
+    if (result.failed.length > 0) tell('The lines above may have names. The report without them follows.');
     return result;
   };
   program
