@@ -79,6 +79,10 @@ describe.each([
     expect(unavailable).toEqual([]);
     expect(missing).not.toContain('qemu-img');
     expect(added).not.toContain('recommended');
+    expect([added.includes('perl'), added.includes('perl-JSON-PP')]).toEqual([
+      family === suse,
+      family === rhel,
+    ]);
     expect(await host.packages()).toEqual([...before, ...added].toSorted());
     expect(await nodeOfVmcl(host)).toMatch(/^22\./);
     await host.run(family.refresh());

@@ -18,7 +18,7 @@ package() {
 
 library=corosynclib-with-a-name-so-long-that-its-row-in-a-table-must-be-wrapped
 for name in filesystem "$library" recommended pacemaker-cli sbd resource-agents psmisc xfsprogs perl qemu-img iputils \
-  openssh-server fence-agents-sbd; do
+  openssh-server fence-agents-sbd perl-interpreter perl-Digest-SHA perl-IO perl-IO-Socket-IP perl-JSON-PP perl-Time-HiRes; do
   package base "$name" 1
 done
 package base corosync 3 "Requires: $library\nRecommends: recommended"

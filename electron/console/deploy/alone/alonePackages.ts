@@ -10,7 +10,7 @@ import { basics, isProven, proofs } from '../facts/proofs.ts';
 import { nodeFindings } from '../plan/packages/nodeFindings.ts';
 import { type NodePlan, withoutPackages } from '../plan/packages/nodePlan.ts';
 import { nodeSteps } from '../plan/packages/nodeSteps.ts';
-import { needOf, planPackages } from '../plan/packages/packagePlan.ts';
+import { needsFor, planPackages } from '../plan/packages/packagePlan.ts';
 import { packageSteps } from '../plan/packages/packages.ts';
 import type { Step } from '../plan/step.ts';
 
@@ -33,7 +33,7 @@ export async function alonePackages(
     return { added: [], steps: nodeSteps(node, plan, null, nodeArchives), findings: judged(plan) };
   }
   const distribution = families[release.family];
-  const needs = needed.map((what) => needOf(what, distribution));
+  const needs = needed.flatMap((what) => needsFor(what, distribution));
   const packages = await planPackages(probe, node, distribution, ['node', ...needs], signal);
   if (packages.unavailable.length > 0) throw noPackages(node.name, packages.unavailable);
   const steps = packageSteps({ node, distribution, packages }, nodeArchives);

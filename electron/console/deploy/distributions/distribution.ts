@@ -47,6 +47,8 @@ export interface Distribution {
   tested: readonly { id: string; version: string }[];
   /** For each capability, the packages that can provide it, best first. Names change between releases. */
   packages: Record<Capability, readonly string[]>;
+  /** Packages of the standard modules that Minime uses, where they do not come with the interpreter. */
+  perlModules?: readonly string[];
   /**
    * Packages that may contain a fence agent, smallest first. The first available one contains it. A later one
    * may not, even if it is installed.

@@ -20,11 +20,14 @@ export const rhel: Distribution = {
     'filesystem-agent': ['resource-agents'],
     fuser: ['psmisc'],
     'xfs-tools': ['xfsprogs'],
-    perl: ['perl'],
+    // The package "perl" is all of Perl, with a C compiler.
+    perl: ['perl-interpreter', 'perl'],
     'disk-images': ['qemu-img'],
     ping: ['iputils'],
     'ssh-server': ['openssh-server'],
   },
+  // These bring Errno, Fcntl, POSIX and Socket, which are packed differently in each release.
+  perlModules: ['perl-Digest-SHA', 'perl-IO', 'perl-IO-Socket-IP', 'perl-JSON-PP', 'perl-Time-HiRes'],
   fencePackages: (agent) => [ownPackageOf(agent), 'fence-agents-all'],
   sbdConfig: '/etc/sysconfig/sbd',
   // Since Fedora 44, /usr/bin/node is in one of the packages that end in -bin.

@@ -39,12 +39,11 @@ export interface PackageNeed {
 /** Node.js is judged by running it, and has other sources than packages. */
 type Need = PackageNeed | 'node';
 
-export const needOf = (what: Capability, family: Distribution): PackageNeed => ({
-  what,
-  choices: family.packages[what],
-  acceptsInstalled: true,
-  proof: proofs[what],
-});
+export function needsFor(what: Capability, family: Distribution): PackageNeed[] {
+  const modules = what === 'perl' ? (family.perlModules ?? []) : [];
+  const all = [family.packages[what], ...modules.map((name) => [name, 'perl'])];
+  return all.map((choices) => ({ what, choices, acceptsInstalled: true, proof: proofs[what] }));
+}
 
 export function needsOf(fencing: FencingChoice, family: Distribution): Need[] {
   const needed: Capability[] = [
@@ -52,7 +51,7 @@ export function needsOf(fencing: FencingChoice, family: Distribution): Need[] {
     ...(['filesystem-agent', 'fuser', 'xfs-tools', 'disk-images', 'perl', 'ping'] as const),
     ...(fencing.method === 'agent' ? [] : (['sbd'] as const)),
   ];
-  const engine: Need[] = ['node', ...needed.map((what) => needOf(what, family))];
+  const engine: Need[] = ['node', ...needed.flatMap((what) => needsFor(what, family))];
   if (fencing.method === 'sbd-watchdog') return engine;
   return [...engine, ...needsOfAgent(fencing.method === 'agent' ? fencing.agent : 'fence_sbd', family)];
 }
@@ -115,10 +114,17 @@ export async function planPackages(
     // Cannot be simulated before the stream is enabled. An upgraded Node remains the admin's, with all it needs.
     ...(plan?.way === 'stream' && !plan.isUpgrade ? lacking(family.nodeStreams?.packages ?? []) : []),
   ].toSorted();
-  const unavailable: string[] = [];
+  const unavailable = new Set<string>();
   for (const { what, proof } of unmetBy(known))
-    if (proof === undefined || !(await isProven(probe, proof))) unavailable.push(what);
-  return { wanted, missing, added, cutOff, unavailable, ...(plan === undefined ? {} : { node: plan }) };
+    if (proof === undefined || !(await isProven(probe, proof))) unavailable.add(what);
+  return {
+    wanted,
+    missing,
+    added,
+    cutOff,
+    unavailable: [...unavailable],
+    ...(plan === undefined ? {} : { node: plan }),
+  };
 }
 
 async function queryPackages(
