@@ -32,7 +32,7 @@ interface Preparation extends ClusterKeys {
 
 const installMs = 300_000;
 /** In the account's home directory. */
-const programFolder = '.minime';
+export const programFolder = '.minime';
 
 /** The program runs as this account, so the account's own Node comes first, whoever owns it. */
 const LOOK = `${FIND_NODE}

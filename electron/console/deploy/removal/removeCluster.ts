@@ -10,6 +10,7 @@ import { guardSteps } from './guards.ts';
 import { type Installed, survey } from './installed.ts';
 import { planPurge } from './purge.ts';
 import { requireDown } from './requireDown.ts';
+import { servesBackups } from './servedBackups.ts';
 import {
   cleanSteps,
   heartbeatSteps,
@@ -105,7 +106,8 @@ export async function stepsOf(
   }));
   const stays = options.continuesAlone === node.name;
   const probe = probeOf(node.remote, context.signal);
-  const packages = options.keepPackages === true ? [] : manifest.packages;
+  const keepsNode = !stays && (await servesBackups(node, context));
+  const packages = options.keepPackages === true || keepsNode ? [] : manifest.packages;
   const driver = await installedDriver(probe);
   return [
     ...stopSteps(node, manifest.units, stays),
@@ -116,6 +118,6 @@ export async function stepsOf(
     ...(await guardSteps(node, probe, stays)),
     ...(stays
       ? leaveEngineSteps(node, manifest, aloneFiles(context.resources))
-      : cleanSteps(node, manifest, await planPurge(node, distribution, packages, context))),
+      : cleanSteps(node, manifest, await planPurge(node, distribution, packages, context), keepsNode)),
   ];
 }

@@ -245,12 +245,17 @@ export function leaveEngineSteps(node: Node, manifest: Manifest, kept: readonly 
  * Removes everything listed in the manifest. Files are removed before packages, so that the package manager
  * finds its folders empty.
  */
-export function cleanSteps(node: Node, manifest: Manifest, packages: Purge): Step[] {
+export function cleanSteps(node: Node, manifest: Manifest, packages: Purge, keepsNode = false): Step[] {
   const files = [...manifest.files.map((file) => file.path), CIB_FILE].filter(
     (path) => !NEEDED_TO_REPEAT.includes(path),
   );
   // These also contain records of failovers and incomplete keys.
-  const stateFolders = [hostPaths.state, hostPaths.nodeFolder, hostPaths.dispatch, '/run/minime'];
+  const stateFolders = [
+    hostPaths.state,
+    ...(keepsNode ? [] : [hostPaths.nodeFolder]),
+    hostPaths.dispatch,
+    '/run/minime',
+  ];
   const emptyFolders = [
     ...[hostPaths.config, '/usr/lib/minime', hostPaths.agentFolder],
     ...[...DROP_IN_FOLDERS, dirname(WATCHDOG_DROP_IN)],
@@ -285,7 +290,7 @@ export function cleanSteps(node: Node, manifest: Manifest, packages: Purge): Ste
     }),
     commandStep(node, 'clean', 'folders', 'Delete the folders', {
       argv: ['find', ...emptyFolders, '-maxdepth', '0', '-empty', '-delete'],
-      done: absent([hostPaths.config, '/usr/lib/minime', hostPaths.agentFolder]),
+      done: absent([hostPaths.config, ...(keepsNode ? [] : ['/usr/lib/minime']), hostPaths.agentFolder]),
       // find reports an error for folders that no longer exist.
       mayFail: true,
       wait: {
