@@ -43,7 +43,7 @@ export function anonymous(text: string, names: readonly string[]): string {
       .replace(/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,}\b|SHA256:\S+/gi, 'ID')
       .replace(/\b\d{1,3}(\.\d{1,3}){3}\b|(?<![\w:])([0-9a-f]{0,4}:){2,7}[0-9a-f]{1,4}\b/gi, 'ADDRESS')
       .replace(/\b([\w-]+@)?[a-z][\w-]*(\.[\w-]+)*\.([a-z]{2,})\b/gi, (whole) =>
-        /\.(service|socket|sock|log|conf|js|cjs)$/.test(whole) ? whole : 'NAME',
+        /\.(service|socket|sock|log|conf|js|cjs|bin|fd|rom)$/.test(whole) ? whole : 'NAME',
       )
   );
 }
