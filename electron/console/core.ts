@@ -14,7 +14,7 @@ import { createClusterCalls } from './clusters/clusterCalls.ts';
 import { createHostCalls } from './clusters/hostCalls.ts';
 import { createMembers } from './clusters/members.ts';
 import { openDataFiles } from './dataFiles.ts';
-import { probeOf, programDiffers, readHostResources } from './deploy/index.ts';
+import { nodeProblem, probeOf, programDiffers, readHostResources } from './deploy/index.ts';
 import { type CallHandlers, createDispatch } from './dispatch.ts';
 import { createEmbeddedCalls } from './embedded/embeddedCalls.ts';
 import { EmbeddedCluster } from './embedded/embeddedCluster.ts';
@@ -106,13 +106,17 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
   const sessions = createSessions({
     openLink: (entry) => links.open(entry),
     consoleVersion: version,
-    async programDiffers(host, signal) {
-      try {
-        return await programDiffers(probeOf(host, signal), await hostResources());
-      } catch (error) {
-        if (!signal.aborted) logger.warn({ host: host.label, err: error }, 'host programs were not compared');
-        return false;
-      }
+    programChecks: {
+      async differs(host, signal) {
+        try {
+          return await programDiffers(probeOf(host, signal), await hostResources());
+        } catch (error) {
+          if (!signal.aborted)
+            logger.warn({ host: host.label, err: error }, 'host programs were not compared');
+          return false;
+        }
+      },
+      nodeProblem: (host, signal) => nodeProblem(probeOf(host, signal)).catch(() => undefined),
     },
     events,
     clock,

@@ -1,10 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import * as deployment from '../../electron/console/deploy/index.ts';
 import { readNodeArchives } from '../../electron/console/deploy/own-node/archives.ts';
+import { openVmcl } from '../../electron/console/sessions/openVmcl.ts';
 import { hostPaths } from '../../src/contract/hostPaths.ts';
+import { prepareMachine } from '../../src/provision/prepareMachine.ts';
 import { giveNode } from '../support/nodeArchive.ts';
 import { Report } from './deployment/admin.ts';
 import { DeploymentSite, members } from './deployment/site.ts';
@@ -62,6 +64,29 @@ test('it keeps that Node in a cluster, where an update renews it', async () => {
   expect(await nodeOfAgent()).toBe(hostPaths.node);
 });
 
+test('a host that has lost its Node says so, and an update brings it back', async () => {
+  const remote = site.admin.remote('n2');
+  await sh('apt-get purge --yes nodejs; systemctl restart minime-agent || :', 'n2');
+  const programChecks = {
+    differs: async () => false,
+    nodeProblem: () => deployment.nodeProblem(deployment.probeOf(remote)),
+  };
+  const options = {
+    consoleVersion: resources.version,
+    isReadOnly: false,
+    programChecks,
+    signal: context().signal,
+  };
+  expect(
+    await openVmcl(remote, options, { onHeard: vi.fn(), onSection: vi.fn(), onBroken: vi.fn() }),
+  ).toMatchObject({
+    kind: 'unusable',
+    error: { cause: 'No Node.js is installed.' },
+  });
+  await deployment.updateHostProgram(await clusterOf(both), context());
+  expect(await nodeOfAgent('n2')).toBe('/usr/bin/node');
+});
+
 test('it keeps it when the cluster shrinks, and loses it with the removal', async () => {
   await deployment.shrink(await clusterOf(both), 'n1', context());
   expect(await nodeOfAgent()).toBe(hostPaths.node);
@@ -69,4 +94,16 @@ test('it keeps it when the cluster shrinks, and loses it with the removal', asyn
   await becomeArch();
   await deployment.removeCluster(await clusterOf(['n1']), context());
   expect(await sh('find /usr/lib /etc -maxdepth 1 -name minime')).toBe('');
+});
+
+test('the Node stays if other hosts keep their backups there', async () => {
+  const remote = site.admin.remote('n1');
+  await deployment.setUpAlone({ name: 'n1', hostId: 'n1', remote }, context());
+  const program = resources.files.find(({ path }) => path === hostPaths.program)?.bytes ?? Buffer.of();
+  await prepareMachine(remote, { folder: '/var/tmp/backups', program, publicKey: 'ssh-ed25519 AAAAother' });
+  const report = new Report();
+  await deployment.removeCluster(await clusterOf(['n1']), context(report));
+  expect(report.findings).toMatchObject([{ id: 'packages-kept' }]);
+  expect(await sh('ls /usr/lib/minime')).toBe('node');
+  expect(await sh(`${hostPaths.node} /root/.minime/vmcl-*.cjs version`)).toContain(resources.version);
 });

@@ -8,7 +8,7 @@ export { deploy } from './deploy.ts';
 export { commonFolders } from './facts/commonFolders.ts';
 export { hostFacts } from './facts/hostFacts.ts';
 export { hostStorage } from './facts/hostStorage.ts';
-export { programDiffers } from './facts/installedProgram.ts';
+export { nodeProblem, programDiffers } from './facts/installedProgram.ts';
 export { probeOf } from './facts/probe.ts';
 export { fenceAgentForm } from './fence-agents/metadata.ts';
 export { requireUnlocked, whileLocked } from './host-lock/hostLock.ts';

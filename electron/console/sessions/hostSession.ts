@@ -7,7 +7,7 @@ import type { Clock } from '../clock.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import type { HostState } from '../ssh/state.ts';
 import type { HostLink } from './hostLink.ts';
-import type { FoundVmcl, ProgramDiffers } from './openVmcl.ts';
+import type { FoundVmcl, ProgramChecks } from './openVmcl.ts';
 import { createSectionStore } from './sectionStore.ts';
 import type { VmclClient } from './vmclClient.ts';
 import { VmclKeeper } from './vmclKeeper.ts';
@@ -46,7 +46,7 @@ export interface HostSessionOptions {
   entry: HostEntry;
   link: HostLink;
   consoleVersion: string;
-  programDiffers?: ProgramDiffers | undefined;
+  programChecks?: ProgramChecks | undefined;
   events: SessionEvents;
   clock: Clock;
   logger: Logger;
@@ -74,7 +74,7 @@ class Session implements HostSession {
     this.#keeper = new VmclKeeper({
       ...{ link, consoleVersion, clock, logger, isReadOnly: entry.readOnly === true },
       // Neither kind of host can be updated from here.
-      programDiffers: entry.readOnly === true || entry.embedded === true ? undefined : options.programDiffers,
+      programChecks: entry.readOnly === true || entry.embedded === true ? undefined : options.programChecks,
       onSection: ({ section, data }) => this.#section(section, data),
       onFound: (found, pushed) => this.#found(found, pushed),
       onBroken: (error, next) =>
@@ -171,7 +171,7 @@ class Session implements HostSession {
         this.#sections.clear();
         this.#show({ state: 'bare' });
         return;
-      case 'other-protocol': {
+      case 'unusable': {
         const { error, version } = found;
         this.#show({
           ...{ state: 'version-mismatch', error, ...compared },

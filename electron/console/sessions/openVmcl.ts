@@ -31,17 +31,21 @@ export interface OpenedVmcl {
 
 export type FoundVmcl =
   | { kind: 'absent' }
-  | { kind: 'other-protocol'; version: string | null; error: ErrorInfo; program?: Connection['program'] }
+  | { kind: 'unusable'; version: string | null; error: ErrorInfo; program?: Connection['program'] }
   | { kind: 'serving'; vmcl: OpenedVmcl; program?: Connection['program'] };
 
-/** Compares the host program on a host with this console's. Never rejects: false if that is not possible. */
-export type ProgramDiffers = (host: RemoteHost, signal: AbortSignal) => Promise<boolean>;
+/** Looks at the host program on a host from outside. Never rejects: what cannot be examined counts as in order. */
+export interface ProgramChecks {
+  /** True if it is not as this console would install it. */
+  differs(host: RemoteHost, signal: AbortSignal): Promise<boolean>;
+  nodeProblem(host: RemoteHost, signal: AbortSignal): Promise<ErrorInfo | undefined>;
+}
 
 interface OpenOptions {
   consoleVersion: string;
   /** True for an account that can only look. */
   isReadOnly: boolean;
-  programDiffers?: ProgramDiffers | undefined;
+  programChecks?: ProgramChecks | undefined;
   signal: AbortSignal;
 }
 
@@ -51,7 +55,23 @@ interface OpenOptions {
  */
 export async function openVmcl(
   host: RemoteHost,
-  { consoleVersion, isReadOnly, programDiffers, signal }: OpenOptions,
+  options: OpenOptions,
+  events: VmclClientEvents,
+): Promise<FoundVmcl> {
+  try {
+    return await open(host, options, events);
+  } catch (thrown) {
+    if (!(thrown instanceof MinimeError) || thrown.kind !== 'tool-failed') throw thrown;
+    // Waiting would not help then, and the admin must be offered the repair.
+    const error = await options.programChecks?.nodeProblem(host, options.signal);
+    if (error === undefined) throw thrown;
+    return { kind: 'unusable', version: null, error, program: 'different' };
+  }
+}
+
+async function open(
+  host: RemoteHost,
+  { consoleVersion, isReadOnly, programChecks, signal }: OpenOptions,
   events: VmclClientEvents,
 ): Promise<FoundVmcl> {
   const { code, stderr } = await host.exec(testCommand('-x', hostPaths.command), { signal });
@@ -80,10 +100,14 @@ export async function openVmcl(
     if (hello.protocol !== HOST_PROTOCOL) {
       close();
       const program = hello.protocol > HOST_PROTOCOL ? 'newer' : 'different';
-      return { kind: 'other-protocol', version, error: otherProtocol(host.label, hello), program };
+      return { kind: 'unusable', version, error: otherProtocol(host.label, hello), program };
     }
     const isNewer = compareVersions(hello.version, consoleVersion) > 0;
-    const program = isNewer ? 'newer' : (await programDiffers?.(host, signal)) ? 'different' : undefined;
+    const program = isNewer
+      ? 'newer'
+      : (await programChecks?.differs(host, signal))
+        ? 'different'
+        : undefined;
     const status = await client.subscribe({ signal, timeoutMs: SUBSCRIBE_MS });
     const ping = async (timeoutMs: number) => {
       await client.call('hello', { protocol: HOST_PROTOCOL, consoleVersion }, { signal, timeoutMs });
@@ -94,7 +118,7 @@ export async function openVmcl(
     close();
     // Its answers cannot be understood, although it claims to speak the same protocol.
     if (reason instanceof MinimeError && reason.kind === 'protocol-mismatch') {
-      return { kind: 'other-protocol', version, error: { ...reason.info, host: host.label } };
+      return { kind: 'unusable', version, error: { ...reason.info, host: host.label } };
     }
     throw reason;
   }

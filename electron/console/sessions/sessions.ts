@@ -9,7 +9,7 @@ import type { EventHub } from '../events.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import type { HostLink } from './hostLink.ts';
 import { createHostSession, type HostSession } from './hostSession.ts';
-import type { ProgramDiffers } from './openVmcl.ts';
+import type { ProgramChecks } from './openVmcl.ts';
 import { Returns } from './returns.ts';
 
 /** Load changes constantly on every host. Nobody could read more frequent updates. */
@@ -40,14 +40,14 @@ export interface Sessions {
 export interface SessionsOptions {
   openLink: (entry: HostEntry) => HostLink;
   consoleVersion: string;
-  programDiffers?: ProgramDiffers;
+  programChecks?: ProgramChecks;
   events: EventHub;
   clock: Clock;
   logger: Logger;
 }
 
 export function createSessions(options: SessionsOptions): Sessions {
-  const { events, clock, logger, consoleVersion, programDiffers } = options;
+  const { events, clock, logger, consoleVersion, programChecks } = options;
   const open = new Map<string, HostSession>();
 
   const loads = new Map<string, Trigger<{ at: number; data: Sections['load'] }>>();
@@ -84,7 +84,7 @@ export function createSessions(options: SessionsOptions): Sessions {
       const session: HostSession = createHostSession({
         entry,
         consoleVersion,
-        programDiffers,
+        programChecks,
         clock,
         logger,
         link: options.openLink(entry),

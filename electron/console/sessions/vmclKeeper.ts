@@ -3,7 +3,7 @@ import { type ErrorInfo, toErrorInfo } from '../../../src/contract/errors.ts';
 import type { SectionName } from '../../../src/contract/host-api/hostState.ts';
 import type { Clock } from '../clock.ts';
 import type { HostLink } from './hostLink.ts';
-import { type FoundVmcl, type OpenedVmcl, openVmcl, type ProgramDiffers } from './openVmcl.ts';
+import { type FoundVmcl, type OpenedVmcl, openVmcl, type ProgramChecks } from './openVmcl.ts';
 import type { SectionNotice, VmclClient } from './vmclClient.ts';
 
 /** Milliseconds to wait before each restart of vmcl while the SSH connection is up. */
@@ -29,7 +29,7 @@ export interface VmclKeeperOptions {
   /** True if the host must not let this console change anything. */
   isReadOnly?: boolean;
   consoleVersion: string;
-  programDiffers?: ProgramDiffers | undefined;
+  programChecks?: ProgramChecks | undefined;
   clock: Clock;
   logger: Logger;
   onSection: (notice: SectionNotice) => void;
@@ -89,12 +89,12 @@ export class VmclKeeper {
     const attempt = new AbortController();
     this.#attempt = attempt;
     const { signal } = attempt;
-    const { link, isReadOnly = false, consoleVersion, programDiffers, onSection, onFound } = this.#options;
+    const { link, isReadOnly = false, consoleVersion, programChecks, onSection, onFound } = this.#options;
     const pushed = new Set<SectionName>();
     try {
       const found = await openVmcl(
         link,
-        { consoleVersion, isReadOnly, programDiffers, signal },
+        { consoleVersion, isReadOnly, programChecks, signal },
         {
           onHeard: () => {
             this.#lastHeardAt = this.#options.clock.now();

@@ -61,7 +61,7 @@ export const hostEntrySchema = hostAddressSchema.extend({
 
 /**
  * States of a connection. `awaiting-admin`: waits for an answer to a prompt (host key, password …). `bare`:
- * logged in, but vmcl is not installed on the host. `version-mismatch`: vmcl uses another protocol version.
+ * logged in, but vmcl is not installed on the host. `version-mismatch`: vmcl uses another protocol version, or has no usable Node.
  * `online`: `vmcl serve` is running.
  */
 export const connectionStates = [

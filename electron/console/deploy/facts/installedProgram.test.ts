@@ -16,6 +16,6 @@ it.each([
   const lines = Object.entries(there).map(
     ([path, text]) => `${createHash('sha256').update(text).digest('hex')}  ${path}\n`,
   );
-  host.answer = () => ({ stdout: lines.join('') });
+  host.answer = () => ({ stdout: `${lines.join('')}good 22.1.0 /usr/bin/node\n` });
   expect(await programDiffers(probeOf(host), { version: '1', files })).toBe(differs);
 });

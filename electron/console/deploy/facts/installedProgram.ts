@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
+import type { ErrorInfo } from '../../../../src/contract/errors.ts';
 import { isAlone } from '../../../../src/contract/host-api/manifest.ts';
-import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { aloneFiles, type HostResources } from '../hostFiles.ts';
-import { testPath } from './answers.ts';
 import { hostConfigOf } from './existingCluster.ts';
-import { hostNodes, isOutdated } from './hostNodes.ts';
+import { hostNodes, isOutdated, whyRejected } from './hostNodes.ts';
 import type { Probe } from './probe.ts';
 
 /**
  * True if the host program on a host, or a file that belongs to it, is missing or has other content than ours, or if
- * Minime's own Node.js there is older than ours.
+ * its Node.js is unusable, or Minime's own and older than ours.
  */
 export async function programDiffers(probe: Probe, resources: HostResources): Promise<boolean> {
   const files = isAlone(await hostConfigOf(probe)) ? aloneFiles(resources) : resources.files;
@@ -20,6 +19,20 @@ export async function programDiffers(probe: Probe, resources: HostResources): Pr
     ({ path, bytes }) => !lines.has(`${createHash('sha256').update(bytes).digest('hex')}  ${path}`),
   );
   if (differs) return true;
-  const mayHaveOwnNode = await testPath(probe, '-e', hostPaths.node);
-  return mayHaveOwnNode && isOutdated(await hostNodes(probe), resources.nodeArchives);
+  const nodes = await hostNodes(probe);
+  return !nodes.isUsed || isOutdated(nodes, resources.nodeArchives);
+}
+
+/** Undefined if the host program has a Node.js that it can run on. */
+export async function nodeProblem(probe: Probe): Promise<ErrorInfo | undefined> {
+  const nodes = await hostNodes(probe);
+  if (nodes.isUsed) return undefined;
+  return {
+    kind: 'unsupported',
+    host: probe.label,
+    message: `The host program on ${probe.label} has no Node.js that it can run on.`,
+    cause: nodes.good === undefined ? whyRejected(nodes) : 'The one that it used is gone, or does not work.',
+    remedy:
+      'Choose “Update host program”, or “Back up this host” if its set-up had failed. Minime then finds or installs one.',
+  };
 }

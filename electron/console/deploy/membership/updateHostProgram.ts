@@ -102,8 +102,7 @@ function concernsProgram(step: Step, paths: ReadonlySet<string>): boolean {
   if (isRemovalOfFiles(step)) return false;
   if (action.kind === 'file') return paths.has(action.path);
   const slugs = [
-    'packages/node-own',
-    'packages/node',
+    ...['node-stream', 'node-download', 'node-install', 'node-own', 'node'].map((slug) => `packages/${slug}`),
     'files/folders',
     'files/tmpfiles',
     'files/daemon-reload',

@@ -34,7 +34,7 @@ const status = {
     connecting: 'Connecting',
     'awaiting-admin': 'Waiting for your answer',
     bare: 'Not set up',
-    'version-mismatch': 'Version differs',
+    'version-mismatch': 'Program unusable',
     reconnecting: 'Unreachable',
     failed: 'Connection failed',
   } satisfies Record<Exclude<ConnectionState, 'online'>, string>,

@@ -37,6 +37,15 @@ export function connectionProblem(host: HostIdentity, inCluster: boolean): Findi
         remedy: 'Answer the question that Minime shows for this host.',
       };
     case 'version-mismatch':
+      if (error?.kind === 'unsupported')
+        return {
+          ...about,
+          id: 'host-program-version',
+          severity: 'error',
+          title: error.message,
+          cause: error.cause ?? '',
+          remedy: error.remedy ?? '',
+        };
       return {
         ...about,
         id: 'host-program-version',
