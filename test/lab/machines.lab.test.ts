@@ -7,6 +7,7 @@ import { expectBoots, expectConfined, hostsRunning, startGuest } from './machine
 import type { HostName } from './machines/hardware.ts';
 import { ensureMachineImage } from './machines/image.ts';
 import { type Machines, makeMachines } from './machines/machines.ts';
+import { passSelfTest } from './machines/selfTest.ts';
 import { Site } from './machines/site.ts';
 import { slowMotion } from './machines/slowMotion.ts';
 
@@ -68,6 +69,10 @@ test('it is backed up to NFS while it runs, and the restore point boots', async 
   await backUp(site, 'n1');
   await testBoot(site, 'n1');
   await expectRunsOnce('n1', 1);
+});
+
+test('a host passes its self-test under AppArmor', async () => {
+  expect((await passSelfTest(site, 'n2')).system.AppArmor).toBe('on');
 });
 
 test('after a power cut it runs on the other host, and only there when its host is back', async () => {

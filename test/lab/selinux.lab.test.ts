@@ -3,8 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { RestoreStart } from '../../src/contract/backups/backupWork.ts';
-import { toErrorInfo } from '../../src/contract/errors.ts';
-import { reportText, verdictOf } from '../../src/contract/host-api/selfTest.ts';
 import { must } from './command.ts';
 import { backUp, carryOut, endedTask, repository } from './machines/backingUp.ts';
 import { untilEnded } from './machines/deploying.ts';
@@ -13,6 +11,7 @@ import { poisonPill } from './machines/hardware.ts';
 import { ensureMachineImage } from './machines/image.ts';
 import { type Machines, makeMachines } from './machines/machines.ts';
 import { during, until } from './machines/progress.ts';
+import { passSelfTest } from './machines/selfTest.ts';
 import { Site } from './machines/site.ts';
 import { slowMotion } from './machines/slowMotion.ts';
 import { AuditLog } from './selinux/auditLog.ts';
@@ -165,19 +164,7 @@ test('without the module, the host says so, and a failure quotes its denial', as
 });
 
 test('after the update, the host passes its self-test', async () => {
-  // The new agent may still be looking at its VMs.
-  await until('the self-test has begun', () =>
-    site.console.call('hosts.selfTest', { hostId, action: 'start' }).then(
-      () => true,
-      (error: unknown) => (toErrorInfo(error).kind === 'busy' ? false : Promise.reject(error)),
-    ),
-  );
-  const report = await site.untilHost(
-    node,
-    'the self-test has ended',
-    ({ system }) => system?.selfTest?.report,
-  );
-  assert.equal(verdictOf(report), 'passed', reportText(report));
+  const report = await passSelfTest(site, node);
   expect(report).toMatchObject({ system: { SELinux: 'enforcing' }, denials: [] });
 });
 

@@ -42,7 +42,7 @@ const exemptInConsole = {
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport`,
   'it makes a call of hosts that has another name':
-    'hosts.sync drill.run failover.confirmFenced deploy.fenceTest backups.makeDisk backups.leaveDisk',
+    'hosts.sync hosts.selfTest drill.run failover.confirmFenced deploy.fenceTest backups.makeDisk backups.leaveDisk',
   'it installs packages or keys': `deploy.installFenceAgent backups.installFileTools backups.prepareMachine
     backups.leaveMachine`,
   'it comes before Minime has promised anything, or ends all promises': 'deploy.alone deploy.removeCluster',
