@@ -1,6 +1,6 @@
 import type { StepResult } from '../../contract/host-api/selfTest.ts';
 import { configOf, type Host } from '../host.ts';
-import type { SelfTestResult } from '../run-files/selfTest.ts';
+import { readResult, type SelfTestResult } from '../run-files/selfTest.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { anonymous } from './anonymous.ts';
 
@@ -17,10 +17,14 @@ export async function resultOf(host: Host, { fingerprint, steps, hasKvm }: Ended
   const denials = await host.machine.denials(
     steps.reduce((sum, { milliseconds }) => sum + milliseconds, 5000),
   );
+  // A step that is skipped has not disproved its last failure.
+  const before = (await readResult(host).catch(() => undefined))?.failed ?? [];
   return {
     format: 1,
     fingerprint,
-    failed: steps.filter(({ outcome }) => outcome === 'failed'),
+    failed: steps
+      .flatMap((one) => (one.outcome === 'skipped' ? before.filter(({ step }) => step === one.step) : one))
+      .filter(({ outcome }) => outcome === 'failed'),
     report: {
       at: host.clock.now(),
       system: await systemOf(host, hasKvm),

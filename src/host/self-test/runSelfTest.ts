@@ -15,6 +15,7 @@ import {
   showProgress,
   whyCancelled,
 } from '../run-files/selfTest.ts';
+import { isLocked } from '../util/exclusively.ts';
 import { BackupSteps } from './backupSteps.ts';
 import { mustBeIdle, testsOf } from './calls.ts';
 import { clusterSteps } from './clusterSteps.ts';
@@ -34,7 +35,11 @@ const waitS = 300;
 export async function runSelfTest(host: Host, options: Options): Promise<SelfTestResult> {
   await configOf(host);
   if ((await readProgress(host)).step !== undefined) options.tell('Waiting for the self-test that runs now');
-  return await host.exclusively('self-test', () => unlessInterrupted(host, options), waitS);
+  // Waiting for the lock itself cannot be cancelled.
+  let leftS = waitS;
+  for (; leftS > 0 && (await isLocked(host, 'self-test')); leftS--)
+    await host.clock.sleep(1000, options.signal);
+  return await host.exclusively('self-test', () => unlessInterrupted(host, options), leftS);
 }
 
 async function unlessInterrupted(host: Host, options: Options): Promise<SelfTestResult> {

@@ -54,14 +54,25 @@ it('tests once, and again when an update has settled', async () => {
   expect(await after(0, 1, 10)).toEqual([1, 2, 2]);
 });
 
-it('repeats a failed test after six hours, and shows it even if the system disk takes no file', async () => {
+it('repeats a failed test soon and then every six hours, and shows it even if the system disk takes no file', async () => {
   const { host, after } = await open('failed');
   await rm(host.paths.state, { recursive: true });
-  expect(await after(0, 1, 300, 61)).toEqual([0, 1, 1, 2]);
+  expect(await after(0, 1, 9, 2, 300, 61)).toEqual([0, 1, 1, 2, 2, 3]);
   expect(await readSelfTest(host, 'n1')).toMatchObject({
     problems: [{ id: 'self-test-failed', cause: 'n1 is full.' }],
     selfTest: { report: { steps: [{ cause: 'NAME is full.' }] } },
   });
+});
+
+it('keeps a failure until its step passes', async () => {
+  const { host } = await open('failed');
+  const problems = [];
+  for (const outcome of ['failed', 'skipped', 'skipped', 'passed', 'skipped'] as const) {
+    const steps = [{ step: 'migration', outcome, milliseconds: 1 }];
+    await keepResult(host, await resultOf(host, { fingerprint: 'a', steps }));
+    problems.push((await readSelfTest(host, 'n1')).problems.length);
+  }
+  expect(problems).toEqual([1, 1, 1, 0, 0]);
 });
 
 it('begins none on a host that shuts down', async () => {

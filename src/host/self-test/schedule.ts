@@ -10,6 +10,8 @@ import { resultOf } from './report.ts';
 
 /** A test that did not pass is repeated, so that its problem goes away with its cause. */
 const repeatMs = 360 * minuteMs;
+/** The first failure may have a passing cause, such as a restart of libvirt. */
+const firstRepeatMs = 10 * minuteMs;
 /** Before a test that ended early begins again. Also the age from which the VM of another host's test is a leftover. */
 const pauseMs = 5 * minuteMs;
 /** How long the next agent, or a shutdown, waits for a test to clean up. */
@@ -20,7 +22,7 @@ export class SelfTestSchedule {
   readonly #host: Host;
   readonly #tests: SelfTests;
   #seen: string | undefined;
-  #begun: { fingerprint: string; at: number } | undefined;
+  #begun: { fingerprint: string; at: number; tries: number } | undefined;
   #beginning: Promise<void> | undefined;
   #isStopped = false;
 
@@ -47,7 +49,7 @@ export class SelfTestSchedule {
       this.#isStopped
     )
       return;
-    this.#begun = { fingerprint, at: host.clock.elapsed() };
+    this.#begun = { fingerprint, at: host.clock.elapsed(), tries: this.#tries(fingerprint) + 1 };
     this.#beginning = startSelfTest(host).catch((error: unknown) =>
       host.log.warn({ error }, 'cannot begin the self-test'),
     );
@@ -73,7 +75,12 @@ export class SelfTestSchedule {
     if (this.#begun?.fingerprint === fingerprint && clock.elapsed() - this.#begun.at < pauseMs) return false;
     const last = await readResult(this.#host);
     if (last?.fingerprint !== fingerprint) return true;
-    return verdictOf(last.report) !== 'passed' && Math.abs(clock.now() - last.report.at) > repeatMs;
+    const waitMs = this.#tries(fingerprint) < 2 ? firstRepeatMs : repeatMs;
+    return verdictOf(last.report) !== 'passed' && Math.abs(clock.now() - last.report.at) > waitMs;
+  }
+
+  #tries(fingerprint: string): number {
+    return this.#begun?.fingerprint === fingerprint ? this.#begun.tries : 0;
   }
 
   /** Only while no test runs. */

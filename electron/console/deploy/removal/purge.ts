@@ -14,7 +14,10 @@ export interface Purge {
   cutOff: InterruptedInstall | null;
 }
 
-/** Which of the packages in a manifest can go. None if other packages have come to need one of them. */
+/**
+ * Which of the packages in a manifest can go. None if other packages need one of them: the manifest may then also list
+ * others that were there before.
+ */
 export async function planPurge(
   node: Node,
   distribution: Distribution | null,
