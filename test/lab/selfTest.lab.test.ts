@@ -103,8 +103,8 @@ test('too little room fails the backup', async () => {
 
 test('images that cannot track changes fail the increment', async () => {
   await wrapping(
-    'qemu-img',
-    'case $1$(readlink /proc/self/fd/3) in create*/disk.qcow2) shift; set -- create -o compat=0.10 "$@" ;; esac',
+    'qemu-nbd',
+    '/opt/real/qemu-nbd "$@" || exit; qemu-img amend -o compat=0.10 /var/lib/libvirt/minime-self-test-*/disk.qcow2 2>/dev/null; exit 0',
   );
   expect(await failures()).toEqual({ increment: expect.stringContaining('had to read the whole disk') });
 });

@@ -73,9 +73,10 @@ function summaryOf({ hosts, operations }: Snapshot): string {
     .filter(({ state }) => state === 'running')
     .flatMap((operation) => operation.steps.filter(({ state }) => state === 'running'))
     .map(({ host, title }) => `${host ?? 'cluster'}: ${title}`);
-  const states = hosts.map(({ connection, sections: { cluster } }, index) => {
+  const states = hosts.map(({ connection, sections: { cluster, system } }, index) => {
     const name = hostNames[index];
     if (connection.state !== 'online' || cluster === undefined) return `${name} is ${connection.state}`;
+    if (system?.selfTest?.step !== undefined) return `${name} tests itself: ${system.selfTest.step}`;
     const members = cluster.members.filter(({ online }) => online).length;
     const disks = cluster.quorumDisks.filter(({ mountedOn }) => mountedOn === name).length;
     return `${name} sees ${members} members and has ${disks} quorum disks`;

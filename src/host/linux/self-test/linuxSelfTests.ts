@@ -8,7 +8,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { hostPaths } from '../../../contract/hostPaths.ts';
 import type { Hypervisor } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { type SelfTests, type TestVm, testVmNamed } from '../../ports/selfTests.ts';
+import { type SelfTests, selfTestPrefix, type TestVm, testVmNamed } from '../../ports/selfTests.ts';
 import { isMissing, namesIn } from '../../util/filesIfThere.ts';
 import { libvirtPaths } from '../libvirt/paths.ts';
 import { filesLeftBy } from '../libvirt/trial/mark.ts';
@@ -82,6 +82,8 @@ for try in 1 2 3 4 5; do
   fi
   $virsh "destroy $vm; undefine $vm --managed-save --checkpoints-metadata" >/dev/null || sleep 1
 done
+# After a power cut, libvirt never deletes the folder of a VM that ran.
+find ${libvirtPaths.state} -maxdepth 1 -name 'domain-*-${selfTestPrefix.name}*' ! -newer /run/minime/booted -exec rm -rf {} +
 rm -rf -- "$@" && exit $left
 `;
 
