@@ -57,6 +57,14 @@ mount --bind /opt/wrapper /usr/bin/${tool}`,
     `umount --lazy /usr/bin/${tool}`,
   );
 
+const hook = '/etc/libvirt/hooks/qemu';
+const beforeEachStart = (script: string) =>
+  breaking(
+    'n1',
+    `mkdir -p /etc/libvirt/hooks; printf '#!/bin/sh\\n[ $2 != prepare ] || { ${script}; }\\n' >${hook}; chmod 755 ${hook}; systemctl reload libvirtd`,
+    `rm ${hook}; systemctl reload libvirtd`,
+  );
+
 /** The causes of the steps that fail on n1, as the console shows them. */
 async function failures() {
   const { exitCode, stdout } = await site.lab.run('n1', ['vmcl', 'self-test', '--json'], {
@@ -86,12 +94,7 @@ test('a single host tests itself after its set-up', async () => {
 });
 
 test('a hook of libvirt that refuses VMs fails the start', async () => {
-  const hook = '/etc/libvirt/hooks/qemu';
-  await breaking(
-    'n1',
-    `mkdir -p /etc/libvirt/hooks; printf '#!/bin/sh\\n[ $2 != prepare ] || { echo only payroll may run >&2; exit 1; }\\n' >${hook}; chmod 755 ${hook}; systemctl reload libvirtd`,
-    `rm ${hook}; systemctl reload libvirtd`,
-  );
+  await beforeEachStart('echo only payroll may run >&2; exit 1');
   expect(await failures()).toEqual({ start: expect.stringContaining('only payroll may run') });
 });
 
@@ -102,10 +105,7 @@ test('too little room fails the backup', async () => {
 });
 
 test('images that cannot track changes fail the increment', async () => {
-  await wrapping(
-    'qemu-nbd',
-    '/opt/real/qemu-nbd "$@" || exit; qemu-img amend -o compat=0.10 /var/lib/libvirt/minime-self-test-*/disk.qcow2 2>/dev/null; exit 0',
-  );
+  await beforeEachStart('qemu-img amend -o compat=0.10 /var/lib/libvirt/$1/disk.qcow2 || :');
   expect(await failures()).toEqual({ increment: expect.stringContaining('had to read the whole disk') });
 });
 

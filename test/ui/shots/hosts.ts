@@ -3,7 +3,12 @@ import { CLUSTER, type Shot } from './shot.ts';
 export const hostsShots: readonly Shot[] = [
   { name: 'hosts', scenario: 'hostDown', hash: `#/clusters/${CLUSTER}/hosts` },
   { name: 'host', scenario: 'healthy', hash: '#/hosts/kvm2' },
-  { name: 'host-self-test', scenario: 'selfTested', hash: '#/hosts/kvm2' },
+  {
+    name: 'host-self-test',
+    scenario: 'selfTested',
+    hash: '#/hosts/kvm2',
+    act: (page) => page.getByText('Restore and compare').scrollIntoViewIfNeeded(),
+  },
   { name: 'host-down', scenario: 'hostDown', hash: '#/hosts/kvm3' },
   {
     name: 'host-reboot',
