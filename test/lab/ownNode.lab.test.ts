@@ -78,7 +78,11 @@ test('a host that has lost its Node says so, and an update brings it back', asyn
     signal: context().signal,
   };
   expect(
-    await openVmcl(remote, options, { onHeard: vi.fn(), onSection: vi.fn(), onBroken: vi.fn() }),
+    await openVmcl(remote, options, {
+      onHeard: vi.fn<() => void>(),
+      onSection: vi.fn<() => void>(),
+      onBroken: vi.fn<() => void>(),
+    }),
   ).toMatchObject({
     kind: 'unusable',
     error: { cause: 'No Node.js is installed.' },
