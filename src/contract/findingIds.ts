@@ -1,5 +1,9 @@
 // biome-ignore-all format: one ID in each line would make this list six screens long
 
+import type { ImportFindingId } from './finding-ids/imports.ts';
+import type { NotificationFindingId } from './finding-ids/notifications.ts';
+import type { RestoreFindingId } from './finding-ids/restores.ts';
+
 /** The checks of a deployment, before and after it. One that cannot finish is a finding of its own. */
 export type CheckName =
   | `folder${string}`
@@ -15,6 +19,7 @@ export type CheckName =
  */
 export type FindingId =
   | `${CheckName}-failed`
+  | ImportFindingId | NotificationFindingId | RestoreFindingId
   | 'access' | 'acknowledged-newer' | 'address-missing' | 'addresses' | 'agent-not-running'
   | 'autostart-not-taken-over' | 'autostart-unreadable' | 'backup-damaged' | 'backup-disk-not-mounted'
   | 'backup-does-not-boot' | 'backup-repository-full-soon' | 'backup-repository-unusable'
@@ -54,7 +59,7 @@ export type FindingId =
   | 'moved-not-read' | 'moved-unusable' | 'no-cluster' | 'no-fencing' | 'no-links' | 'no-quorum'
   | 'no-quorum-disk' | 'no-root-rights' | 'no-watchdog'
   | 'node-own' | 'node-stream' | 'node-too-old' | 'node-upgrade' | 'not-quorate' | 'not-undone'
-  | 'nothing-to-take-over' | 'notifications-unreadable' | 'one-link-only' | 'our-cluster'
+  | 'nothing-to-take-over' | 'one-link-only' | 'our-cluster'
   | 'pacemaker-no-answer' | 'pacemaker-stopped' | 'package-unavailable' | 'packages' | 'packages-kept'
   | 'partition' | 'poison-pill' | 'poison-pill-initialised' | 'poison-pill-of-others' | 'poison-pill-pending'
   | 'poison-pill-slot' | 'poison-pill-slow' | 'poison-pill-time' | 'poison-pill-unreadable'
@@ -65,7 +70,7 @@ export type FindingId =
   | 'quorum-disk-read-only' | 'quorum-disk-unattended' | 'quorum-disk-was-old' | 'quorum-disk-write-failed'
   | 'quorum-image' | 'readiness-failed' | 'readiness-no-quorum' | 'readiness-no-room'
   | 'readiness-policy-unknown' | 'rejoin-waits-for-hosts' | 'rejoin-waits-for-hypervisor' | 'resource-failed'
-  | 'restore-points-not-copied' | 'restore-unfinished' | 'returned' | 'round-trip' | 'round-trip-failed'
+  | 'restore-points-not-copied' | 'returned' | 'round-trip' | 'round-trip-failed'
   | 'run-record-unusable' | 'sbd-no-answer' | 'section-backups' | 'section-cluster' | 'section-failover'
   | 'secrets-exposed' | 'secrets-moved' | 'self-test-failed'
   | 'section-history' | 'section-load' | 'section-not-understood' | 'section-policy' | 'section-quorumDisks'
@@ -89,10 +94,7 @@ export type FindingId =
   | 'vm-running-twice' | 'vm-runs-twice' | 'vm-runs-with-damaged-data' | 'vm-storage-full'
   | 'vm-storage-silent' | 'vm-tpm-passthrough' | 'vm-transient' | 'vm-trial-failed' | 'vm-trials-failed'
   | 'vm-unreadable' | 'vms-not-backed-up' | 'vms-paused' | 'vms-stay-down' | 'vms-unprotected' | 'watchdog'
-  | 'vmware-card-renamed' | 'vmware-card-replaced' | 'vmware-card-unconnected' | 'vmware-controller-replaced'
-  | 'vmware-device-left-out' | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
-  | 'vmware-boot-loader-copied' | 'vmware-boot-loader-missing' | 'vmware-files-not-checked'
-  | 'vmware-ovf-properties' | 'vmware-snapshots-merged'
+  | 'vmware-disk-nonpersistent' | 'vmware-disk-shared' | 'vmware-encrypted'
   | 'vmware-move-differs' | 'vmware-move-not-compared' | 'vmware-restart-failed' | 'vmware-restart-pending'
   | 'vmware-other-processor' | 'vmware-tpm' | 'vmware-disk-serial'
   | 'vmware-autostart-unproved' | 'vmware-locks-unproved' | 'vmware-vcenter'

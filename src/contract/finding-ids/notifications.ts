@@ -1,0 +1,2 @@
+/** Findings about notifications. */
+export type NotificationFindingId = 'notifications-unreadable';
