@@ -22,6 +22,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     minutes: 6,
     guards: [
       ...failingOver,
+      'src/health',
       'src/planner',
       'src/embedded',
       'src/host/migration',

@@ -1,3 +1,4 @@
+import { selectClusters } from '../../health/site/clusters.ts';
 import { BackupsScreen } from '../features/backups/BackupsScreen.tsx';
 import { PointsScreen } from '../features/backups/points/PointsScreen.tsx';
 import { DeployScreen } from '../features/deploy/DeployScreen.tsx';
@@ -24,7 +25,6 @@ import type { ClusterTab } from '../routes/routes.ts';
 import { UnknownPlace } from '../routes/UnknownPlace.tsx';
 import { useRoute } from '../routes/useRoute.ts';
 import { useConsole } from '../store/ConsoleContext.tsx';
-import { selectClusters } from '../store/selectors/clusters.ts';
 import { StartScreen } from './StartScreen.tsx';
 
 /**

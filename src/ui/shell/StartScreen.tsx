@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { ServerIcon } from '@patternfly/react-icons';
 import { useEffect, useState } from 'react';
+import { selectClusters } from '../../health/site/clusters.ts';
 import { Nothing } from '../components/layout/Nothing.tsx';
 import { Screen } from '../components/layout/Screen.tsx';
 import { TryEmbeddedButton } from '../features/embedded/TryEmbeddedButton.tsx';
@@ -8,7 +9,6 @@ import { AddHostDialog } from '../features/host-connection/AddHostDialog.tsx';
 import { ClustersScreen } from '../features/start/ClustersScreen.tsx';
 import { navigate } from '../routes/useRoute.ts';
 import { useConsole } from '../store/ConsoleContext.tsx';
-import { selectClusters } from '../store/selectors/clusters.ts';
 import { texts } from './texts.ts';
 
 const words = texts.start;

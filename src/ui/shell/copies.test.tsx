@@ -3,12 +3,12 @@ import { act, cleanup, fireEvent, render, screen, within } from '@testing-librar
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../contract/errors.ts';
+import { selectListedVmRows, selectVmRows } from '../../health/site/vms.ts';
+import { selectVmware } from '../../health/site/vmware.ts';
 import { offeredActions } from '../features/vms/actions/targets.ts';
 import { rowStatus } from '../features/vms/vmWords.ts';
 import { createConsoleClient } from '../store/consoleClient.ts';
 import { applySnapshot } from '../store/reduce.ts';
-import { selectListedVmRows, selectVmRows } from '../store/selectors/vms.ts';
-import { selectVmware } from '../store/selectors/vmware.ts';
 import { initialState } from '../store/state.ts';
 import { storedIn } from '../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../testing/fixtures/cluster.ts';

@@ -1,6 +1,6 @@
+import type { UnfencedHost } from '../../health/site/failovers.ts';
 import { count } from '../../util/words.ts';
 import { texts as routeTexts } from '../routes/texts.ts';
-import type { UnfencedHost } from '../store/selectors/failovers.ts';
 
 const navigation = {
   label: 'Main',

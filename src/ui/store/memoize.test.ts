@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { memoizeEach } from './memoize.ts';
+import { memoizeEach } from '../../health/site/memoize.ts';
 
 describe('a value computed for each key', () => {
   const computed: string[] = [];

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ConsoleEvent } from '../../contract/console-api/consoleApi.ts';
 import type { Operation } from '../../contract/console-api/operation.ts';
+import { selectClusters } from '../../health/site/clusters.ts';
 import { hostView, load, T0 } from '../testing/fixtures/hosts.ts';
 import { healthy } from '../testing/fixtures/scenarios.ts';
 import { applyEvent, applySnapshot } from './reduce.ts';
-import { selectClusters } from './selectors/clusters.ts';
 import { initialState } from './state.ts';
 
 const ready = () => applySnapshot(initialState(), healthy());

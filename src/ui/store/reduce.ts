@@ -12,7 +12,8 @@ import {
   sectionNames,
   sectionSchemas,
 } from '../../contract/host-api/hostState.ts';
-import { type ConsoleState, type HostSections, noSections } from './state.ts';
+import { type HostSections, noSections } from '../../health/site/state.ts';
+import type { ConsoleState } from './state.ts';
 import { followRates } from './taskRates.ts';
 
 /** The state after a snapshot. Everything known before is gone, except whether the link is up. */

@@ -1,7 +1,7 @@
 import { useMemo } from 'react';
+import type { Cluster } from '../../health/site/clusters.ts';
+import { selectVmware } from '../../health/site/vmware.ts';
 import { useConsole } from './ConsoleContext.tsx';
-import type { Cluster } from './selectors/clusters.ts';
-import { selectVmware } from './selectors/vmware.ts';
 import { type ClusterVms, type ListedVm, useClusterVms } from './useClusterVms.ts';
 
 export interface BackupVm extends ListedVm {

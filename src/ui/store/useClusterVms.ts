@@ -1,8 +1,8 @@
 import { useMemo } from 'react';
+import type { Cluster } from '../../health/site/clusters.ts';
+import { selectListedVmRows, selectVmRows, type VmRow, vmRowsOf } from '../../health/site/vms.ts';
 import { texts } from '../components/texts.ts';
 import { useConsole } from './ConsoleContext.tsx';
-import type { Cluster } from './selectors/clusters.ts';
-import { selectListedVmRows, selectVmRows, type VmRow, vmRowsOf } from './selectors/vms.ts';
 
 /** What it takes to find a VM in a list. */
 export interface ListedVm extends Pick<VmRow, 'uuid' | 'name' | 'home'> {

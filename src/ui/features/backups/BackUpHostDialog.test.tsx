@@ -2,7 +2,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { operation } from '../../testing/fixtures/deployment.ts';
 import { bare } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';

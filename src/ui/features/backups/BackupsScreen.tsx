@@ -1,13 +1,13 @@
 import { Bullseye, Button, Spinner } from '@patternfly/react-core';
 import { useState } from 'react';
+import { type ClusterBackups, selectBackups } from '../../../health/site/backups.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { download } from '../../components/lists/download.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { type ClusterBackups, selectBackups } from '../../store/selectors/backups.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { useBackupVms } from '../../store/useBackupVms.ts';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
 import { RepositoriesPanel } from './RepositoriesPanel.tsx';

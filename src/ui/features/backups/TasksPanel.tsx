@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import type { TaskRow } from '../../../health/site/backups.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../components/format.ts';
@@ -13,7 +14,6 @@ import { Age, Since } from '../../components/time/Age.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { TaskRow } from '../../store/selectors/backups.ts';
 import { taskTitle, taskWords } from './backupWords.ts';
 import { SmallChart } from './SmallChart.tsx';
 import { texts } from './texts/index.ts';

@@ -1,6 +1,6 @@
 import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import type { ClusterBackups } from '../../../health/site/backups.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import type { ClusterBackups } from '../../store/selectors/backups.ts';
 
 /** Changes the backup settings. Rejects if another admin has changed them meanwhile. */
 export function useSettings(

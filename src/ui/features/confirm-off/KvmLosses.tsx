@@ -1,9 +1,9 @@
 import { isOutdated } from '../../../contract/vm/copies.ts';
+import { runsNow, selectVmware } from '../../../health/site/vmware.ts';
 import { firstOf } from '../../../util/words.ts';
 import { formatSpan } from '../../components/format.ts';
 import { useNow } from '../../components/time/clock.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { runsNow, selectVmware } from '../../store/selectors/vmware.ts';
 import { confirmOff as words } from './texts.ts';
 
 /** What the VMs of a silent ESXi host lose if they start on KVM. */

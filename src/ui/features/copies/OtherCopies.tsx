@@ -1,8 +1,8 @@
 import { DropdownGroup, DropdownItem, DropdownList } from '@patternfly/react-core';
 import type { CopyLabel, NamedCopy } from '../../../contract/vm/copies.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { OtherCopy } from '../../store/selectors/copies.ts';
 import { useOtherCopies } from '../../store/useOtherCopies.ts';
 import { CopyActions, CopyButtons, useCopyItems } from './CopyActions.tsx';

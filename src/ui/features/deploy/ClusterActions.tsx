@@ -1,12 +1,12 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { CallOutput } from '../../../contract/console-api/consoleApi.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { ActionMenu } from '../../components/ActionMenu.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { AddClusterHostDialog } from './cluster/AddClusterHostDialog.tsx';
 import { RemoveClusterDialog } from './cluster/RemoveClusterDialog.tsx';
 import { ShrinkDialog } from './cluster/ShrinkDialog.tsx';

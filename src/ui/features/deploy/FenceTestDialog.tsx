@@ -1,12 +1,11 @@
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { isActive } from '../../../contract/vm/vm.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
-
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { texts } from './texts/index.ts';
 
 const words = texts.fenceTest;

@@ -2,16 +2,15 @@ import { Button, FormGroup, FormSelect, FormSelectOption } from '@patternfly/rea
 import { useId, useState } from 'react';
 import type { RehearsedFailure } from '../../../contract/console-api/calls/clusterCalls.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
+import { runsNow, selectVmware } from '../../../health/site/vmware.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
-import { runsNow, selectVmware } from '../../store/selectors/vmware.ts';
 import { DrillDialog } from './DrillDialog.tsx';
 import { RehearsalResult } from './RehearsalResult.tsx';
 import { texts } from './texts.ts';

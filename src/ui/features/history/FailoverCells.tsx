@@ -1,8 +1,8 @@
 import { Td } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
+import type { Failover } from '../../../health/site/failovers.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
-import type { Failover } from '../../store/selectors/failovers.ts';
 import { statusOf, titleOf } from './failoverWords.ts';
 import { texts } from './texts.ts';
 import { WhenCell } from './WhenCell.tsx';

@@ -1,9 +1,8 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
 import { useNow } from '../../components/time/clock.ts';
-
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Failover } from '../../store/selectors/failovers.ts';
 import { FailoverCells } from './FailoverCells.tsx';
 import { beganAt } from './failoverWords.ts';
 import { texts } from './texts.ts';

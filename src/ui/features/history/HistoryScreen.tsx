@@ -1,14 +1,14 @@
 import { Button, Pagination, SearchInput, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core';
 import { HistoryIcon } from '@patternfly/react-icons';
 import { type ReactNode, useDeferredValue, useMemo, useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectEvents } from '../../../health/site/events.ts';
+import { selectFailovers } from '../../../health/site/failovers.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectEvents } from '../../store/selectors/events.ts';
-import { selectFailovers } from '../../store/selectors/failovers.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { FailoverTable } from './FailoverTable.tsx';
 import { HistoryTable } from './HistoryTable.tsx';

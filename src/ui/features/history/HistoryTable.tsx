@@ -1,11 +1,9 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
 import { Status } from '../../components/status/Status.tsx';
-
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Failover } from '../../store/selectors/failovers.ts';
 import { eventStatus } from './eventWords.ts';
 import { FailoverCells } from './FailoverCells.tsx';
 import { beganAt, countsText } from './failoverWords.ts';

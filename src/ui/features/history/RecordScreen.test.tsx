@@ -3,8 +3,8 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type FailoverRecord, summaryOf } from '../../../contract/cluster/failover.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { endedRecord, RECORD_ID, runningRecord } from '../../testing/fixtures/failoverRecords.ts';
 import { failoverSection, recovered, takingOver } from '../../testing/fixtures/failovers.ts';

@@ -1,4 +1,6 @@
 import { Alert, Bullseye, Spinner } from '@patternfly/react-core';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { type FailoverState, selectFailovers } from '../../../health/site/failovers.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
@@ -6,8 +8,6 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { type FailoverState, selectFailovers } from '../../store/selectors/failovers.ts';
 import { statusOf, titleOf } from './failoverWords.ts';
 import { DrillPanel } from './record/DrillPanel.tsx';
 import { ExportMenu } from './record/ExportMenu.tsx';

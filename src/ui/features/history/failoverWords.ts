@@ -1,6 +1,6 @@
 import type { FailoverSummary } from '../../../contract/cluster/failover.ts';
+import type { Failover } from '../../../health/site/failovers.ts';
 import type { Tone } from '../../components/status/Status.tsx';
-import type { Failover } from '../../store/selectors/failovers.ts';
 import { texts } from './texts.ts';
 
 const words = texts.failovers;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-import type { Failover } from '../../store/selectors/failovers.ts';
+import type { Failover } from '../../../health/site/failovers.ts';
 import { endedRecord } from '../../testing/fixtures/failoverRecords.ts';
 import { failedOver } from '../../testing/fixtures/failovers.ts';
 import { eventStatus } from './eventWords.ts';

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-import type { Failover } from '../../store/selectors/failovers.ts';
+import type { Failover } from '../../../health/site/failovers.ts';
 import { groupOf } from './eventWords.ts';
 import { titleOf } from './failoverWords.ts';
 import type { HistoryView } from './texts.ts';

@@ -1,7 +1,7 @@
 import type { Member } from '../../../contract/cluster/clusterState.ts';
 import type { ConnectionState } from '../../../contract/console-api/inventory.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import type { Tone } from '../../components/status/Status.tsx';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { texts } from './texts.ts';
 
 const words = texts.status;

@@ -8,9 +8,9 @@ import {
 } from '@patternfly/react-core';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { type LogQuery, logGroups, logPriorities, logTimes } from '../../../contract/host-api/hostLog.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { download } from '../../components/lists/download.ts';
 import { Status } from '../../components/status/Status.tsx';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { HostToolScreen } from '../hosts/HostToolScreen.tsx';
 import { LogTable } from './LogTable.tsx';
 import { logText, matchesWords } from './logWords.ts';

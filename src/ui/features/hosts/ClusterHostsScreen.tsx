@@ -1,9 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsoleClient } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';

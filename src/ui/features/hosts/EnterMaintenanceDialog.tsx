@@ -1,8 +1,8 @@
 import { isActive } from '../../../contract/vm/vm.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
+import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
-import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { useOutdatedCopies } from '../../store/useOtherCopies.ts';
 import { texts } from './texts/index.ts';
 

@@ -1,15 +1,15 @@
 import { Button } from '@patternfly/react-core';
 import { PlusCircleIcon, ServerIcon } from '@patternfly/react-icons';
 import { useState } from 'react';
+import { problemsOf, selectProblems } from '../../../health/problems/problems.ts';
+import { selectClusters, selectFreeHosts } from '../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters, selectFreeHosts } from '../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
-import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';
 import { BackUpHostDialog } from '../backups/BackUpHostDialog.tsx';
 import { texts as backupTexts } from '../backups/texts/index.ts';
 import { refusal } from '../deploy/draft/eligibility.ts';

@@ -1,12 +1,12 @@
 import type { ReactNode } from 'react';
+import { type Cluster, type ClusterHost, selectClusters } from '../../../health/site/clusters.ts';
+import { type HostIdentity, selectHosts } from '../../../health/site/hosts.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { UnknownPlace } from '../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { type Cluster, type ClusterHost, selectClusters } from '../../store/selectors/clusters.ts';
-import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
 import { EmbeddedLabel } from '../embedded/EmbeddedLabel.tsx';
 import { hostStatus } from '../host-connection/hostStatus.ts';
 import { HostTabs, type HostTool } from './HostTabs.tsx';

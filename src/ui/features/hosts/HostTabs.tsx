@@ -1,6 +1,6 @@
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { LinkTabs } from '../../components/layout/LinkTabs.tsx';
 import { routeHref } from '../../routes/routes.ts';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { texts } from './texts/index.ts';
 
 const words = texts.screens;

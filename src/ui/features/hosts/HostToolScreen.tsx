@@ -1,7 +1,7 @@
 import { ServerIcon } from '@patternfly/react-icons';
 import type { ReactNode } from 'react';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { HostFrame } from './HostFrame.tsx';
 import type { HostTool } from './HostTabs.tsx';
 import { texts } from './texts/index.ts';

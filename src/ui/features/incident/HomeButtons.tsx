@@ -1,12 +1,11 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Incident, IncidentVm } from '../../../health/problems/incidents.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../components/time/clock.ts';
-
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Incident, IncidentVm } from '../../store/selectors/problems/incidents.ts';
 import { texts } from './texts.ts';
 
 /** The hosts report the moves within seconds after a request. Without any report, the admin can ask again. */

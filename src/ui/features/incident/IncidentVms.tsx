@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Incident, IncidentVm } from '../../../health/problems/incidents.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Incident, IncidentVm } from '../../store/selectors/problems/incidents.ts';
 import { selectVmActions } from '../../store/selectors/vmActions.ts';
-import { selectVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { DownVms } from '../problems/DownVms.tsx';
 import { StartOnDialog } from '../vms/actions/StartOnDialog.tsx';
 import { VmProblems } from '../vms/actions/VmProblems.tsx';

@@ -1,7 +1,7 @@
 import { lastFencing } from '../../../contract/cluster/clusterState.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { UnfencedHost } from '../../store/selectors/failovers.ts';
-import type { Incident } from '../../store/selectors/problems/incidents.ts';
+import type { Incident } from '../../../health/problems/incidents.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { UnfencedHost } from '../../../health/site/failovers.ts';
 
 /** Fencing is overdue after this many times its usual duration. */
 const overdueFactor = 2;

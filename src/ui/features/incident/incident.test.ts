@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { UnfencedHost } from '../../store/selectors/failovers.ts';
-import type { Incident, IncidentVm } from '../../store/selectors/problems/incidents.ts';
+import type { Incident, IncidentVm } from '../../../health/problems/incidents.ts';
+import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { fencingProgress, needsConfirmation } from './fencing.ts';
 import {
   incidentFacts,

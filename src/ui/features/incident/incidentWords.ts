@@ -1,9 +1,9 @@
 import { listed } from '../../../contract/listed.ts';
+import type { Incident } from '../../../health/problems/incidents.ts';
+import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { formatDuration, formatSpan } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { momentWord } from '../../components/time/moment.ts';
-import type { UnfencedHost } from '../../store/selectors/failovers.ts';
-import type { Incident } from '../../store/selectors/problems/incidents.ts';
 import { texts } from './texts.ts';
 
 /** Shown while no VM starts because the host is not confirmed to be off. */

@@ -1,5 +1,5 @@
+import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { count } from '../../../util/words.ts';
-import type { UnfencedHost } from '../../store/selectors/failovers.ts';
 
 interface Words {
   title: string;

@@ -1,5 +1,5 @@
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 
 /** The folder in which this host has most of the disks of its VMs, on shared storage if any. Empty if it has none. */
 export function useVmFolder({ hosts }: Cluster, node: string): string {

@@ -1,8 +1,8 @@
 import { useMemo } from 'react';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
+import { selectEvents } from '../../../health/site/events.ts';
+import { type Failover, selectFailovers } from '../../../health/site/failovers.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectEvents } from '../../store/selectors/events.ts';
-import { type Failover, selectFailovers } from '../../store/selectors/failovers.ts';
 import type { ChartMark } from './Chart.tsx';
 import { texts } from './texts.ts';
 

@@ -1,10 +1,10 @@
 import { Bullseye, Spinner } from '@patternfly/react-core';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
 import { NotificationsForm } from './NotificationsForm.tsx';
 import { texts } from './texts.ts';

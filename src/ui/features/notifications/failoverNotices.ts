@@ -1,6 +1,6 @@
+import { selectClusters } from '../../../health/site/clusters.ts';
+import { type Failover, selectFailovers, selectUnfenced } from '../../../health/site/failovers.ts';
 import { routeHref } from '../../routes/routes.ts';
-import { selectClusters } from '../../store/selectors/clusters.ts';
-import { type Failover, selectFailovers, selectUnfenced } from '../../store/selectors/failovers.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { countsText, titleOf } from '../history/failoverWords.ts';
 import { texts } from './texts.ts';

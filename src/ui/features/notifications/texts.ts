@@ -1,6 +1,6 @@
 import type { SmtpSecurity, WebhookForm } from '../../../contract/cluster/notifications.ts';
 import { listed } from '../../../contract/listed.ts';
-import type { UnfencedHost } from '../../store/selectors/failovers.ts';
+import type { UnfencedHost } from '../../../health/site/failovers.ts';
 
 export const texts = {
   title: (cluster: string) => `Notifications of ${cluster}`,

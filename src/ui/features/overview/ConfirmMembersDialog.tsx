@@ -1,9 +1,9 @@
 import { useState } from 'react';
 import { identityChanges, identityOf, type KnownHost } from '../../../contract/console-api/membership.ts';
+import { selectKnownHosts } from '../../../health/site/membership.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import { selectKnownHosts } from '../../store/selectors/membership.ts';
 import { texts } from './texts.ts';
 
 const words = texts.membership;

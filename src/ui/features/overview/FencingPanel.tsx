@@ -1,9 +1,9 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { texts } from './texts.ts';
 
 const words = texts.fencing;

@@ -1,15 +1,15 @@
-import { formatLatency } from '../../components/format.ts';
-import { HostName } from '../../components/HostName.tsx';
-import { Panel } from '../../components/layout/Panel.tsx';
-import { StaleBadge } from '../../components/status/StaleBadge.tsx';
-import { Status, StatusIcon } from '../../components/status/Status.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import {
   type HeartbeatRow,
   heartbeatRows,
   type LinkReading,
   linkSummaries,
-} from '../../store/selectors/heartbeat.ts';
+} from '../../../health/site/heartbeat.ts';
+import { formatLatency } from '../../components/format.ts';
+import { HostName } from '../../components/HostName.tsx';
+import { Panel } from '../../components/layout/Panel.tsx';
+import { StaleBadge } from '../../components/status/StaleBadge.tsx';
+import { Status, StatusIcon } from '../../components/status/Status.tsx';
 import { otherHeartbeats } from '../../store/selectors/otherHeartbeats.ts';
 import { texts } from './texts.ts';
 

@@ -1,5 +1,7 @@
 import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import type { Cluster, ClusterHost } from '../../../health/site/clusters.ts';
+import { runningCount } from '../../../health/site/vmCounts.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
@@ -7,8 +9,6 @@ import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster, ClusterHost } from '../../store/selectors/clusters.ts';
-import { runningCount } from '../../store/selectors/vmCounts.ts';
 import { hostStatus, isDown } from '../host-connection/hostStatus.ts';
 import { HostCpu, HostMemory } from '../hosts/HostLoad.tsx';
 import { MaintenanceLabel } from '../hosts/MaintenanceLabel.tsx';

@@ -1,8 +1,8 @@
 import { Alert, Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectKnownHosts, selectMembershipDoubts } from '../../../health/site/membership.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectKnownHosts, selectMembershipDoubts } from '../../store/selectors/membership.ts';
 import { ConfirmMembersDialog } from './ConfirmMembersDialog.tsx';
 import { texts } from './texts.ts';
 

@@ -1,8 +1,8 @@
 import { useState } from 'react';
+import { type ShownIncident, selectConcerns } from '../../../health/problems/concerns.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { type ShownIncident, selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';

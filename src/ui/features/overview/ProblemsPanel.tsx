@@ -1,14 +1,14 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import { HOST_FAILED, selectConcerns } from '../../../health/problems/concerns.ts';
+import { type Problem, problemsOf } from '../../../health/problems/problems.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { HOST_FAILED, selectConcerns } from '../../store/selectors/problems/concerns.ts';
-import { type Problem, problemsOf } from '../../store/selectors/problems/problems.ts';
 import { AcknowledgeButton } from '../problems/AcknowledgeButton.tsx';
 import { AcknowledgedProblems } from '../problems/AcknowledgedProblems.tsx';
 import { ProblemActions } from '../problems/ProblemActions.tsx';

@@ -1,4 +1,5 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatPart } from '../../components/format.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
@@ -8,7 +9,6 @@ import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { SyncState } from '../../components/status/SyncState.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { type QuorumDiskRow, quorumDiskRows } from '../../store/selectors/quorumDisks.ts';
 import { flawTone, placementStatus } from './quorumDiskStatus.ts';
 import { texts } from './texts.ts';

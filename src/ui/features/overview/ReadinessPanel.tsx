@@ -3,14 +3,14 @@ import { useId, useState } from 'react';
 import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmware } from '../../../health/site/vmware.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmware } from '../../store/selectors/vmware.ts';
 import { failureOutcome } from './failureOutcome.ts';
 import { texts } from './texts.ts';
 

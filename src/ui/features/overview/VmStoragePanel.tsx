@@ -4,14 +4,14 @@ import {
   storageWarningPercent,
   usedPercent,
 } from '../../../contract/host-api/storage.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { type VmStorageRow, vmStorageRows } from '../../../health/site/vmStorage.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Meter } from '../../components/Meter.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { type VmStorageRow, vmStorageRows } from '../../store/selectors/vmStorage.ts';
 import { texts } from './texts.ts';
 
 const words = texts.storage;

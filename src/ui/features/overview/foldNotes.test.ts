@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
-import type { Problem } from '../../store/selectors/problems/problems.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
 import { foldNotes } from './foldNotes.ts';
 
 const problem = (

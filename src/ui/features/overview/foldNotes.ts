@@ -1,4 +1,4 @@
-import type { Problem } from '../../store/selectors/problems/problems.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
 
 /**
  * Merges notes that several hosts report in the same words into one that names the hosts. Anything worse than

@@ -1,8 +1,8 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmware } from '../../../health/site/vmware.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmware } from '../../store/selectors/vmware.ts';
 import { PriorityList } from './list/PriorityList.tsx';
 import { placeText } from './list/placeText.ts';
 import type { Carry } from './list/useOrderList.ts';

@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { ConflictDialog } from './apply/ConflictDialog.tsx';
 import { DiscardDialog } from './apply/DiscardDialog.tsx';
 import { HeadActions } from './apply/HeadActions.tsx';

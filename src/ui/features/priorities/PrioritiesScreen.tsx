@@ -1,10 +1,10 @@
 import { Bullseye, Button, Spinner } from '@patternfly/react-core';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { routeHref } from '../../routes/routes.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import type { PolicyInForce } from '../../store/selectors/policy.ts';
 import { PrioritiesBody } from './PrioritiesBody.tsx';
 import { texts } from './texts/screen.ts';

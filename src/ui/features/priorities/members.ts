@@ -1,9 +1,9 @@
 import { useMemo } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { VmRow } from '../../../health/site/vms.ts';
+import { type EsxiVm, runsNow, selectVmware, siteHostOf } from '../../../health/site/vmware.ts';
 import { planHost } from '../../../planner/vmware/planInput.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { VmRow } from '../../store/selectors/vms.ts';
-import { type EsxiVm, runsNow, selectVmware, siteHostOf } from '../../store/selectors/vmware.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { type ClusterVms, type ListedVm, useClusterVms } from '../../store/useClusterVms.ts';
 

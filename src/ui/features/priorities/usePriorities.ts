@@ -1,8 +1,8 @@
 import { useMemo } from 'react';
 import { useStore } from 'zustand';
 import type { Policy } from '../../../contract/cluster/policy.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
 import type { Change } from './model/change.ts';
 import { type Draft, emptyDraft, isEdited, policyOf } from './model/draft.ts';

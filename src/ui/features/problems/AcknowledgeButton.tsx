@@ -1,11 +1,11 @@
 import { Button, FormGroup, Radio } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { problemId, problemTitle } from '../../../contract/cluster/acknowledgement.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Problem } from '../../store/selectors/problems/problems.ts';
 import { texts } from './texts.ts';
 
 const words = texts.acknowledge;

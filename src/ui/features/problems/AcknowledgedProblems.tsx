@@ -1,13 +1,12 @@
 import { Button, ExpandableSection } from '@patternfly/react-core';
+import type { Acknowledged } from '../../../health/problems/concerns.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { useNow } from '../../components/time/clock.ts';
-
 import { momentWord } from '../../components/time/moment.ts';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Acknowledged } from '../../store/selectors/problems/concerns.ts';
 import { texts } from './texts.ts';
 
 const words = texts.acknowledged;

@@ -1,7 +1,7 @@
+import { clusterHealth, selectConcerns } from '../../../health/problems/concerns.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { clusterHealth, selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import { healthTone, healthWord } from './health.ts';
 
 /** Health of a cluster beside the title of its screens. */

@@ -1,13 +1,13 @@
 import { Button, Checkbox } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Finding } from '../../../contract/finding.ts';
+import { selectBackups } from '../../../health/site/backups.ts';
+import { type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import { selectBackups } from '../../store/selectors/backups.ts';
-import { type VmRow } from '../../store/selectors/vms.ts';
 import { useClusterVms } from '../../store/useClusterVms.ts';
 import { texts } from './texts.ts';
 

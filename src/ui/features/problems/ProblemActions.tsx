@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { PausedOnHost } from '../../../health/site/vmProblem.ts';
 import { Command } from '../../components/Command.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Problem } from '../../store/selectors/problems/problems.ts';
-import type { PausedOnHost } from '../../store/selectors/vmProblem.ts';
 import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';

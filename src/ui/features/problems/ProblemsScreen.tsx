@@ -1,3 +1,6 @@
+import { selectConcerns } from '../../../health/problems/concerns.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
+import { type Cluster, selectClusters, selectIsCurrent } from '../../../health/site/clusters.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
@@ -5,9 +8,6 @@ import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { type Cluster, selectClusters, selectIsCurrent } from '../../store/selectors/clusters.ts';
-import { selectConcerns } from '../../store/selectors/problems/concerns.ts';
-import type { Problem } from '../../store/selectors/problems/problems.ts';
 import { ProblemActions } from './ProblemActions.tsx';
 import { texts } from './texts.ts';
 

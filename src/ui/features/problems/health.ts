@@ -1,6 +1,6 @@
+import type { Health } from '../../../health/problems/problems.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { texts } from '../../components/texts.ts';
-import type { Health } from '../../store/selectors/problems/problems.ts';
 
 export const healthTone: Record<Health, Tone> = {
   ok: 'ok',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { applySnapshot } from '../../store/reduce.ts';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { initialState } from '../../store/state.ts';
 import { hostDown } from '../../testing/fixtures/scenarios.ts';
 import { actionsOf } from './problemActions.ts';

@@ -1,7 +1,7 @@
 import { type FindingFamily, type FindingId, isOfFamily } from '../../../contract/findingIds.ts';
+import type { Problem } from '../../../health/problems/problems.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { type Route, routeHref } from '../../routes/routes.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import type { Problem } from '../../store/selectors/problems/problems.ts';
 import { texts } from './texts.ts';
 
 const words = texts.actions;

@@ -1,13 +1,13 @@
 import { matchSorter, rankings } from 'match-sorter';
 import type { HostPowerAction } from '../../../contract/console-api/calls/clusterCalls.ts';
+import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
+import { type HostIdentity, selectHosts } from '../../../health/site/hosts.ts';
+import { memoize } from '../../../health/site/memoize.ts';
+import { selectListedVmRows, type VmRow } from '../../../health/site/vms.ts';
+import { type ClusterVmware, selectVmware } from '../../../health/site/vmware.ts';
 import type { ClusterTab, Route } from '../../routes/routes.ts';
 import { texts as routeTexts } from '../../routes/texts.ts';
-import { memoize } from '../../store/memoize.ts';
-import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
-import { type HostIdentity, selectHosts } from '../../store/selectors/hosts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
-import { selectListedVmRows, type VmRow } from '../../store/selectors/vms.ts';
-import { type ClusterVmware, selectVmware } from '../../store/selectors/vmware.ts';
 import { texts } from './texts.ts';
 
 interface ChosenHost {

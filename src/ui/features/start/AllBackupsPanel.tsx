@@ -1,4 +1,5 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { selectBackups } from '../../../health/site/backups.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
@@ -6,7 +7,6 @@ import { Status } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectBackups } from '../../store/selectors/backups.ts';
 import { backupWord, worstFirst } from '../backups/backupWords.ts';
 import { texts } from './texts.ts';
 

@@ -1,5 +1,5 @@
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { useConsoleClient } from '../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { TerminalView } from './TerminalView.tsx';
 import { texts } from './texts.ts';
 

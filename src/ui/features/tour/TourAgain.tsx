@@ -1,6 +1,6 @@
 import { Button } from '@patternfly/react-core';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { useTour } from './TourContext.tsx';
 import { texts } from './texts.ts';
 

@@ -1,9 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { useEffect, useRef } from 'react';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import type { ClusterTab } from '../../routes/routes.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';
 import { useTour } from './TourContext.tsx';
 import { texts } from './texts.ts';

@@ -1,7 +1,7 @@
 import { Button } from '@patternfly/react-core';
+import { selectOpenProblems } from '../../../health/problems/concerns.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
-import { selectOpenProblems } from '../../store/selectors/problems/concerns.ts';
 import { useTour } from './TourContext.tsx';
 import { texts } from './texts.ts';
 

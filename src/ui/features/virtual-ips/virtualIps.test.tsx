@@ -3,8 +3,8 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { VirtualIp } from '../../../contract/cluster/virtualIp.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';

@@ -1,9 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import { selectBackups } from '../../../health/site/backups.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { ViewDialog } from '../../components/dialogs/ViewDialog.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectBackups } from '../../store/selectors/backups.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { TasksPanel } from '../backups/TasksPanel.tsx';
 import { ImportDialog, type StartedImport } from './ImportDialog.tsx';
 import { texts } from './texts.ts';

@@ -1,13 +1,13 @@
 import { Checkbox } from '@patternfly/react-core';
 import { Fragment, useId, useState } from 'react';
 import { type ImportedVm, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { NetworkFields } from '../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../kvm-place/useNetworks.ts';
 import { useVmFolder } from '../kvm-place/useVmFolder.ts';

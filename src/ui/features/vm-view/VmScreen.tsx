@@ -1,9 +1,9 @@
 import { Button, Switch } from '@patternfly/react-core';
 import { useId, useRef, useState } from 'react';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useKeyboardExit, wayOut } from '../../components/useWayOut.ts';
-import type { HostIdentity } from '../../store/selectors/hosts.ts';
 import { texts } from './texts.ts';
 import { type ScreenState, useScreen } from './useScreen.ts';
 

@@ -1,13 +1,13 @@
 import { VirtualMachineIcon } from '@patternfly/react-icons';
+import { selectClusters } from '../../../health/site/clusters.ts';
+import { selectListedVmRows, type VmRow } from '../../../health/site/vms.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import type { VmView } from '../../routes/routes.ts';
 import { UnknownPlace } from '../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../store/selectors/vmActions.ts';
-import { selectListedVmRows, type VmRow } from '../../store/selectors/vms.ts';
 import { SerialConsole } from '../terminal/SerialConsole.tsx';
 import { ActionButtons } from '../vms/actions/ActionButtons.tsx';
 import { Migrations } from '../vms/actions/Migrations.tsx';

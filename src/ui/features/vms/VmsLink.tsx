@@ -1,5 +1,5 @@
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { routeHref } from '../../routes/routes.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 import { texts } from './texts/list.ts';
 
 /** Link from a screen of one VM back to the list. */

@@ -1,13 +1,13 @@
 import { Button, SearchInput, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core';
 import { VirtualMachineIcon } from '@patternfly/react-icons';
 import { useDeferredValue, useMemo, useState } from 'react';
+import { selectLastBackups } from '../../../health/site/backups.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectListedVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
-import { selectLastBackups } from '../../store/selectors/backups.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectListedVmRows, vmRowsOf } from '../../store/selectors/vms.ts';
 import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { ImportButton } from '../vm-import/ImportButton.tsx';

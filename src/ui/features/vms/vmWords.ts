@@ -1,10 +1,10 @@
 import type { Vm } from '../../../contract/host-api/hostState.ts';
 import { isActive, isStuck, type Pause, pauseText, type VmState } from '../../../contract/vm/vm.ts';
 import type { PowerAction } from '../../../contract/vm/vmPower.ts';
+import type { StrandedVm } from '../../../health/site/leftVms.ts';
+import type { SyncState } from '../../../health/site/vmObstacles.ts';
+import type { VmRow } from '../../../health/site/vms.ts';
 import type { Tone } from '../../components/status/Status.tsx';
-import type { StrandedVm } from '../../store/selectors/leftVms.ts';
-import type { SyncState } from '../../store/selectors/vmObstacles.ts';
-import type { VmRow } from '../../store/selectors/vms.ts';
 import { copyStatus } from '../copies/copyStatus.ts';
 import { trialStatus } from './details/trialWords.ts';
 import { texts as pageTexts } from './texts/page.ts';

@@ -1,11 +1,11 @@
 import { isOfFamily } from '../../../contract/findingIds.ts';
+import { problemsOf, selectProblems } from '../../../health/problems/problems.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { problemsOf, selectProblems } from '../../store/selectors/problems/problems.ts';
 import { EsxiRemedy } from './hosts/EsxiRemedy.tsx';
 import { screen as words } from './texts/hosts.ts';
 

@@ -1,12 +1,12 @@
 import { Button } from '@patternfly/react-core';
 import { ServerIcon } from '@patternfly/react-icons';
 import { useState } from 'react';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { selectVmware } from '../../../health/site/vmware.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../store/selectors/clusters.ts';
-import { selectVmware } from '../../store/selectors/vmware.ts';
 import { DatastoresPanel } from './hosts/DatastoresPanel.tsx';
 import { EsxiHostsPanel } from './hosts/EsxiHostsPanel.tsx';
 import { LogInDialog } from './hosts/LogInDialog.tsx';

@@ -3,9 +3,9 @@ import { act, cleanup, fireEvent, screen, waitForElementToBeRemoved, within } fr
 import type { ReactNode } from 'react';
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import { selectProblems } from '../../../health/problems/problems.ts';
+import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { type Cluster, selectClusters } from '../../store/selectors/clusters.ts';
-import { selectProblems } from '../../store/selectors/problems/problems.ts';
 import { restorePoints } from '../../testing/fixtures/backups.ts';
 import { connection } from '../../testing/fixtures/hosts.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';

@@ -7,13 +7,12 @@ import {
   Masthead as PfMasthead,
 } from '@patternfly/react-core';
 import { BarsIcon } from '@patternfly/react-icons';
-
+import { selectConcerns } from '../../../health/problems/concerns.ts';
+import { selectClusters, selectIsCurrent } from '../../../health/site/clusters.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { Search } from '../../features/search/Search.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters, selectIsCurrent } from '../../store/selectors/clusters.ts';
-import { selectConcerns } from '../../store/selectors/problems/concerns.ts';
 import { texts } from '../texts.ts';
 import iconUrl from './icon.svg';
 

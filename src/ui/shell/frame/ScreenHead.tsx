@@ -1,8 +1,8 @@
+import { selectClusters } from '../../../health/site/clusters.ts';
 import { EmbeddedBar } from '../../features/embedded/EmbeddedBar.tsx';
 import { TourOffer } from '../../features/tour/TourOffer.tsx';
 import { useRoute } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../store/selectors/clusters.ts';
 import { currentCluster } from './currentCluster.ts';
 
 /** Shown above the screens of a cluster. The key resets the bar when the overview opens or closes. */

@@ -1,7 +1,7 @@
+import { HOST_FAILED, selectOpenProblems } from '../../../health/problems/concerns.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
+import { type Failover, selectFailovers, selectUnfenced } from '../../../health/site/failovers.ts';
 import { countsText, titleOf } from '../../features/history/failoverWords.ts';
-import { selectClusters } from '../../store/selectors/clusters.ts';
-import { type Failover, selectFailovers, selectUnfenced } from '../../store/selectors/failovers.ts';
-import { HOST_FAILED, selectOpenProblems } from '../../store/selectors/problems/concerns.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { texts } from '../texts.ts';
 

@@ -1,5 +1,5 @@
+import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Route } from '../../routes/routes.ts';
-import type { Cluster } from '../../store/selectors/clusters.ts';
 
 /** Key of the cluster that a screen belongs to. Null if it belongs to none. */
 export function currentCluster(route: Route, clusters: Cluster[]): string | null {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { selectBackups } from '../../../health/site/backups.ts';
 import { backedUp, ratesOverTime } from '../../testing/fixtures/backups.ts';
 import { MiB } from '../../testing/fixtures/hosts.ts';
 import { applyEvent, applySnapshot } from '../reduce.ts';
 import { initialState } from '../state.ts';
-import { selectBackups } from './backups.ts';
 
 it('shows the limit of a task that its job throttles', () => {
   const [backups] = Object.values(selectBackups(applySnapshot(initialState(), backedUp())));

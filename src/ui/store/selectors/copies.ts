@@ -1,9 +1,9 @@
 import type { CopyLabel, NamedCopy } from '../../../contract/vm/copies.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
-import { memoize } from '../memoize.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
+import { memoize } from '../../../health/site/memoize.ts';
+import { type ClusterVmware, type EsxiVm, selectVmware } from '../../../health/site/vmware.ts';
 import type { ConsoleState } from '../state.ts';
-import { selectClusters } from './clusters.ts';
-import { type ClusterVmware, type EsxiVm, selectVmware } from './vmware.ts';
 
 /** A copy that is not the VM, or not the only one. */
 export interface OtherCopy extends NamedCopy, CopyLabel {

@@ -1,6 +1,6 @@
-import { memoize } from '../memoize.ts';
+import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
+import { memoize } from '../../../health/site/memoize.ts';
 import type { ConsoleState } from '../state.ts';
-import { type Cluster, selectClusters } from './clusters.ts';
 
 const noIds: ReadonlySet<string> = new Set();
 

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { FailoverSummary } from '../../../contract/cluster/failover.ts';
 import type { HostView } from '../../../contract/console-api/consoleApi.ts';
+import {
+  type FailoverState,
+  selectFailovers,
+  selectMovedVms,
+  selectUnfenced,
+} from '../../../health/site/failovers.ts';
+import { selectVmRows } from '../../../health/site/vms.ts';
 import { hear, newSentences } from '../../shell/frame/announcements.ts';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { RECORD_ID } from '../../testing/fixtures/failoverRecords.ts';
@@ -9,8 +16,6 @@ import { connection, T0 } from '../../testing/fixtures/hosts.ts';
 import { healthyHosts, snapshot } from '../../testing/fixtures/scenarios.ts';
 import { applySnapshot } from '../reduce.ts';
 import { initialState } from '../state.ts';
-import { type FailoverState, selectFailovers, selectMovedVms, selectUnfenced } from './failovers.ts';
-import { selectVmRows } from './vms.ts';
 
 const summary = (more: Partial<FailoverSummary> = {}): FailoverSummary => ({
   id: RECORD_ID,

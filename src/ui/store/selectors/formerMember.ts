@@ -1,5 +1,5 @@
+import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import type { ConsoleState } from '../state.ts';
-import { type Cluster, selectClusters } from './clusters.ts';
 
 /**
  * The cluster that this console added the host to, although the host reports none: its removal was interrupted,

@@ -1,5 +1,5 @@
 import type { Heartbeat } from '../../../contract/cluster/heartbeats.ts';
-import type { Cluster } from './clusters.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
 
 /** The heartbeats in one shared folder, or on one serial cable. */
 export interface HeartbeatPlace {

@@ -1,9 +1,9 @@
 import { initialPolicy, type Policy } from '../../../contract/cluster/policy.ts';
 import type { PolicySection } from '../../../contract/host-api/hostState.ts';
-import { memoize } from '../memoize.ts';
+import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
+import { memoize } from '../../../health/site/memoize.ts';
 import type { ConsoleState } from '../state.ts';
-import { type Cluster, selectClusters } from './clusters.ts';
-import type { HostIdentity } from './hosts.ts';
 
 /** The policy of a cluster, as reported by its most trustworthy host. */
 export interface PolicyInForce {

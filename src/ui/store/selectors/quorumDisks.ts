@@ -1,7 +1,7 @@
 import type { QuorumDiskPlacement } from '../../../contract/cluster/clusterState.ts';
 import type { QuorumDisksSection } from '../../../contract/host-api/hostState.ts';
-import type { Cluster } from './clusters.ts';
-import type { HostIdentity } from './hosts.ts';
+import type { Cluster } from '../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../health/site/hosts.ts';
 
 type MountedDisk = QuorumDisksSection['disks'][number];
 

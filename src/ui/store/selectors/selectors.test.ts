@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import { healthOf, selectProblems } from '../../../health/problems/problems.ts';
+import { selectClusters, selectFreeHosts } from '../../../health/site/clusters.ts';
+import { selectHosts } from '../../../health/site/hosts.ts';
+import { selectVmRows } from '../../../health/site/vms.ts';
 import { CLUSTER_ID, clusterSection, links, quorumDisk } from '../../testing/fixtures/cluster.ts';
 import { connection, entry, hostView, load, system, T0, vm } from '../../testing/fixtures/hosts.ts';
 import {
@@ -13,10 +17,6 @@ import {
 } from '../../testing/fixtures/scenarios.ts';
 import { applyEvent, applySnapshot } from '../reduce.ts';
 import { initialState } from '../state.ts';
-import { selectClusters, selectFreeHosts } from './clusters.ts';
-import { selectHosts } from './hosts.ts';
-import { healthOf, selectProblems } from './problems/problems.ts';
-import { selectVmRows } from './vms.ts';
 
 const state = (from: Snapshot) => applySnapshot(initialState(), from);
 const cluster = (from: Snapshot) => {

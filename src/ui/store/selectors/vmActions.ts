@@ -1,5 +1,5 @@
 import type { PowerAction } from '../../../contract/vm/vmPower.ts';
-import { memoize } from '../memoize.ts';
+import { memoize } from '../../../health/site/memoize.ts';
 import type { ConsoleState } from '../state.ts';
 
 /** The power actions that this console is carrying out now, by uuid of the VM. */

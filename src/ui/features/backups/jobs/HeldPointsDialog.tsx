@@ -1,7 +1,7 @@
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
 import { timeOf } from '../../../../contract/backups/retention.ts';
+import type { BackupRow, ClusterBackups } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
-import type { BackupRow, ClusterBackups } from '../../../store/selectors/backups.ts';
 import { retentionWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';

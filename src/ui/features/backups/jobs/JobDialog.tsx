@@ -2,9 +2,9 @@ import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core'
 import { useId, useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
-import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
+import { selectBackups } from '../../../../health/site/backups.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectBackups } from '../../../store/selectors/backups.ts';
 import { backedUp } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';

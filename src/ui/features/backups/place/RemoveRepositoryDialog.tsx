@@ -2,9 +2,9 @@ import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { isDiskPlace } from '../../../../contract/backups/backupDisk.ts';
 import { parseMachinePlace, shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import type { ClusterBackups, Repository } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { ClusterBackups, Repository } from '../../../store/selectors/backups.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
 

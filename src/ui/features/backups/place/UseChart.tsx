@@ -1,7 +1,7 @@
+import type { Repository } from '../../../../health/site/backups.ts';
 import { hourMs } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { useNow } from '../../../components/time/clock.ts';
-import type { Repository } from '../../../store/selectors/backups.ts';
 import { SmallChart } from '../SmallChart.tsx';
 import { texts } from '../texts/index.ts';
 import { curveOf } from './forecast.ts';

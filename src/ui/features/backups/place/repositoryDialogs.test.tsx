@@ -2,9 +2,9 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import type { ReactNode } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
+import { type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { type ClusterBackups, selectBackups } from '../../../store/selectors/backups.ts';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { backedUp } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';

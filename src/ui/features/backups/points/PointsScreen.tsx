@@ -3,6 +3,10 @@ import { useState } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { responsibleInstance } from '../../../../health/site/vms.ts';
+import { type ClusterVmware, selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
@@ -13,15 +17,6 @@ import { momentWord } from '../../../components/time/moment.ts';
 import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import {
-  type BackupRow,
-  retentionOf,
-  selectBackups,
-  type TaskRow,
-} from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { responsibleInstance } from '../../../store/selectors/vms.ts';
-import { type ClusterVmware, selectVmware } from '../../../store/selectors/vmware.ts';
 import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { backupWord, copiedWord } from '../backupWords.ts';

@@ -7,6 +7,7 @@ import {
   type RestoreStart,
 } from '../../../../contract/backups/backupWork.ts';
 import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
+import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -15,7 +16,6 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { texts } from '../texts/index.ts';

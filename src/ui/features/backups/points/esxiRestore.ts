@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { offers } from '../../../../contract/vmware/probe.ts';
 import { type Datastore, takesFiles } from '../../../../contract/vmware/vmwareState.ts';
-import type { ClusterVmware, EsxiHost, EsxiVm } from '../../../store/selectors/vmware.ts';
+import type { ClusterVmware, EsxiHost, EsxiVm } from '../../../../health/site/vmware.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.restore.esxi;

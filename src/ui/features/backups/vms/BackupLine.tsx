@@ -1,5 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
+import type { BackupRow, TaskRow } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../../components/format.ts';
@@ -11,8 +13,6 @@ import { momentWord } from '../../../components/time/moment.ts';
 import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { BackupRow, TaskRow } from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { backupWord, copiedWord, reasonOf } from '../backupWords.ts';
 import { barsPath } from '../bars.ts';
 import { texts } from '../texts/index.ts';

@@ -1,15 +1,15 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import type { ClusterBackups } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { ClusterBackups } from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { selectVmware } from '../../../store/selectors/vmware.ts';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';

@@ -1,12 +1,12 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
+import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { ClusterBackups } from '../../../store/selectors/backups.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
 import { recoveredJobs, recoveryOrder } from './recovery.ts';

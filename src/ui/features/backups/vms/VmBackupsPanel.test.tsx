@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { backedUp, backupsFail, storedIn } from '../../../testing/fixtures/backups.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { BackupsScreen } from '../BackupsScreen.tsx';

@@ -1,11 +1,11 @@
 import { SearchInput } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
 import { worstFirst } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { CallOutput } from '../../../../contract/console-api/consoleApi.ts';
+import type { Repository } from '../../../../health/site/backups.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Repository } from '../../../store/selectors/backups.ts';
 
 export type StoredVm = CallOutput<'backups.stored'>['vms'][number] & { repository: string };
 

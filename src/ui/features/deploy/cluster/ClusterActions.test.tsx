@@ -2,8 +2,8 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { PlanStep } from '../../../../contract/deployment/deployment.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { CLUSTER_ID, clusterSection } from '../../../testing/fixtures/cluster.ts';
 import { facts } from '../../../testing/fixtures/facts.ts';
 import { bare, healthy, NAMES } from '../../../testing/fixtures/scenarios.ts';

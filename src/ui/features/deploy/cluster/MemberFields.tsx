@@ -1,13 +1,13 @@
 import { FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { FenceAgent, HostFacts } from '../../../../contract/deployment/deployment.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useOnArrival } from '../../../components/useOnArrival.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { commonDevices } from '../defaults/devices.ts';
 import { linksOf, type NewMember } from '../defaults/newMember.ts';
 import { DeviceSelect } from '../steps/DeviceSelect.tsx';

@@ -1,8 +1,8 @@
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { selectVmware } from '../../../store/selectors/vmware.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.removal;

@@ -1,9 +1,9 @@
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.shrink;

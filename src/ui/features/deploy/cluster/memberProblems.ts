@@ -1,5 +1,5 @@
 import { deploymentSpecSchema } from '../../../../contract/deployment/deployment.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { NewMember } from '../defaults/newMember.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,6 +1,6 @@
 import type { Connection } from '../../../../contract/console-api/inventory.ts';
 import { compareVersions } from '../../../../contract/version.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { ConsoleState } from '../../../store/state.ts';
 
 /**

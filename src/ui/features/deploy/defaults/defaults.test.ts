@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { applySnapshot } from '../../../store/reduce.ts';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { initialState } from '../../../store/state.ts';
 import { quorumDisk } from '../../../testing/fixtures/cluster.ts';
 import { facts, sharedFolders, threeFacts } from '../../../testing/fixtures/facts.ts';

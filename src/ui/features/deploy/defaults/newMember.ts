@@ -1,7 +1,7 @@
 import type { ClusterSection } from '../../../../contract/cluster/clusterState.ts';
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
 import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { commonDevices, quorumDiskCandidates } from './devices.ts';
 import { networkOf } from './networks.ts';
 

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { texts } from '../texts/index.ts';
 
 const { reasons } = texts.hosts;

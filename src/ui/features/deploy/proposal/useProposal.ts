@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react';
+import { selectClusters, selectFreeHosts } from '../../../../health/site/clusters.ts';
 import { type Action, useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
-import { selectClusters, selectFreeHosts } from '../../../store/selectors/clusters.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import { withDefaults } from '../defaults/withDefaults.ts';
 import { proposedHosts } from '../draft/eligibility.ts';

@@ -1,11 +1,11 @@
 import { Alert, Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Operation } from '../../../../contract/console-api/operation.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { OperationView } from '../../operations/OperationView.tsx';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import { restartDeployment } from '../draft/deployStore.ts';

@@ -1,10 +1,10 @@
 import type { Operation } from '../../../../contract/console-api/operation.ts';
 import { choiceWarnings } from '../../../../contract/deployment/choiceWarnings.ts';
 import type { ErrorInfo } from '../../../../contract/errors.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import { selectHosts } from '../../../../health/site/hosts.ts';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
-import { selectHosts } from '../../../store/selectors/hosts.ts';
 import { isEnded } from '../../operations/progress.ts';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import { useErased, useSpec } from '../defaults/useSpec.ts';

@@ -1,10 +1,10 @@
 import { type FailoverRecord, summaryOf } from '../../../../contract/cluster/failover.ts';
+import type { FailoverState } from '../../../../health/site/failovers.ts';
 import { formatDuration } from '../../../components/format.ts';
 import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { fullTime } from '../../../components/time/moment.ts';
-import type { FailoverState } from '../../../store/selectors/failovers.ts';
 import { beganAt, fencingText, totalMs } from './steps.ts';
 import { texts } from './texts.ts';
 

@@ -1,8 +1,8 @@
 import { useCallback, useEffect, useState } from 'react';
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
+import type { Failover } from '../../../../health/site/failovers.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Failover } from '../../../store/selectors/failovers.ts';
 
 /**
  * While a failover is in progress, its record is read again this long after each answer, since hosts push

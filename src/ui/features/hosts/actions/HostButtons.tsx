@@ -1,10 +1,10 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { EnterMaintenanceDialog } from '../EnterMaintenanceDialog.tsx';
 import { texts } from '../texts/index.ts';
 import { useMaintenance } from '../useMaintenance.ts';

@@ -1,14 +1,14 @@
 import { useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectFormerCluster } from '../../../store/selectors/formerMember.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { RemoveFromClusterDialog } from '../../deploy/cluster/RemoveFromClusterDialog.tsx';
 import { texts } from '../texts/index.ts';
 import { canConnect, canDisconnect } from './canConnect.ts';

@@ -2,12 +2,12 @@ import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
+import { selectVmRows, vmRowsOf } from '../../../../health/site/vms.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
-import { selectVmRows, vmRowsOf } from '../../../store/selectors/vms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,9 +1,8 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
-
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.maintenance;

@@ -1,4 +1,4 @@
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 
 export const canConnect = ({ connection: { state } }: HostIdentity): boolean =>
   ['disconnected', 'failed', 'reconnecting', 'version-mismatch'].includes(state);

@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import { selectHosts } from '../../../../health/site/hosts.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
-import { selectHosts } from '../../../store/selectors/hosts.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { policySection } from '../../../testing/fixtures/policy.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';

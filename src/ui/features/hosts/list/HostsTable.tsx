@@ -1,14 +1,14 @@
 import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
+import type { Cluster, ClusterHost } from '../../../../health/site/clusters.ts';
+import { countedVms, runningCount } from '../../../../health/site/vmCounts.ts';
 import { HostName } from '../../../components/HostName.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster, ClusterHost } from '../../../store/selectors/clusters.ts';
-import { countedVms, runningCount } from '../../../store/selectors/vmCounts.ts';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';
 import { hostStatus, isDown } from '../../host-connection/hostStatus.ts';
 import { HostMenu } from '../actions/HostMenu.tsx';

@@ -1,6 +1,6 @@
-import type { ClusterHost } from '../../../store/selectors/clusters.ts';
-import { runningCount } from '../../../store/selectors/vmCounts.ts';
-import type { HostSections } from '../../../store/state.ts';
+import type { ClusterHost } from '../../../../health/site/clusters.ts';
+import { type HostSections } from '../../../../health/site/state.ts';
+import { runningCount } from '../../../../health/site/vmCounts.ts';
 import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,6 +1,7 @@
 import { Button, Checkbox } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useId, useState } from 'react';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
@@ -8,7 +9,6 @@ import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/index.ts';
 import { useMaintenance } from '../useMaintenance.ts';
 

@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { FailoverSection } from '../../../../contract/host-api/hostState.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
@@ -11,7 +12,6 @@ import { Age, Since } from '../../../components/time/Age.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { moveStateTone, movesSummary, movesTitle } from '../moveWords.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,4 +1,5 @@
 import type { Connection } from '../../../../contract/console-api/inventory.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { errorText } from '../../../components/findings/findings.ts';
 import { formatSpan } from '../../../components/format.ts';
@@ -7,7 +8,6 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Since } from '../../../components/time/Age.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
 

@@ -1,6 +1,6 @@
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';
 import { texts } from '../texts/index.ts';

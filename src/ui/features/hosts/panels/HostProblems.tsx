@@ -1,10 +1,10 @@
+import { problemsOfHost, selectProblems } from '../../../../health/problems/problems.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { FindingLine } from '../../../components/findings/FindingLine.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
-import { problemsOfHost, selectProblems } from '../../../store/selectors/problems/problems.ts';
 import { ProblemActions } from '../../problems/ProblemActions.tsx';
 import { texts } from '../texts/index.ts';
 

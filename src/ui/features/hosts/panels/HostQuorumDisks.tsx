@@ -1,11 +1,11 @@
 import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { formatPart } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { SyncState } from '../../../components/status/SyncState.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.disks;

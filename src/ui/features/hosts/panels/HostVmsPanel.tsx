@@ -1,13 +1,13 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
+import { selectVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
-import { selectVmRows, type VmRow, vmRowsOf } from '../../../store/selectors/vms.ts';
 import { copyStatus } from '../../copies/copyStatus.ts';
 import { CopyAge } from '../../copies/OtherCopies.tsx';
 import { texts as states } from '../../vms/texts/states.ts';

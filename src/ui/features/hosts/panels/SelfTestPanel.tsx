@@ -5,6 +5,7 @@ import {
   stepTitle,
   verdictOf,
 } from '../../../../contract/host-api/selfTest.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -12,7 +13,6 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.selfTest;

@@ -1,6 +1,8 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { HostUpdates } from '../../../../contract/host-api/hostUpdates.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { Command } from '../../../components/Command.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -8,8 +10,6 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { HostPowerDialog } from '../actions/HostPowerDialog.tsx';
 import { texts } from '../texts/index.ts';
 

@@ -2,9 +2,9 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import type { HostUpdates } from '../../../../contract/host-api/hostUpdates.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import { selectHosts } from '../../../../health/site/hosts.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
-import { selectHosts } from '../../../store/selectors/hosts.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { UpdatesPanel } from './UpdatesPanel.tsx';

@@ -1,8 +1,8 @@
 import { Button } from '@patternfly/react-core';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { useSettled } from '../../../components/useSettled.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { offeredActions } from './targets.ts';
 import { actionLabel, useAct } from './VmActions.tsx';
 

@@ -1,9 +1,9 @@
 import { DropdownItem, DropdownList } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { routeHref, type VmView } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
 import { actionLabel, useAct } from './VmActions.tsx';

@@ -1,7 +1,7 @@
 import { Dropdown, MenuToggle } from '@patternfly/react-core';
 import { useState } from 'react';
 
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
 

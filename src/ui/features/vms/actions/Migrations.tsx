@@ -1,11 +1,11 @@
 import { Button } from '@patternfly/react-core';
 import type { Operation } from '../../../../contract/console-api/operation.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/actions.ts';
 
 const words = texts.results;

@@ -1,6 +1,6 @@
 import { Dropdown, DropdownGroup } from '@patternfly/react-core';
 import { useEffect, useRef, useState } from 'react';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { CopyMenuGroups } from '../../copies/OtherCopies.tsx';
 import { texts } from '../texts/actions.ts';

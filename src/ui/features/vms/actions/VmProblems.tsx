@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import type { Operation } from '../../../../contract/console-api/operation.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
 import { useAct } from './VmActions.tsx';

@@ -2,8 +2,8 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
+import { selectVmRows } from '../../../../health/site/vms.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectVmRows } from '../../../store/selectors/vms.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { operation } from '../../../testing/fixtures/deployment.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';

@@ -1,6 +1,6 @@
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { actionsFor, type PowerAction } from '../../../../contract/vm/vmPower.ts';
-import { responsibleInstance, type VmRow } from '../../../store/selectors/vms.ts';
+import { responsibleInstance, type VmRow } from '../../../../health/site/vms.ts';
 import type { VmAction } from '../texts/actions.ts';
 
 /** In the order of a menu: the most destructive action comes last. */

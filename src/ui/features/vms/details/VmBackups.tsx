@@ -1,10 +1,10 @@
+import { type BackupRow, selectBackups } from '../../../../health/site/backups.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { type BackupRow, selectBackups } from '../../../store/selectors/backups.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { backupWord, copiedWord, reasonOf } from '../../backups/backupWords.ts';
 import { texts } from '../texts/page.ts';
 

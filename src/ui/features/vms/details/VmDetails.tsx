@@ -1,10 +1,10 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age, Since } from '../../../components/time/Age.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { CopyLines } from '../../copies/OtherCopies.tsx';
 import { ActionButtons } from '../actions/ActionButtons.tsx';

@@ -1,9 +1,9 @@
 import type { Finding } from '../../../../contract/finding.ts';
+import type { TriedOn } from '../../../../health/site/vmObstacles.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
-import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/page.ts';
 import { texts as states } from '../texts/states.ts';
 import { triedAt } from './trialWords.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
+import type { TriedOn } from '../../../../health/site/vmObstacles.ts';
 import { trialStatus, triedAt } from './trialWords.ts';
 
 const on = (host: string, title?: string): TriedOn => ({

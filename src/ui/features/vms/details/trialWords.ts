@@ -1,8 +1,8 @@
 import { isSameDay } from 'date-fns';
+import type { TriedOn } from '../../../../health/site/vmObstacles.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import type { Tone } from '../../../components/status/Status.tsx';
 import { momentWord } from '../../../components/time/moment.ts';
-import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/states.ts';
 
 const words = texts.trials;

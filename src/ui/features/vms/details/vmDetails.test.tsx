@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act, cleanup, screen } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
+import { selectVmRows } from '../../../../health/site/vms.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectVmRows } from '../../../store/selectors/vms.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { VmDetails } from './VmDetails.tsx';

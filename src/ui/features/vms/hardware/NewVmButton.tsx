@@ -1,11 +1,11 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { Command } from '../../../components/Command.tsx';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { HostIdentity } from '../../../store/selectors/hosts.ts';
 import { texts } from '../texts/list.ts';
 import { virtManagerCommand } from './virtManager.ts';
 

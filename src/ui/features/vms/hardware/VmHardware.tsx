@@ -1,6 +1,6 @@
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { Command } from '../../../components/Command.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/page.ts';
 import { virtManagerCommand } from './virtManager.ts';
 

@@ -1,9 +1,9 @@
 import { Table, TableContext, TableVariant, Th, Thead, Tr } from '@patternfly/react-table';
 import { measureElement, useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
+import { selectLastBackups } from '../../../../health/site/backups.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectLastBackups } from '../../../store/selectors/backups.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { VmMenu } from '../actions/VmMenu.tsx';
 import { texts, vmColumns } from '../texts/list.ts';
 import { isOnSingleHost } from '../vmWords.ts';

@@ -1,5 +1,5 @@
 import { useCallback, useMemo, useState } from 'react';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { vmRowKey } from './vmList.ts';
 
 export interface Chosen {

@@ -1,5 +1,5 @@
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { protectionStatus, rowStatus } from '../vmWords.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { selectVmRows } from '../../../../health/site/vms.ts';
 import { applySnapshot } from '../../../store/reduce.ts';
-import { selectVmRows } from '../../../store/selectors/vms.ts';
 import { initialState } from '../../../store/state.ts';
 import { matches } from '../../../store/useClusterVms.ts';
 import { failedOver, recovered, unfenced } from '../../../testing/fixtures/failovers.ts';

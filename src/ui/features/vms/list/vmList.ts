@@ -2,9 +2,9 @@ import type { VmBackup } from '../../../../contract/backups/backup.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isRunning } from '../../../../contract/vm/vm.ts';
-import { isMissed, isWaiting } from '../../../store/selectors/leftVms.ts';
-import type { SyncState } from '../../../store/selectors/vmObstacles.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import { isMissed, isWaiting } from '../../../../health/site/leftVms.ts';
+import type { SyncState } from '../../../../health/site/vmObstacles.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { type VmColumn, type VmView, vmColumns } from '../texts/list.ts';
 
 /** The list would be useless without the first three columns. */

@@ -1,10 +1,10 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { VmTrials } from '../details/VmTrials.tsx';
 import { texts } from '../texts/page.ts';
 import { type JudgedNeed, judgeNeeds } from './whoHas.ts';

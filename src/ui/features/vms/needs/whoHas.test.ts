@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TrialDevice } from '../../../../contract/vm/trial.ts';
-import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
+import type { TriedOn } from '../../../../health/site/vmObstacles.ts';
 import { judgeNeeds } from './whoHas.ts';
 
 const on = (host: string, isProved: boolean, devices?: TrialDevice[]): TriedOn => ({

@@ -1,6 +1,6 @@
 import type { VmNeed } from '../../../../contract/vm/vmNeeds.ts';
-import type { TriedOn } from '../../../store/selectors/vmObstacles.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
+import type { TriedOn } from '../../../../health/site/vmObstacles.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.needs;

@@ -4,11 +4,11 @@ import {
   staysDownText,
   yieldedTexts,
 } from '../../../../contract/cluster/planText.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { VmRow } from '../../../store/selectors/vms.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.forecast;

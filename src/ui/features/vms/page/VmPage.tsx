@@ -1,12 +1,12 @@
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { selectListedVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Screen } from '../../../components/layout/Screen.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { UnknownPlace } from '../../../routes/UnknownPlace.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import { selectListedVmRows, type VmRow, vmRowsOf } from '../../../store/selectors/vms.ts';
 import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';

@@ -1,7 +1,7 @@
+import type { Cluster } from '../../../../health/site/clusters.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { selectPolicies } from '../../../store/selectors/policy.ts';
 import { texts } from '../texts/page.ts';
 import { placeInOrder } from './placeInOrder.ts';

@@ -1,6 +1,6 @@
 import type { VmState } from '../../../../contract/vm/vm.ts';
 import type { PowerAction } from '../../../../contract/vm/vmPower.ts';
-import type { SyncState } from '../../../store/selectors/vmObstacles.ts';
+import type { SyncState } from '../../../../health/site/vmObstacles.ts';
 
 const states: Record<VmState, string> = {
   running: 'running',

@@ -1,12 +1,12 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { board as words } from '../texts/failover.ts';
 import { type BoardForm, type BoardProblems, boardForm, readBoard } from './boardForm.ts';
 

@@ -1,6 +1,6 @@
+import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../../health/site/vmware.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
-import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../store/selectors/vmware.ts';
 import { places as words } from '../texts/failover.ts';
 import { vmPlaces } from './vmPlaces.ts';
 

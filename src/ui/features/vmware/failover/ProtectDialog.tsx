@@ -1,12 +1,12 @@
 import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
+import { type ClusterVmware, siteHostOf } from '../../../../health/site/vmware.ts';
 import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import { type ClusterVmware, siteHostOf } from '../../../store/selectors/vmware.ts';
 import { places, protect as words } from '../texts/failover.ts';
 import { vmPlaces } from './vmPlaces.ts';
 

@@ -1,7 +1,7 @@
 import { useState } from 'react';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { stop as words } from '../texts/failover.ts';
 
 /** Begins the planned stop of a host, or ends it. */

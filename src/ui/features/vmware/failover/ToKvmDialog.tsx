@@ -1,12 +1,12 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { ClusterVmware, EsxiVm } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVmware, EsxiVm } from '../../../store/selectors/vmware.ts';
 import { KvmTargetFields, useKvmTarget } from '../moves/KvmTargetFields.tsx';
 import { toKvm as words } from '../texts/failover.ts';
 

@@ -1,5 +1,5 @@
+import type { EsxiVm } from '../../../../health/site/vmware.ts';
 import { placesOf, type SiteHost } from '../../../../planner/vmware/places.ts';
-import type { EsxiVm } from '../../../store/selectors/vmware.ts';
 import { places as words } from '../texts/failover.ts';
 
 export interface VmPlaces {

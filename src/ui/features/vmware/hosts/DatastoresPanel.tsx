@@ -5,12 +5,12 @@ import {
   usedPercent,
 } from '../../../../contract/host-api/storage.ts';
 import type { Datastore } from '../../../../contract/vmware/vmwareState.ts';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { formatPart } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { datastores as words } from '../texts/hosts.ts';
 
 const { columns } = words;

@@ -1,5 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
+import { countedVms } from '../../../../health/site/vmCounts.ts';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
 import { HostName } from '../../../components/HostName.tsx';
@@ -7,8 +9,6 @@ import { Meter } from '../../../components/Meter.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
-import { countedVms } from '../../../store/selectors/vmCounts.ts';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { board, ofHost, stop } from '../texts/failover.ts';
 import { probe as probeWords, hosts as words } from '../texts/hosts.ts';
 import { esxiStatus, failoverStatus, probeStatus } from './esxiStatus.ts';

@@ -1,11 +1,11 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { selectVmware } from '../../../store/selectors/vmware.ts';
 import { ConfirmOffDialog } from '../../confirm-off/ConfirmOffDialog.tsx';
 import { BoardDialog } from '../failover/BoardDialog.tsx';
 import { ProtectDialog } from '../failover/ProtectDialog.tsx';

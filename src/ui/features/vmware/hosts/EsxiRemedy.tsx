@@ -1,9 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Finding } from '../../../../contract/finding.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import { selectVmware } from '../../../store/selectors/vmware.ts';
 import { hosts as words } from '../texts/hosts.ts';
 import { LogInDialog } from './LogInDialog.tsx';
 import { ProbeDialog } from './ProbeDialog.tsx';

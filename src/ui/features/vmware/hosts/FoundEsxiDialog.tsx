@@ -1,14 +1,14 @@
 import { FormGroup, FormSelect, FormSelectOption, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { FoundEsxi } from '../../../../contract/console-api/calls/vmwareCalls.ts';
+import { type Cluster, selectClusters } from '../../../../health/site/clusters.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { navigate, useRoute } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { type Cluster, selectClusters } from '../../../store/selectors/clusters.ts';
-import { selectVmware } from '../../../store/selectors/vmware.ts';
 import { keyStays, screen, setUp, setUpWorkstation } from '../texts/hosts.ts';
 import { type EsxiFields, isSameHost, proposeFields, readFields } from './esxiForm.ts';
 import { FoldersField } from './FoldersField.tsx';

@@ -7,6 +7,7 @@ import {
   type ProbeReport,
   probeSteps,
 } from '../../../../contract/vmware/probe.ts';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatDuration } from '../../../components/format.ts';
@@ -15,7 +16,6 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { probe as words } from '../texts/hosts.ts';
 import { probeStatus } from './esxiStatus.ts';
 

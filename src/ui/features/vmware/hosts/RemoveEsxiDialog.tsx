@@ -1,9 +1,9 @@
 import { Checkbox, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import { countedVms } from '../../../../health/site/vmCounts.ts';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import { countedVms } from '../../../store/selectors/vmCounts.ts';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { remove, removeWorkstation } from '../texts/hosts.ts';
 
 /** Undoes what adding the host has done. */

@@ -1,6 +1,6 @@
 import { offers } from '../../../../contract/vmware/probe.ts';
+import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import type { Tone } from '../../../components/status/Status.tsx';
-import type { EsxiHost } from '../../../store/selectors/vmware.ts';
 import { ofHost } from '../texts/failover.ts';
 import { hosts, probe as words } from '../texts/hosts.ts';
 

@@ -3,8 +3,8 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectClusters } from '../../../store/selectors/clusters.ts';
 import { foundWorkstation, vmware } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { VmwareScreen } from '../VmwareScreen.tsx';

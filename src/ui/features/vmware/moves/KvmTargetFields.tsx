@@ -1,12 +1,12 @@
 import { useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
 import type { KvmFallback } from '../../../../contract/vmware/vmwareSettings.ts';
+import { selectBackups } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectBackups } from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { useVmFolder } from '../../kvm-place/useVmFolder.ts';

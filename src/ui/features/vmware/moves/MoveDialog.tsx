@@ -1,10 +1,10 @@
 import { useMemo, useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { prepare as words } from '../texts/moves.ts';
 import { KvmTargetFields, useKvmTarget } from './KvmTargetFields.tsx';

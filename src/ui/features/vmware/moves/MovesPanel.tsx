@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
-import type { ClusterVmware } from '../../../store/selectors/vmware.ts';
 import { moves as words } from '../texts/moves.ts';
 import { DecideDialog, type Decision } from './DecideDialog.tsx';
 import { MoveRow } from './MoveRow.tsx';

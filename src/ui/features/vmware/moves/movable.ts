@@ -1,6 +1,6 @@
 import type { KvmMove } from '../../../../contract/host-api/kvmMove.ts';
 import { offers } from '../../../../contract/vmware/probe.ts';
-import type { EsxiVm } from '../../../store/selectors/vmware.ts';
+import type { EsxiVm } from '../../../../health/site/vmware.ts';
 import type { ListedVm } from '../../../store/useClusterVms.ts';
 import { probe } from '../texts/hosts.ts';
 import { prepare as words } from '../texts/moves.ts';

@@ -1,6 +1,6 @@
 import type { VmwareAction } from '../../../../contract/host-api/vmwareCalls.ts';
+import type { EsxiVm } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
-import type { EsxiVm } from '../../../store/selectors/vmware.ts';
 import { confirm, vms } from '../texts/vms.ts';
 
 export interface Confirmed {

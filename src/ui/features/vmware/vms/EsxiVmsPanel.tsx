@@ -1,13 +1,13 @@
 import { Pagination, SearchInput } from '@patternfly/react-core';
 import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import { selectLastBackups } from '../../../../health/site/backups.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { type ClusterVmware, type EsxiVm, runsNow } from '../../../../health/site/vmware.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
-import { selectLastBackups } from '../../../store/selectors/backups.ts';
-import type { Cluster } from '../../../store/selectors/clusters.ts';
 import { otherCopyOf } from '../../../store/selectors/copies.ts';
-import { type ClusterVmware, type EsxiVm, runsNow } from '../../../store/selectors/vmware.ts';
 import { matches } from '../../../store/useClusterVms.ts';
 import { CopyActions } from '../../copies/CopyActions.tsx';
 import { FailoverCell } from '../failover/FailoverCell.tsx';

@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareAction } from '../../../../contract/host-api/vmwareCalls.ts';
+import type { EsxiVm } from '../../../../health/site/vmware.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import type { EsxiVm } from '../../../store/selectors/vmware.ts';
 
 /** Not its UUID: two VMs may have the same, and an invalid one has none. */
 export const keyOf = ({ host, vmx }: EsxiVm): string => `${host.name} ${vmx}`;

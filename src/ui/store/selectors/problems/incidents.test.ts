@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
+import { clusterHealth, selectConcerns } from '../../../../health/problems/concerns.ts';
+import { outagesOf, selectIncidents } from '../../../../health/problems/incidents.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import type { Failover } from '../../../../health/site/failovers.ts';
+import { isMissed } from '../../../../health/site/leftVms.ts';
+import { selectVmRows } from '../../../../health/site/vms.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { RECORD_ID } from '../../../testing/fixtures/failoverRecords.ts';
 import {
@@ -14,12 +20,6 @@ import { vm } from '../../../testing/fixtures/hosts.ts';
 import { healthy, hostDown, troubled } from '../../../testing/fixtures/scenarios.ts';
 import { applySnapshot } from '../../reduce.ts';
 import { initialState } from '../../state.ts';
-import { selectClusters } from '../clusters.ts';
-import type { Failover } from '../failovers.ts';
-import { isMissed } from '../leftVms.ts';
-import { selectVmRows } from '../vms.ts';
-import { clusterHealth, selectConcerns } from './concerns.ts';
-import { outagesOf, selectIncidents } from './incidents.ts';
 
 const state = (from: Snapshot) => applySnapshot(initialState(), from);
 const incidents = (from: Snapshot) => selectIncidents(state(from))[CLUSTER_ID] ?? [];

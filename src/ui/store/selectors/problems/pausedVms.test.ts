@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
+import { selectOpenProblems } from '../../../../health/problems/concerns.ts';
+import { healthOf, problemsOf, selectProblems } from '../../../../health/problems/problems.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
+import { vmStorageRows } from '../../../../health/site/vmStorage.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { healthy, storageFull, troubled } from '../../../testing/fixtures/scenarios.ts';
 import { applySnapshot } from '../../reduce.ts';
 import { initialState } from '../../state.ts';
-import { selectClusters } from '../clusters.ts';
-import { vmStorageRows } from '../vmStorage.ts';
-import { selectOpenProblems } from './concerns.ts';
-import { healthOf, problemsOf, selectProblems } from './problems.ts';
 
 it('reports VMs paused on full storage as an error, with the storage and how to resume them', () => {
   const state = applySnapshot(initialState(), storageFull());

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Fencing } from '../../../../contract/cluster/clusterState.ts';
+import { selectOpenProblems } from '../../../../health/problems/concerns.ts';
 import { embedded } from '../../../testing/fixtures/embedded.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { applySnapshot } from '../../reduce.ts';
 import { initialState } from '../../state.ts';
-import { selectOpenProblems } from './concerns.ts';
 
 const ids = ['no-watchdog', 'software-watchdog'];
 

@@ -1,6 +1,6 @@
-import type { Connection } from '../../../contract/console-api/inventory.ts';
-import { keeper, memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import type { Connection } from '../../contract/console-api/inventory.ts';
+import { keeper, memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /**
  * How current a host's data is. `live`: being updated now. `stale`: was live once and may be outdated.
@@ -30,12 +30,12 @@ const keepHosts = keeper<HostIdentity>();
 /** Every host of the inventory, by id. Does not depend on load or VMs. */
 export const selectHosts = memoize(
   [
-    (state: ConsoleState) => state.hostIds,
-    (state: ConsoleState) => state.entries,
-    (state: ConsoleState) => state.connections,
-    (state: ConsoleState) => state.lastHeardAt,
-    (state: ConsoleState) => state.sections.system,
-    (state: ConsoleState) => state.linkLostAt,
+    (state: SiteState) => state.hostIds,
+    (state: SiteState) => state.entries,
+    (state: SiteState) => state.connections,
+    (state: SiteState) => state.lastHeardAt,
+    (state: SiteState) => state.sections.system,
+    (state: SiteState) => state.linkLostAt,
   ] as const,
   (ids, entries, connections, lastHeardAt, system, linkLostAt): Record<string, HostIdentity> => {
     const hosts = new Map<string, HostIdentity>();

@@ -1,6 +1,6 @@
-import type { ClusterSection } from '../../../../contract/cluster/clusterState.ts';
-import type { Finding } from '../../../../contract/finding.ts';
-import type { Cluster } from '../clusters.ts';
+import type { ClusterSection } from '../../contract/cluster/clusterState.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { Cluster } from '../site/clusters.ts';
 
 /**
  * Hosts that SBD may not be able to reset when they hang. One finding for all of them, since the hosts of a

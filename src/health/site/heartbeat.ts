@@ -1,4 +1,4 @@
-import type { HeartbeatLink, LinkPeer } from '../../../contract/cluster/clusterState.ts';
+import type { HeartbeatLink, LinkPeer } from '../../contract/cluster/clusterState.ts';
 import type { Cluster } from './clusters.ts';
 
 /** What one host reports about one link to one peer. Null if it reports nothing. */

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../contract/finding.ts';
-import type { Trial } from '../../../contract/vm/trial.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { Trial } from '../../contract/vm/trial.ts';
 import { isMissed, type StrandedVm } from './leftVms.ts';
 
 /** For a VM that is down together with its host, although it should run. */

@@ -1,14 +1,14 @@
-import { type ClusterEvent, mergeEvents } from '../../../contract/cluster/events.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import { type ClusterEvent, mergeEvents } from '../../contract/cluster/events.ts';
 import { selectClusters } from './clusters.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /** A switch that fails takes down one link of all hosts at the same moment. */
 const SAME_CAUSE_MS = 15_000;
 
 /** By cluster key, newest first: all events that any of its hosts recorded. */
 export const selectEvents = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.history] as const,
+  [selectClusters, (state: SiteState) => state.sections.history] as const,
   (clusters, histories): Record<string, ClusterEvent[]> =>
     Object.fromEntries(
       clusters.map(({ key, hosts }) => [

@@ -5,13 +5,13 @@ import type {
   RepositoryView,
   Retention,
   VmBackup,
-} from '../../../contract/backups/backup.ts';
-import { parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
-import { widest } from '../../../contract/backups/retention.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+} from '../../contract/backups/backup.ts';
+import { parseDiskPlace } from '../../contract/backups/backupDisk.ts';
+import { widest } from '../../contract/backups/retention.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /** The backups of one VM by one job, as reported by the host that makes them. */
 export interface BackupRow extends VmBackup {
@@ -56,7 +56,7 @@ export interface ClusterBackups {
 
 /** By cluster key. Clusters whose hosts report no backups are absent. */
 export const selectBackups = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.backups] as const,
+  [selectClusters, (state: SiteState) => state.sections.backups] as const,
   (clusters, sections): Record<string, ClusterBackups> =>
     Object.fromEntries(
       clusters.flatMap((cluster) => {
@@ -70,7 +70,7 @@ export const selectBackups = memoize(
 export const selectLastBackups = memoize([selectBackups] as const, (all): ReadonlyMap<string, BackupRow> => {
   const rows = Object.values(all).flatMap((backups) => backups.rows);
   return new Map(
-    rows.toSorted((one, other) => (one.last?.at ?? 0) - (other.last?.at ?? 0)).map((row) => [row.uuid, row]),
+    [...rows].sort((one, other) => (one.last?.at ?? 0) - (other.last?.at ?? 0)).map((row) => [row.uuid, row]),
   );
 });
 

@@ -1,19 +1,19 @@
-import type { BackupsSection } from '../../../../contract/backups/backup.ts';
-import { type Finding, severityRank } from '../../../../contract/finding.ts';
+import type { BackupsSection } from '../../contract/backups/backup.ts';
+import { type Finding, severityRank } from '../../contract/finding.ts';
 import type {
   FailoverSection,
   PolicySection,
   QuorumDisksSection,
   SyncReport,
-} from '../../../../contract/host-api/hostState.ts';
-import { memoize } from '../../memoize.ts';
-import type { ConsoleState } from '../../state.ts';
-import { type Cluster, selectClusters, selectFreeHosts } from '../clusters.ts';
-import type { HostIdentity } from '../hosts.ts';
-import { selectMembershipDoubts } from '../membership.ts';
-import type { PausedOnHost } from '../vmProblem.ts';
-import { vmStorageRows } from '../vmStorage.ts';
-import { selectVmRows, vmRowsOf } from '../vms.ts';
+} from '../../contract/host-api/hostState.ts';
+import { type Cluster, selectClusters, selectFreeHosts } from '../site/clusters.ts';
+import type { HostIdentity } from '../site/hosts.ts';
+import { selectMembershipDoubts } from '../site/membership.ts';
+import { memoize } from '../site/memoize.ts';
+import type { SiteState } from '../site/state.ts';
+import type { PausedOnHost } from '../site/vmProblem.ts';
+import { vmStorageRows } from '../site/vmStorage.ts';
+import { selectVmRows, vmRowsOf } from '../site/vms.ts';
 import { connectionProblem } from './connectionProblem.ts';
 import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
@@ -44,13 +44,13 @@ const selectHostProblems = memoize(
   [
     selectClusters,
     selectFreeHosts,
-    (state: ConsoleState) => state.sections.system,
-    (state: ConsoleState) => state.sections.quorumDisks,
-    (state: ConsoleState) => state.unreadable,
-    (state: ConsoleState) => state.sections.failover,
-    (state: ConsoleState) => state.sections.policy,
-    (state: ConsoleState) => state.sections.backups,
-    (state: ConsoleState) => state.readiness,
+    (state: SiteState) => state.sections.system,
+    (state: SiteState) => state.sections.quorumDisks,
+    (state: SiteState) => state.unreadable,
+    (state: SiteState) => state.sections.failover,
+    (state: SiteState) => state.sections.policy,
+    (state: SiteState) => state.sections.backups,
+    (state: SiteState) => state.readiness,
     selectMembershipDoubts,
   ] as const,
   (
@@ -96,8 +96,8 @@ export const selectProblems = memoize(
     selectHostProblems,
     selectClusters,
     selectVmRows,
-    (state: ConsoleState) => state.sections.vms,
-    (state: ConsoleState) => state.sections.failover,
+    (state: SiteState) => state.sections.vms,
+    (state: SiteState) => state.sections.failover,
     selectVmwareProblems,
   ] as const,
   (ofHosts, clusters, rows, sections, failovers, ofVmware): Problem[] => {
@@ -166,7 +166,7 @@ interface ToldSections {
 
 function addClusterFindings(sink: ProblemSink, cluster: Cluster, sections: ToldSections): void {
   // The host whose view is shown comes first: if several hosts report the same problem, its wording is used.
-  const told = cluster.hosts.toSorted(
+  const told = [...cluster.hosts].sort(
     (a, b) => Number(b.host?.id === cluster.viewFrom.id) - Number(a.host?.id === cluster.viewFrom.id),
   );
   for (const { host, view } of told) {

@@ -1,5 +1,5 @@
-import type { FindingId } from '../../../../contract/findingIds.ts';
-import type { Cluster } from '../clusters.ts';
+import type { FindingId } from '../../contract/findingIds.ts';
+import type { Cluster } from '../site/clusters.ts';
 import type { Incident } from './incidents.ts';
 import type { Problem } from './problems.ts';
 

@@ -1,6 +1,6 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
-import type { Cluster } from '../clusters.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { QuorumDisksSection } from '../../contract/host-api/hostState.ts';
+import type { Cluster } from '../site/clusters.ts';
 
 const names = (list: string[]) => list.join(', ');
 
@@ -32,7 +32,7 @@ function membershipFindings(cluster: Cluster): Finding[] {
   for (const { host, view } of liveViews(cluster)) {
     if (view.engine !== 'running') continue;
     const members = view.members.filter((member) => member.online).map((member) => member.name);
-    const key = members.toSorted().join('\n');
+    const key = [...members].sort().join('\n');
     const side = sides.get(key) ?? { seenBy: [], members, quorate: false };
     side.seenBy.push(host.name);
     side.quorate ||= view.quorate;

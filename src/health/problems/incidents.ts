@@ -1,8 +1,7 @@
-import type { FailedOverVm, Why } from '../../../../contract/cluster/failover.ts';
-import { isActive } from '../../../../contract/vm/vm.ts';
-import { memoize } from '../../memoize.ts';
-import { type Cluster, selectClusters } from '../clusters.ts';
-import { selectEvents } from '../events.ts';
+import type { FailedOverVm, Why } from '../../contract/cluster/failover.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import { type Cluster, selectClusters } from '../site/clusters.ts';
+import { selectEvents } from '../site/events.ts';
 import {
   awaitsFailover,
   type Failover,
@@ -10,9 +9,10 @@ import {
   selectFailovers,
   selectUnfenced,
   type UnfencedHost,
-} from '../failovers.ts';
-import { isWaiting } from '../leftVms.ts';
-import { selectVmRows, type VmRow, vmRowsOf } from '../vms.ts';
+} from '../site/failovers.ts';
+import { isWaiting } from '../site/leftVms.ts';
+import { memoize } from '../site/memoize.ts';
+import { selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
 
 /**
  * | state | |
@@ -116,7 +116,7 @@ interface Return {
 
 /** Groups the failovers of a host, newest first, as long as it did not return in between. */
 export function outagesOf(failovers: readonly Failover[], returns: readonly Return[]): Failover[][] {
-  const all = failovers.toSorted((a, b) => b.begun - a.begun);
+  const all = [...failovers].sort((a, b) => b.begun - a.begun);
   const rejoins = all.filter(({ kind }) => kind === 'rejoin');
   const isBack = (host: string, from: number, to: number): boolean =>
     [

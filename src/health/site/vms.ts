@@ -1,13 +1,13 @@
-import type { Finding } from '../../../contract/finding.ts';
-import type { QuorumDisksSection, StoredDefinition, Vm } from '../../../contract/host-api/hostState.ts';
-import { isOutdated } from '../../../contract/vm/copies.ts';
-import { isActive, type VmState } from '../../../contract/vm/vm.ts';
-import { keeper, memoize, memoizeEach } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { QuorumDisksSection, StoredDefinition, Vm } from '../../contract/host-api/hostState.ts';
+import { isOutdated } from '../../contract/vm/copies.ts';
+import { isActive, type VmState } from '../../contract/vm/vm.ts';
 import { clusterKey } from './clusters.ts';
 import { type MovedVm, selectMovedVms } from './failovers.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
 import { type StrandedVm, selectStrandedVms } from './leftVms.ts';
+import { keeper, memoize, memoizeEach } from './memoize.ts';
+import type { SiteState } from './state.ts';
 import {
   allTrialsFailed,
   notRestarted,
@@ -72,7 +72,7 @@ const storedOf = memoizeEach(storedOnHost);
 const keptSight = keeper<{ homes: string[] }>();
 
 const selectStored = memoize(
-  [selectHosts, (state: ConsoleState) => state.sections.quorumDisks] as const,
+  [selectHosts, (state: SiteState) => state.sections.quorumDisks] as const,
   storedDefinitions,
 );
 
@@ -83,7 +83,7 @@ const mergedRows = memoizeEach(mergeVm);
 
 /** Results of trial starts, by uuid. Recomputed only when a host reports new trials. */
 const selectTrials = memoize(
-  [(state: ConsoleState) => state.sections.trials] as const,
+  [(state: SiteState) => state.sections.trials] as const,
   (sections): Map<string, TriedOn[]> => {
     const byUuid = new Map<string, TriedOn[]>();
     for (const { host, trials } of Object.values(sections)) {
@@ -101,8 +101,8 @@ const selectTrials = memoize(
 export const selectListedVmRows = memoize(
   [
     selectHosts,
-    (state: ConsoleState) => state.sections.vms,
-    (state: ConsoleState) => state.sections.cluster,
+    (state: SiteState) => state.sections.vms,
+    (state: SiteState) => state.sections.cluster,
     selectStored,
     selectMovedVms,
     selectTrials,

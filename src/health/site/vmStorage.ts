@@ -1,13 +1,13 @@
-import type { Finding } from '../../../contract/finding.ts';
-import type { VmsSection } from '../../../contract/host-api/hostState.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { VmsSection } from '../../contract/host-api/hostState.ts';
 import {
   storageErrorPercent,
   storageWarningPercent,
   usedPercent,
   type VmStorage,
-} from '../../../contract/host-api/storage.ts';
-import { listed } from '../../../contract/listed.ts';
-import { formatBytes } from '../../../util/words.ts';
+} from '../../contract/host-api/storage.ts';
+import { listed } from '../../contract/listed.ts';
+import { formatBytes } from '../../util/words.ts';
 import type { Cluster } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
 import type { VmProblem } from './vmProblem.ts';
@@ -31,7 +31,7 @@ export interface VmStorageRow {
 export function vmStorageRows(cluster: Cluster, sections: Record<string, VmsSection>): VmStorageRow[] {
   const rows = new Map<string, VmStorageRow>();
   const hosts = cluster.hosts.flatMap(({ host }) => host ?? []);
-  for (const host of hosts.toSorted((a, b) => Number(isLive(b)) - Number(isLive(a)))) {
+  for (const host of [...hosts].sort((a, b) => Number(isLive(b)) - Number(isLive(a)))) {
     for (const { folder, source, shared, space } of sections[host.id]?.storage ?? []) {
       const key = shared ? source : `${host.id} ${folder}`;
       const known = rows.get(key);

@@ -1,4 +1,4 @@
-import type { Finding } from '../../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import type { HostIdentity } from './hosts.ts';
 
 export interface VmProblem {

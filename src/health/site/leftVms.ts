@@ -1,8 +1,6 @@
-import type { FailedOverVm } from '../../../contract/cluster/failover.ts';
-import type { QuorumDisksSection, VmsSection } from '../../../contract/host-api/hostState.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import type { FailedOverVm } from '../../contract/cluster/failover.ts';
+import type { QuorumDisksSection, VmsSection } from '../../contract/host-api/hostState.ts';
+import { isActive } from '../../contract/vm/vm.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import {
   awaitsFailover,
@@ -13,6 +11,8 @@ import {
   type UnfencedHost,
 } from './failovers.ts';
 import type { HostIdentity } from './hosts.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /** A VM on the quorum disk of a host that is confirmed to be off. */
 export interface StrandedVm {
@@ -33,8 +33,8 @@ export const selectStrandedVms = memoize(
     selectClusters,
     selectUnfenced,
     selectFailovers,
-    (state: ConsoleState) => state.sections.quorumDisks,
-    (state: ConsoleState) => state.sections.vms,
+    (state: SiteState) => state.sections.quorumDisks,
+    (state: SiteState) => state.sections.vms,
   ] as const,
   (clusters, unfenced, failovers, disks, vms): Record<string, Map<string, StrandedVm>> =>
     Object.fromEntries(

@@ -1,7 +1,7 @@
-import type { FailedOverVm } from '../../../../contract/cluster/failover.ts';
-import { memoize } from '../../memoize.ts';
-import { type Failover, selectFailovers } from '../failovers.ts';
-import { type ClusterVmware, type EsxiHost, runsNow, selectVmware } from '../vmware.ts';
+import type { FailedOverVm } from '../../contract/cluster/failover.ts';
+import { type Failover, selectFailovers } from '../site/failovers.ts';
+import { memoize } from '../site/memoize.ts';
+import { type ClusterVmware, type EsxiHost, runsNow, selectVmware } from '../site/vmware.ts';
 import type { Incident, IncidentVm } from './incidents.ts';
 import { selectVmwareProblems } from './vmwareProblems.ts';
 

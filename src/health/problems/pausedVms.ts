@@ -1,9 +1,9 @@
-import { storageAt } from '../../../../contract/host-api/storage.ts';
-import { isStuck, type Pause, pauseText } from '../../../../contract/vm/vm.ts';
-import { count, firstOf, formatBytes } from '../../../../util/words.ts';
-import type { VmProblem } from '../vmProblem.ts';
-import type { VmStorageRow } from '../vmStorage.ts';
-import type { VmRow } from '../vms.ts';
+import { storageAt } from '../../contract/host-api/storage.ts';
+import { isStuck, type Pause, pauseText } from '../../contract/vm/vm.ts';
+import { count, firstOf, formatBytes } from '../../util/words.ts';
+import type { VmProblem } from '../site/vmProblem.ts';
+import type { VmStorageRow } from '../site/vmStorage.ts';
+import type { VmRow } from '../site/vms.ts';
 
 /** Number of VMs that a finding names before "and n more". */
 const named = 8;

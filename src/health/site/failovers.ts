@@ -1,9 +1,9 @@
-import { lastFencing } from '../../../contract/cluster/clusterState.ts';
-import type { FailedOverVm, FailoverDetails, FailoverSummary } from '../../../contract/cluster/failover.ts';
-import type { FailoverSection, HistorySection } from '../../../contract/host-api/hostState.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import { lastFencing } from '../../contract/cluster/clusterState.ts';
+import type { FailedOverVm, FailoverDetails, FailoverSummary } from '../../contract/cluster/failover.ts';
+import type { FailoverSection, HistorySection } from '../../contract/host-api/hostState.ts';
 import { type Cluster, type ClusterHost, selectClusters } from './clusters.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /**
  * `running`: its owner is working on it. `interrupted`: it has not finished and its owner is not working on
@@ -23,7 +23,7 @@ type Histories = Record<string, HistorySection>;
  * first.
  */
 export const selectFailovers = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.history] as const,
+  [selectClusters, (state: SiteState) => state.sections.history] as const,
   (clusters, histories): Record<string, Failover[]> =>
     Object.fromEntries(clusters.map((cluster) => [cluster.key, failoversOf(cluster, histories)])),
 );
@@ -101,7 +101,7 @@ const BY_HEARTBEAT: Record<string, 'alive' | 'unproved'> = {
 
 /** By cluster key, from what live hosts report. */
 export const selectUnfenced = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.failover] as const,
+  [selectClusters, (state: SiteState) => state.sections.failover] as const,
   (clusters, failovers): Record<string, UnfencedHost[]> =>
     Object.fromEntries(clusters.map((cluster) => [cluster.key, unfencedHosts(cluster, failovers)])),
 );
@@ -161,7 +161,7 @@ export interface MovedVm {
 /** What the latest failover that included a VM recorded about it, by uuid. */
 export function latestVmRecords(failovers: readonly Failover[]): Map<string, FailedOverVm> {
   const told = new Map<string, FailedOverVm>();
-  for (const { details } of failovers.toSorted((a, b) => b.begun - a.begun))
+  for (const { details } of [...failovers].sort((a, b) => b.begun - a.begun))
     for (const vm of details?.vms ?? []) if (!told.has(vm.uuid)) told.set(vm.uuid, vm);
   return told;
 }
@@ -171,7 +171,7 @@ export function latestVmRecords(failovers: readonly Failover[]): Map<string, Fai
  * host is down, they come from the record of its failover, which every other host has.
  */
 export const selectMovedVms = memoize(
-  [selectClusters, selectFailovers, (state: ConsoleState) => state.sections.failover] as const,
+  [selectClusters, selectFailovers, (state: SiteState) => state.sections.failover] as const,
   (clusters, failovers, sections): Record<string, Map<string, MovedVm>> =>
     Object.fromEntries(
       clusters.map((cluster) => [cluster.key, movedVms(cluster, failovers[cluster.key] ?? [], sections)]),

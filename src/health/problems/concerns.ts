@@ -1,10 +1,10 @@
-import { type Acknowledgement, covers } from '../../../../contract/cluster/acknowledgement.ts';
-import type { Finding } from '../../../../contract/finding.ts';
-import type { PolicySection } from '../../../../contract/host-api/hostState.ts';
-import { listed } from '../../../../contract/listed.ts';
-import { memoize } from '../../memoize.ts';
-import type { ConsoleState } from '../../state.ts';
-import { type Cluster, selectClusters } from '../clusters.ts';
+import { type Acknowledgement, covers } from '../../contract/cluster/acknowledgement.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { PolicySection } from '../../contract/host-api/hostState.ts';
+import { listed } from '../../contract/listed.ts';
+import { type Cluster, selectClusters } from '../site/clusters.ts';
+import { memoize } from '../site/memoize.ts';
+import type { SiteState } from '../site/state.ts';
 import { isConsequence } from './consequences.ts';
 import { selectEsxiIncidents } from './esxiIncidents.ts';
 import { type Incident, selectIncidents } from './incidents.ts';
@@ -40,7 +40,7 @@ export const selectConcerns = memoize(
     selectClusters,
     selectIncidents,
     selectEsxiIncidents,
-    (state: ConsoleState) => state.sections.policy,
+    (state: SiteState) => state.sections.policy,
   ] as const,
   (problems, clusters, incidents, ofEsxi, policies): Concerns => {
     const shown = Object.fromEntries(
@@ -78,7 +78,7 @@ export function clusterHealth(cluster: Cluster, { open, acknowledged }: Concerns
 }
 
 /** Open problems of all clusters, worst first. */
-export const selectOpenProblems = (state: ConsoleState): Problem[] => selectConcerns(state).open;
+export const selectOpenProblems = (state: SiteState): Problem[] => selectConcerns(state).open;
 
 /** Uses the host whose view of the cluster is shown everywhere else. */
 function wordsOf({ viewFrom }: Cluster, policies: Record<string, PolicySection>): readonly Acknowledgement[] {

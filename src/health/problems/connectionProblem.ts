@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import type { HostIdentity } from '../hosts.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { HostIdentity } from '../site/hosts.ts';
 
 /**
  * The problem with a host's connection. Null if there is none. `inCluster`: the host is a cluster member, so

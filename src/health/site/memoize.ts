@@ -1,19 +1,19 @@
-import type { ConsoleState } from './state.ts';
-
-type Part = (state: ConsoleState) => unknown;
+type Part = (state: never) => unknown;
+/** What all parts together need. */
+type StateOf<P extends readonly Part[]> = P[number] extends (state: infer S) => unknown ? S : never;
 type Values<P extends readonly Part[]> = { [K in keyof P]: ReturnType<P[K]> };
 
 /**
  * A selector over parts of the state. It recomputes only if one of the parts is a different object. It
- * remembers only the last result, which is enough because there is only one store.
+ * remembers only the last result, which is enough because a page has only one store.
  */
 export function memoize<const P extends readonly Part[], R>(
   parts: P,
   compute: (...values: Values<P>) => R,
-): (state: ConsoleState) => R {
+): (state: StateOf<P>) => R {
   let last: { values: unknown[]; result: R } | null = null;
   return (state) => {
-    const values = parts.map((part) => part(state));
+    const values = parts.map((part) => part(state as never));
     if (last === null || values.some((value, index) => !Object.is(value, last?.values[index]))) {
       // The cast is needed because `map` loses the order of the types.
       last = { values, result: compute(...(values as unknown as Values<P>)) };

@@ -1,7 +1,7 @@
-import type { ClusterSection, Member } from '../../../contract/cluster/clusterState.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import type { ClusterSection, Member } from '../../contract/cluster/clusterState.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /** One row of a cluster's host list: a member, a host of the inventory, or normally both. */
 export interface ClusterHost {
@@ -34,11 +34,7 @@ export function clusterKey(section: ClusterSection | undefined): string | null {
 
 /** Clusters by name, built from what the hosts report or last reported. Does not depend on load or VMs. */
 export const selectClusters = memoize(
-  [
-    (state: ConsoleState) => state.sections.cluster,
-    (state: ConsoleState) => state.entries,
-    selectHosts,
-  ] as const,
+  [(state: SiteState) => state.sections.cluster, (state: SiteState) => state.entries, selectHosts] as const,
   (sections, entries, hosts): Cluster[] => {
     const groups = new Map<string, Told[]>();
     for (const host of Object.values(hosts)) {
@@ -69,7 +65,7 @@ export const selectFreeHosts = memoize([selectHosts, selectClusters] as const, (
 });
 
 /** True if a connected host reports on every cluster. Otherwise there may be problems that nobody knows. */
-export const selectIsCurrent = (state: ConsoleState): boolean =>
+export const selectIsCurrent = (state: SiteState): boolean =>
   state.linkUp && selectClusters(state).every(({ viewFrom }) => viewFrom.freshness === 'live');
 
 const freshnessRank = { live: 2, stale: 1, none: 0 } as const;

@@ -1,17 +1,17 @@
-import { isOnKvm, type KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { isOnKvm, type KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type {
   KeeperView,
   VmwareHostView,
   VmwareSection,
   VmwareVmView,
-} from '../../../contract/host-api/vmwareSection.ts';
-import { isOutdated } from '../../../contract/vm/copies.ts';
-import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
-import type { SiteHost } from '../../../planner/vmware/places.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+} from '../../contract/host-api/vmwareSection.ts';
+import { isOutdated } from '../../contract/vm/copies.ts';
+import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwareSettings.ts';
+import type { SiteHost } from '../../planner/vmware/places.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 export interface EsxiHost extends VmwareHostView {
   known: KnownVmwareHost;
@@ -43,7 +43,7 @@ export interface ClusterVmware {
 
 /** By cluster key. Clusters whose hosts do not report the section are absent. */
 export const selectVmware = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.vmware] as const,
+  [selectClusters, (state: SiteState) => state.sections.vmware] as const,
   (clusters, sections): Record<string, ClusterVmware> =>
     Object.fromEntries(
       clusters.flatMap((cluster) => {
@@ -53,7 +53,7 @@ export const selectVmware = memoize(
     ),
 );
 
-export const hasEsxiHosts = (state: ConsoleState, clusterKey: string): boolean =>
+export const hasEsxiHosts = (state: SiteState, clusterKey: string): boolean =>
   (selectVmware(state)[clusterKey]?.hosts.length ?? 0) > 0;
 
 export const siteHostOf = ({ known, state, silent }: EsxiHost): SiteHost => ({ ...known, state, silent });

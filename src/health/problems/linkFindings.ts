@@ -1,6 +1,6 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import type { Cluster } from '../clusters.ts';
-import { linkSummaries } from '../heartbeat.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { Cluster } from '../site/clusters.ts';
+import { linkSummaries } from '../site/heartbeat.ts';
 
 /** Each host reports its own end of a link. The console sees both ends and shows the problem once. */
 export const LINK_DOWN = 'link-down';

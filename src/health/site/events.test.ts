@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvent } from '../../../contract/cluster/events.ts';
+import type { ClusterEvent } from '../../contract/cluster/events.ts';
 import { foldLinks } from './events.ts';
 
 const lost = (ends: string, at: number, until?: number): ClusterEvent => ({

@@ -1,9 +1,9 @@
-import type { FindingId } from '../../../../contract/findingIds.ts';
-import { isActive } from '../../../../contract/vm/vm.ts';
-import { firstOf } from '../../../../util/words.ts';
-import type { VmProblem } from '../vmProblem.ts';
-import { storageProblems, type VmStorageRow } from '../vmStorage.ts';
-import type { VmRow } from '../vms.ts';
+import type { FindingId } from '../../contract/findingIds.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import { firstOf } from '../../util/words.ts';
+import type { VmProblem } from '../site/vmProblem.ts';
+import { storageProblems, type VmStorageRow } from '../site/vmStorage.ts';
+import type { VmRow } from '../site/vms.ts';
 import { pausedProblems } from './pausedVms.ts';
 
 /** Id of the finding about a VM that runs on several hosts. */

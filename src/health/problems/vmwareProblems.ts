@@ -1,7 +1,7 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import { memoize } from '../../memoize.ts';
-import type { ConsoleState } from '../../state.ts';
-import { selectClusters } from '../clusters.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { selectClusters } from '../site/clusters.ts';
+import { memoize } from '../site/memoize.ts';
+import type { SiteState } from '../site/state.ts';
 
 interface VmwareProblem {
   finding: Finding;
@@ -12,7 +12,7 @@ let last: VmwareProblem[] = [];
 
 /** What connected keepers report. Their section changes with every load figure, but this only with the problems. */
 export const selectVmwareProblems = memoize(
-  [selectClusters, (state: ConsoleState) => state.sections.vmware] as const,
+  [selectClusters, (state: SiteState) => state.sections.vmware] as const,
   (clusters, sections): VmwareProblem[] => {
     const now = clusters.flatMap(({ key: clusterKey, hosts }) =>
       hosts

@@ -1,9 +1,9 @@
-import type { Plan } from '../../../../contract/cluster/plan.ts';
-import type { ClusterReadiness } from '../../../../contract/console-api/consoleApi.ts';
-import type { Finding } from '../../../../contract/finding.ts';
-import { listed } from '../../../../contract/listed.ts';
-import { firstOf } from '../../../../util/words.ts';
-import type { Cluster } from '../clusters.ts';
+import type { Plan } from '../../contract/cluster/plan.ts';
+import type { ClusterReadiness } from '../../contract/console-api/consoleApi.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { listed } from '../../contract/listed.ts';
+import { firstOf } from '../../util/words.ts';
+import type { Cluster } from '../site/clusters.ts';
 
 /** Number of VMs that a sentence names before "and n more". */
 const NAMED = 5;

@@ -1,16 +1,16 @@
-import type { KnownHost } from '../../../contract/console-api/membership.ts';
-import { type MembershipDoubt, membershipDoubts } from '../../../contract/console-api/membershipDoubts.ts';
-import { memoize } from '../memoize.ts';
-import type { ConsoleState } from '../state.ts';
+import type { KnownHost } from '../../contract/console-api/membership.ts';
+import { type MembershipDoubt, membershipDoubts } from '../../contract/console-api/membershipDoubts.ts';
 import { selectClusters } from './clusters.ts';
+import { memoize } from './memoize.ts';
+import type { SiteState } from './state.ts';
 
 /** Only the host data that decides which host belongs to which cluster. */
 export const selectKnownHosts = memoize(
   [
-    (state: ConsoleState) => state.entries,
-    (state: ConsoleState) => state.connections,
-    (state: ConsoleState) => state.sections.system,
-    (state: ConsoleState) => state.sections.cluster,
+    (state: SiteState) => state.entries,
+    (state: SiteState) => state.connections,
+    (state: SiteState) => state.sections.system,
+    (state: SiteState) => state.sections.cluster,
   ] as const,
   (entries, connections, system, cluster): KnownHost[] =>
     Object.values(entries).flatMap((entry) => {
