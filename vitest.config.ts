@@ -14,6 +14,7 @@ const expect = { poll: { timeout: 30_000 } };
 /** The host program runs only on Linux, and these tests of the console check the modes of files. */
 const needPosix = [
   'src/host/**',
+  'test/health/**',
   'test/released/**',
   'electron/**/{jsonFile,passphraseSecrets,resolve,knownHosts,secretStorage,addressFile}.test.ts',
 ];
@@ -34,6 +35,7 @@ export default defineConfig({
             'test/site-disasters/*.test.ts',
             'test/embedded/*.test.ts',
             'test/support/*.test.ts',
+            'test/health/*.test.ts',
             'test/released/**/*.test.ts',
             'electron/**/*.test.ts',
             'scripts/**/*.test.ts',

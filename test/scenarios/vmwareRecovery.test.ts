@@ -241,7 +241,7 @@ it('shows a VM of ESXi to monitors, and withholds the ping while it is down', ()
       await site.wait(60);
       site.events.length = 0;
       await site.wait(125);
-      const vms = observedVms(await site.order('n1', 'status', {}));
+      const vms = observedVms(await site.health());
       return { vms, pings: site.events.some(({ text }) => text.includes('ping at')) };
     };
     site.esxi.cutPower('e1');

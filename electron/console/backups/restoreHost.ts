@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { refusalText } from '../../../src/contract/cluster/planText.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import type { CallInput, CallOutput, HostView } from '../../../src/contract/console-api/consoleApi.ts';
+import { surveysOf } from '../../../src/health/readiness/surveys.ts';
 import { startedByHand } from '../../../src/planner/byHand.ts';
 import { fromSurveys, trialsOf } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { readClusterState } from '../clusters/clusterState.ts';
-import { surveysOf } from '../clusters/surveys.ts';
 
 /** The host on which a restored VM should run, by the same rules as after a failover. */
 export function restoreHost(

@@ -1,34 +1,10 @@
 import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
 import { initialPolicy, type Policy } from '../../../src/contract/cluster/policy.ts';
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
+import { type StateToPlan } from '../../../src/health/readiness/stateToPlan.ts';
 import { isOnline, knownCluster } from './clusterRef.ts';
 
-/** What the console knows about a host of a cluster. */
-export interface KnownHost {
-  name: string;
-  /** Null if no host in the inventory matches. */
-  view: HostView | null;
-  /** True if its vmcl answers, so its sections are current. */
-  online: boolean;
-  /** True if the cluster currently counts the host as a member. Null if no host that could know is online. */
-  member: boolean | null;
-}
-
-export interface ClusterState {
-  id: string;
-  name: string;
-  /** Sorted by name. */
-  hosts: KnownHost[];
-  /**
-   * The state reported by the most trustworthy host that is online. Null if no host with a running engine is
-   * online.
-   */
-  cluster: ClusterSection | null;
-  /** The current policy. `initialPolicy` if it has never been edited. Null if no online host reports it. */
-  policy: Policy | null;
-  /** Hosts in maintenance. */
-  maintenance: ReadonlySet<string>;
-}
+export type ClusterState = StateToPlan<HostView>;
 
 /** Throws `not-found` if no host of this cluster is known. */
 export function readClusterState(views: readonly HostView[], clusterId: string): ClusterState {

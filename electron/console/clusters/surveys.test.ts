@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
+import { surveysOf } from '../../../src/health/readiness/surveys.ts';
 import {
   CLUSTER,
   clusterSection,
@@ -11,7 +12,6 @@ import {
   systemSection,
 } from '../testing/clusterViews.ts';
 import { readClusterState } from './clusterState.ts';
-import { surveysOf } from './surveys.ts';
 
 const n1Away = clusterSection({ n1: false, n2: true, n3: true });
 const stateOf = (...views: Parameters<typeof readClusterState>[0]) => readClusterState(views, CLUSTER);

@@ -49,7 +49,11 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
     },
     async 'problems.acknowledge'({ clusterId, problems }) {
       const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));
-      return await ask(session, 'problems.acknowledge', { problems, by: editor });
+      const accepts = problems.some(({ accepted }) => accepted !== undefined);
+      return await ask(session, accepts ? 'problems.accept' : 'problems.acknowledge', {
+        problems,
+        by: editor,
+      });
     },
     async 'problems.withdraw'({ clusterId, problems }) {
       const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));

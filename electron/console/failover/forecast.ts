@@ -3,13 +3,13 @@ import type { Policy } from '../../../src/contract/cluster/policy.ts';
 import type { Forecast } from '../../../src/contract/console-api/calls/clusterCalls.ts';
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
+import { surveysOf } from '../../../src/health/readiness/surveys.ts';
 import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
 import { vmwarePlanInput } from '../../../src/planner/vmware/planInput.ts';
 import { readClusterState } from '../clusters/clusterState.ts';
 import { isEsxiHost, vmwareOf } from '../clusters/keeper.ts';
-import { surveysOf } from '../clusters/surveys.ts';
 import { esxiFigures, timeFigures } from './figures.ts';
 
 export interface ForecastQuestion {

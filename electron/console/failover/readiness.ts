@@ -13,6 +13,13 @@ import { toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import type { SectionName } from '../../../src/contract/host-api/hostState.ts';
 import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
+import {
+  eachOf,
+  noQuestion,
+  type Question,
+  readinessQuestion,
+} from '../../../src/health/readiness/question.ts';
+import { surveysOf } from '../../../src/health/readiness/surveys.ts';
 import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import type { ClusterInput } from '../../../src/planner/input.ts';
 import { eachReadiness } from '../../../src/planner/readiness.ts';
@@ -22,7 +29,6 @@ import type { Clock } from '../clock.ts';
 import { isOnline } from '../clusters/clusterRef.ts';
 import { type ClusterState, readClusterState } from '../clusters/clusterState.ts';
 import { vmwareOf } from '../clusters/keeper.ts';
-import { surveysOf } from '../clusters/surveys.ts';
 import type { EventHub } from '../events.ts';
 import { isSimilar } from './alike.ts';
 import { startTimeProblems } from './startTimes.ts';
@@ -66,19 +72,6 @@ export interface ReadinessKeeper {
   list(): ClusterReadiness[];
   dispose(): void;
 }
-
-interface Question {
-  /** Linux hosts and ESXi hosts fail over apart from each other. */
-  inputs: ClusterInput[];
-  toKvm: string[];
-  problems: Finding[];
-  /** Hosts whose failure can be predicted. */
-  of: ReadonlySet<string>;
-  /** Hosts without load figures. Forecasts omit them. */
-  silent: ReadonlySet<string>;
-}
-
-const noQuestion: Question = { inputs: [], toKvm: [], problems: [], of: new Set(), silent: new Set() };
 
 export function keepReadiness({ views, events, clock, logger, records }: ReadinessOptions): ReadinessKeeper {
   const known = new Map<string, { question: Question; answer: ClusterReadiness }>();
@@ -164,8 +157,8 @@ function questionsOf(
   const questionAbout = (id: string): Question => {
     try {
       const state = readClusterState(views, id);
-      const own = state.cluster?.alone ? noQuestion : questionOf(state, records(id));
-      return withEsxi(own, vmwareOf(views, id), state);
+      const slowStarts = startTimeProblems((state.policy ?? initialPolicy).failover, records(id));
+      return readinessQuestion(state, vmwareOf(views, id), slowStarts);
     } catch (thrown) {
       // One host with odd reports must not end the readiness of all clusters.
       logger.info({ clusterId: id, err: thrown }, 'the reports of a cluster make no sense');
@@ -173,42 +166,6 @@ function questionsOf(
     }
   };
   return new Map([...clusterIds(views)].map((id) => [id, questionAbout(id)]));
-}
-
-function questionOf(state: ClusterState, records: readonly FailoverRecord[]): Question {
-  const { surveys, silent, problems } = surveysOf(state);
-  const policy = state.policy ?? initialPolicy;
-  const input = { ...fromSurveys(surveys, silent), policy };
-  const names = new Map(input.vms.map((vm) => [vm.uuid, vm.name]));
-  const unknown = new Set(silent.map(({ host }) => host));
-  const members = state.hosts.filter(({ member, name }) => member !== false && !unknown.has(name));
-  return {
-    inputs: [input],
-    toKvm: [],
-    problems: [
-      ...(state.cluster?.quorate === false ? [noQuorum(state)] : []),
-      ...(state.policy === null ? [policyUnknown(state)] : []),
-      ...problems,
-      ...startTimeProblems(policy.failover, records),
-      ...policyProblems(policy, (uuid) => names.get(uuid) ?? uuid),
-    ],
-    of: new Set(members.map(({ name }) => name)),
-    silent: unknown,
-  };
-}
-
-function withEsxi(own: Question, site: VmwareSection | undefined, { policy }: ClusterState): Question {
-  if (site === undefined) return own;
-  const guarded = siteHosts(site).filter(
-    (host) => host.protected && host.state && !host.silent && !host.stopped,
-  );
-  if (guarded.length === 0) return own;
-  return {
-    ...own,
-    inputs: [...own.inputs, vmwarePlanInput(site, policy ?? initialPolicy)],
-    toKvm: Object.keys(site.keeper?.points ?? {}),
-    of: new Set([...own.of, ...guarded.map(({ name }) => name)]),
-  };
 }
 
 function isAnswered(
@@ -222,10 +179,6 @@ function isAnswered(
     lastInputs[index] !== undefined && isSimilar(input, lastInputs[index]);
   if (!isDeepStrictEqual(rest, lastRest) || !inputs.every(isAlike)) return false;
   return now - last.answer.at < AGE_MS || isDeepStrictEqual(inputs, lastInputs);
-}
-
-function* eachOf(inputs: readonly ClusterInput[]): Generator<Readiness, void> {
-  for (const input of inputs) yield* eachReadiness(input);
 }
 
 /** Calculates one host at a time and lets other work run in between. */
@@ -263,20 +216,6 @@ function forTheOverview({ host, plan }: Readiness, silent: ReadonlySet<string>):
     },
   };
 }
-
-const noQuorum = ({ name }: ClusterState): Finding => ({
-  id: 'readiness-no-quorum',
-  severity: 'error',
-  title: `${name} has no quorum: no VM would be restarted now.`,
-  remedy: 'Bring back hosts until more than half of them are members.',
-});
-
-const policyUnknown = ({ name }: ClusterState): Finding => ({
-  id: 'readiness-policy-unknown',
-  severity: 'warning',
-  title: `No connected host of ${name} reports its policy, so the default one is assumed.`,
-  remedy: 'Update the host program from the cluster page.',
-});
 
 function failed(thrown: unknown): Finding {
   const { message, remedy } = toErrorInfo(thrown);

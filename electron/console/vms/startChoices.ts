@@ -2,12 +2,12 @@ import { refusalText, staysDownText } from '../../../src/contract/cluster/planTe
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import { isOutdated } from '../../../src/contract/vm/copies.ts';
 import type { StartChoice } from '../../../src/contract/vm/vmStart.ts';
+import { surveysOf, unprotectedReason } from '../../../src/health/readiness/surveys.ts';
 import { placedByHand, startedByHand } from '../../../src/planner/byHand.ts';
 import { fromSurveys, trialsOf } from '../../../src/planner/fromSurveys.ts';
 import type { PlanVm } from '../../../src/planner/input.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import type { ClusterState } from '../clusters/clusterState.ts';
-import { surveysOf, unprotectedReason } from '../clusters/surveys.ts';
 import type { NamedVm } from './vmSteps.ts';
 
 /**

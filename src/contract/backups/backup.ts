@@ -309,6 +309,8 @@ export const repositoryViewSchema = z.object({
   folder: z.string(),
   /** Present if the repository can be used. Identical on all hosts that see the same repository. */
   id: z.string().optional(),
+  /** What is mounted at its folder on this host. Absent for another machine, or a disk of the cluster. */
+  source: z.string().optional(),
   /** Size of its file system. */
   size: bytes.optional(),
   /** Free space there. */
@@ -340,6 +342,10 @@ export const backupsSectionSchema = z.object({
   repositories: z.array(repositoryViewSchema),
   /** VMs that this host backs up: those that run here, and those that are off and whose home this is. */
   vms: z.array(vmBackupSchema),
+  /** The other VMs that this host has, by UUID: why no job can take them here. */
+  passedOver: z.record(z.string(), z.string()).optional(),
+  /** The last known names of the VMs that jobs choose by UUID. */
+  names: z.record(z.string(), z.string()).optional(),
   /** Waiting and running tasks, and the last ones that ended, newest first. */
   tasks: z.array(backupTaskSchema),
   /** Problems of this host's backups. */

@@ -83,6 +83,8 @@ const storedVmSchema = z.object({
 });
 
 export const surveySchema = z.object({
+  /** As in `RepositoryView`. */
+  source: z.string().optional(),
   id: z.string(),
   size: bytes,
   free: bytes,

@@ -11,9 +11,17 @@ export function isChosen(vms: ChosenVms, { uuid, name }: { uuid: string; name: s
   }
 }
 
+/** The parts of a list of patterns that none of these names fits. */
+export function unmatchedPatterns(text: string, names: readonly string[]): string[] {
+  const fits = (pattern: string): boolean => names.some((name) => matches(pattern, name));
+  return fits(text) ? [] : partsOf(text).filter((part) => part !== '' && !patternsIn(part).some(fits));
+}
+
+const partsOf = (text: string): string[] => text.split(/[,;|]/).map((part) => part.trim());
+
 /** A name may contain commas and spaces itself, so the whole text counts too. "web *" is one pattern, not "web" and all. */
 function patternsIn(text: string): string[] {
-  const parts = text.split(/[,;|]/).map((part) => part.trim());
+  const parts = partsOf(text);
   const words = parts
     .map((part) => part.split(/\s+/))
     .filter((some) => some.every((word) => /[^*?]/.test(word) && /[*?]/.test(word)));

@@ -3,6 +3,9 @@ import { type Finding, findingSchema, severityRank } from '../finding.ts';
 
 /** Longer titles are truncated on both sides of the comparison. */
 const maxTitleLength = 200;
+/** Of one kind of risk. */
+export const maxAccepted = 2000;
+export const maxAcceptedLength = 200;
 
 /**
  * An admin has acknowledged a problem. While this applies, all consoles collapse the problem and do not count
@@ -26,6 +29,8 @@ export const acknowledgementSchema = z.object({
   until: z.number().int().nonnegative().optional(),
   /** What the admin wrote about it. */
   note: z.string().max(200).optional(),
+  /** Set if the admin has accepted a risk, which does not expire: the UUIDs of VMs, or whatever else the risk is about. */
+  accepted: z.array(z.string().max(maxAcceptedLength)).max(maxAccepted).optional(),
 });
 export type Acknowledgement = z.infer<typeof acknowledgementSchema>;
 
@@ -33,7 +38,7 @@ export type Acknowledgement = z.infer<typeof acknowledgementSchema>;
  * An admin's request to acknowledge a problem. `forHours` is absent if it applies until the problem changes.
  */
 export const newAcknowledgementSchema = acknowledgementSchema
-  .pick({ problem: true, title: true, severity: true, note: true })
+  .pick({ problem: true, title: true, severity: true, note: true, accepted: true })
   .extend({
     forHours: z
       .number()

@@ -10,6 +10,7 @@ import { passedDeviceSchema } from '../vm/passedDevice.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
+import { hostStatusSchema } from './hostState.ts';
 import { vmAbilitiesSchema } from './selfTest.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
 import { vmListSchema } from './vmList.ts';
@@ -260,6 +261,8 @@ export const dispatchCalls = {
     params: z.object({ name: z.string().max(63) }),
     result: z.object({ ssh: z.boolean(), ping: z.boolean() }),
   },
+  /** These sections of this host, so that the caller can judge the whole site. Unknown names are ignored. */
+  'host.status': { params: z.object({ sections: z.array(z.string()).max(100) }), result: hostStatusSchema },
   /** The backups that this host makes. No `status` if its agent has not looked at them since it booted. */
   'backup.status': {
     params: nothing,

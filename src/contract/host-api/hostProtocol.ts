@@ -245,6 +245,11 @@ export const hostCalls = {
     params: z.object({ problems: z.array(newAcknowledgementSchema).min(1), by: z.string().max(200) }),
     result: empty,
   },
+  /** The same with `accepted`, which hosts up to 0.3.0 would drop without a word. */
+  'problems.accept': {
+    params: z.object({ problems: z.array(newAcknowledgementSchema).min(1), by: z.string().max(200) }),
+    result: empty,
+  },
   /** Withdraws acknowledgements, so that the problems count again. */
   'problems.withdraw': { params: z.object({ problems: z.array(z.string()).min(1) }), result: empty },
   /**

@@ -24,6 +24,16 @@ const epochMs = z.number().int().nonnegative();
 const bytes = z.number().int().nonnegative();
 const percent = z.number().min(0);
 
+export const foreignVmSchema = z.object({
+  /** As its owner has named it. */
+  name: z.string(),
+  /** What runs it: "qemu:///session", "VirtualBox", … */
+  kind: z.string(),
+  /** The account that it belongs to. */
+  user: z.string(),
+});
+export type ForeignVm = z.infer<typeof foreignVmSchema>;
+
 export const systemSectionSchema = z.object({
   /** The host name of the machine. */
   hostname: z.string(),
@@ -39,6 +49,8 @@ export const systemSectionSchema = z.object({
   bootedAt: epochMs,
   /** Version of the host program. */
   vmclVersion: z.string(),
+  /** VMs outside `qemu:///system`, which Minime neither backs up nor restarts. At most 200. */
+  foreignVms: z.array(foreignVmSchema).optional(),
   /** What runs the VMs. */
   hypervisor: z.object({
     /** `embedded`: simulated, in the embedded cluster. */
@@ -74,7 +86,7 @@ export const loadSectionSchema = z.object({
 export const protectionSchema = z.object({
   /** Set on a single host, which restarts the VM only after a crash. */
   alone: z.literal(true).optional(),
-  /** False if one of the findings is an error: the VM could not be started on another host. */
+  /** False if a finding is an error, so that the VM could not start on another host, or is `vm-not-proved`. */
   protected: z.boolean(),
   /** What prevents or endangers a start on another host. */
   findings: z.array(findingSchema),
@@ -251,6 +263,8 @@ export const policySectionSchema = z.object({
   fenceTested: z
     .object({ at: epochMs, target: z.string(), method: fencingMethodSchema.optional() })
     .optional(),
+  /** Linux and VMware hosts of which admins were notified that VMs are down, and not yet that they run. */
+  alarms: z.array(z.string()).optional(),
   /** Acknowledged problems, without expired acknowledgements. */
   acknowledged: z.array(acknowledgementSchema).optional(),
   /** How hosts notify admins. Absent from hosts with an older version that does not support this. */

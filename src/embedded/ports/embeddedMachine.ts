@@ -141,6 +141,10 @@ export class EmbeddedMachine implements Machine {
     return [];
   }
 
+  async foreignVms(): Promise<never[]> {
+    return [];
+  }
+
   async lacksRules(): Promise<undefined> {
     return undefined;
   }

@@ -16,11 +16,13 @@ import type { HostCallName, HostCallParams, HostCallResult } from '../../contrac
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../contract/host-api/vmwareSection.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
+import { statusReader } from '../../host/api/healthStatus.ts';
 import { sectionReaders } from '../../host/api/sectionReaders.ts';
 import { readVmwareSection } from '../../host/api/sections/vmware.ts';
 import { problemsOf } from '../../host/api/status.ts';
 import { setBackupSettings } from '../../host/backup/schedule/settings.ts';
 import { makeRepository } from '../../host/backup/targets/repository/folder/place.ts';
+import { type Judged, readHealth } from '../../host/health/readHealth.ts';
 import type { Host } from '../../host/host.ts';
 import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
@@ -209,6 +211,11 @@ export class VmwareSite {
         toErrorInfo(error).kind === 'unreachable' ? [] : Promise.reject(error),
       );
     return (await this.outcome(Promise.all(this.members.map(of)))).flat();
+  }
+
+  /** What `vmcl check` judges on this host. */
+  health(name = 'n1'): Promise<Judged> {
+    return this.outcome(onHost(this.cluster, name, (on) => readHealth(on, { read: statusReader(on) })));
   }
 
   /** Each copy of the VM that executes now writes a new number to its disk. Returns those numbers. */

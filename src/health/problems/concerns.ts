@@ -46,9 +46,8 @@ export const selectConcerns = memoize(
     const shown = Object.fromEntries(
       clusters.map((cluster) => {
         const own = problems.filter(({ clusterKey }) => clusterKey === cluster.key);
-        const words = wordsOf(cluster, policies);
         const all = [...(incidents[cluster.key] ?? []), ...(ofEsxi[cluster.key] ?? [])];
-        return [cluster.key, showIncidents(all, cluster, own, words)];
+        return [cluster.key, showIncidents(all, cluster, own, policies[cluster.viewFrom.id])];
       }),
     );
     const all = Object.values(shown).flat();
@@ -89,21 +88,30 @@ function showIncidents(
   incidents: readonly Incident[],
   cluster: Cluster,
   problems: readonly Problem[],
-  words: readonly Acknowledgement[],
+  policy: PolicySection | undefined,
 ): ShownIncident[] {
   const taken = new Set<Problem>();
   return incidents.map((incident) => {
+    const finding = findingOf(incident, policy?.maintenance ?? {});
+    // No error hides behind a milder incident, except that a host in maintenance is off.
+    const fits = ({ id, severity }: Finding, staleSince: number | null): boolean =>
+      finding.severity === 'error' ||
+      severity !== 'error' ||
+      (finding.severity === 'warning' &&
+        (staleSince !== null || id === 'member-offline' || id === 'host-unreachable'));
     const consequences = problems.filter(
-      (problem) => !taken.has(problem) && isConsequence(problem, incident, cluster),
+      (problem) =>
+        !taken.has(problem) &&
+        fits(problem.finding, problem.staleSince) &&
+        isConsequence(problem, incident, cluster),
     );
     for (const problem of consequences) taken.add(problem);
-    const finding = findingOf(incident);
     const key = [cluster.key, finding.id, finding.subject].join('|');
     return {
       incident,
       problem: { key, finding, clusterKey: cluster.key, hostId: null, staleSince: null },
       consequences,
-      word: words.find((one) => covers(one, finding)) ?? null,
+      word: policy?.acknowledged?.find((one) => covers(one, finding)) ?? null,
     };
   });
 }
@@ -117,14 +125,19 @@ export const HOST_FAILED = 'host-failed';
 /**
  * The title changes only if the incident gets better or worse, so an acknowledgement stays valid until then.
  */
-function findingOf({ key, hosts, absent, stage, vms }: Incident): Finding {
+function findingOf(
+  { key, hosts, absent, stage, vms }: Incident,
+  maintenance: PolicySection['maintenance'],
+): Finding {
   const names = vms.filter(({ state }) => state === 'down').map(({ name }) => name);
   const down = names.length;
   const left = down === 0 ? '' : `: ${down === 1 ? '1 VM is' : `${down} VMs are`} down`;
   const what = stage === 'gone' ? (hosts.length === 1 ? 'is down' : 'are down') : 'failed';
+  const isSettled = (stage === 'over' || stage === 'gone') && down === 0;
+  const isPlanned = isSettled && absent.every((host) => Object.hasOwn(maintenance, host));
   return {
     id: HOST_FAILED,
-    severity: stage === 'over' && absent.length === 0 && down === 0 ? 'info' : 'error',
+    severity: isPlanned ? (absent.length === 0 ? 'info' : 'warning') : 'error',
     subject: key,
     title: `${listed(hosts)} ${what}${left}`,
     ...(down === 0

@@ -20,6 +20,7 @@ const ofTheHost: ReadonlySet<FindingId> = new Set<FindingId>([
   'failover-fencing-unproved',
   'failover-home-silent',
   'vms-stay-down',
+  'vms-reported-down',
 ]);
 
 /** Findings that follow from any missing host. */

@@ -6,6 +6,8 @@ import type {
   QuorumDisksSection,
   SyncReport,
 } from '../../contract/host-api/hostState.ts';
+import { type RiskItem } from '../coverage/risk.ts';
+import { selectRisks } from '../coverage/risks.ts';
 import { type Cluster, selectClusters, selectFreeHosts } from '../site/clusters.ts';
 import type { HostIdentity } from '../site/hosts.ts';
 import { selectMembershipDoubts } from '../site/membership.ts';
@@ -32,6 +34,8 @@ export interface Problem {
   hostId: string | null;
   /** VMs that the admin can resume. */
   resume?: PausedOnHost[] | undefined;
+  /** Set for a risk: what the admin can accept of it. */
+  acceptable?: RiskItem[] | undefined;
   /** If the reporting host is unreachable: since when. */
   staleSince: number | null;
 }
@@ -99,8 +103,10 @@ export const selectProblems = memoize(
     (state: SiteState) => state.sections.vms,
     (state: SiteState) => state.sections.failover,
     selectVmwareProblems,
+    selectRisks,
+    (state: SiteState) => state.sections.policy,
   ] as const,
-  (ofHosts, clusters, rows, sections, failovers, ofVmware): Problem[] => {
+  (ofHosts, clusters, rows, sections, failovers, ofVmware, risks, policies): Problem[] => {
     const sink = new ProblemSink(ofHosts);
     for (const { finding, clusterKey } of ofVmware) sink.add(finding, clusterKey, null);
     for (const cluster of clusters) {
@@ -111,8 +117,10 @@ export const selectProblems = memoize(
       const problems = vmProblems(vmRowsOf(rows, key), vmStorageRows(cluster, sections));
       for (const { finding, host, resume } of problems) {
         if (finding.id !== RUNNING_TWICE || !isLeftToHosts(finding, told))
-          sink.add(finding, key, host, resume);
+          sink.add(finding, key, host, { resume });
       }
+      for (const { finding, acceptable } of risks[key] ?? []) sink.add(finding, key, null, { acceptable });
+      for (const finding of openAlarms(cluster, policies, sink)) sink.add(finding, key, null);
     }
     for (const { finding, host } of vmProblems(vmRowsOf(rows, null))) {
       if (finding.severity === 'error') sink.add(finding, null, host);
@@ -131,6 +139,27 @@ const isLeftToHosts = ({ subject }: Finding, sections: readonly FailoverSection[
       problems.some((one) => one.id === RUNS_TWICE && one.subject === subject) ||
       moves?.vms.some(({ name, state }) => name === subject && state === 'moving') === true,
   );
+
+/** Admins were told that VMs are down. Until they hear the opposite, all is not well, even if no host says why. */
+function openAlarms(
+  { key, viewFrom }: Cluster,
+  policies: Record<string, PolicySection>,
+  sink: ProblemSink,
+): Finding[] {
+  const isExplained = (host: string): boolean =>
+    problemsOf(sink.sorted(), key).some(
+      ({ finding }) => finding.severity === 'error' && (finding.host === host || finding.down !== undefined),
+    );
+  return (policies[viewFrom.id]?.alarms ?? [])
+    .filter((host) => viewFrom.freshness === 'live' && !isExplained(host))
+    .map((host) => ({
+      id: 'vms-reported-down',
+      severity: 'error',
+      host,
+      title: `VMs of ${host} were reported as down, and not yet as running`,
+      remedy: 'If this lasts, see the history and the state of those VMs.',
+    }));
+}
 
 /** As the hosts report it. */
 const RUNS_TWICE = 'vm-runs-twice';
@@ -209,12 +238,19 @@ class ProblemSink {
     finding: Finding | null | undefined,
     clusterKey: string | null,
     host: HostIdentity | null,
-    resume?: PausedOnHost[],
+    offers?: Pick<Problem, 'resume' | 'acceptable'>,
   ): void {
     if (finding === null || finding === undefined || finding.severity === 'ok') return;
     const key = [clusterKey, finding.id, finding.host, finding.subject].join('|');
     if (this.#problems.has(key)) return;
-    this.#problems.set(key, { key, finding, clusterKey, hostId: host?.id ?? null, staleSince: null, resume });
+    this.#problems.set(key, {
+      key,
+      finding,
+      clusterKey,
+      hostId: host?.id ?? null,
+      staleSince: null,
+      ...offers,
+    });
   }
 
   /**

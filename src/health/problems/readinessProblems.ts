@@ -25,7 +25,7 @@ function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
     .filter(({ down }) => down.length > 0);
   if (short.length === 0) return [];
   const names = [...new Set(short.flatMap(({ down }) => down))];
-  const hostNames = short.map(({ host }) => host);
+  const hostNames = short.map(({ host }) => host).sort();
   return [
     {
       id: 'readiness-no-room',

@@ -47,7 +47,10 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
 const isSpoilt = ({ sync }: VmRow): boolean => sync === 'tampered' || sync === 'unreadable';
 
 function runningTwice(row: VmRow): VmProblem {
-  const on = row.runningOn.map((host) => host.name).join(' and ');
+  const on = row.runningOn
+    .map((host) => host.name)
+    .sort()
+    .join(' and ');
   return {
     host: row.runningOn[0] ?? null,
     finding: {
@@ -81,7 +84,7 @@ function crashed(row: VmRow): VmProblem {
     host: row.shown.host,
     finding: {
       id: 'vm-crashed',
-      severity: 'warning',
+      severity: 'error',
       host: row.shown.host.name,
       subject: row.name,
       title: `${row.name} has crashed`,

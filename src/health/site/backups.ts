@@ -22,6 +22,11 @@ export interface BackupRow extends VmBackup {
 export const isUpToDate = ({ last, late, damage }: Pick<VmBackup, 'last' | 'late' | 'damage'>): boolean =>
   last !== undefined && !late && damage === undefined;
 
+/** Failed backups are retried, so admins are notified only after this many failures. */
+const toleratedFailures = 3;
+
+export const isMissing = ({ failures, late }: VmBackup): boolean => failures >= toleratedFailures || late;
+
 export interface Repository extends RepositoryView {
   /** A host through which it can be reached now. Null if there is none. */
   through: HostIdentity | null;

@@ -121,7 +121,7 @@ function assemble(key: string, told: Told[], hosts: Record<string, HostIdentity>
 }
 
 /** Replaces the view of a cluster if no host has reported one since the console started. */
-function emptyView(id: string, name: string | undefined): ClusterSection {
+export function emptyView(id: string, name: string | undefined): ClusterSection {
   return {
     engine: 'stopped',
     id,

@@ -27,6 +27,21 @@ export function allTrialsFailed(tried: readonly TriedOn[]): Finding | null {
   };
 }
 
+/** The VM's own host leaves these to the trials. */
+const leftToTrials: readonly Finding['id'][] = ['vm-disk-unknown', 'vm-host-thing', 'vm-host-device'];
+
+/** Null if one host has proved all of the VM, or none has tried yet and its own host has no doubt. */
+export function notProvedByTrials(findings: readonly Finding[], tried: readonly TriedOn[]): Finding | null {
+  const passed = tried.map(({ trial }) => trial).filter(({ obstacles }) => obstacles.length === 0);
+  if (passed.some(({ leftOut }) => leftOut.length === 0)) return null;
+  if (tried.length === 0 && findings.every(({ id }) => !leftToTrials.includes(id))) return null;
+  const title =
+    passed[0] === undefined
+      ? 'No other host has passed a trial start of it yet.'
+      : `Not proved for other hosts: ${passed[0].leftOut.join(', ')}.`;
+  return { id: 'vm-not-proved', severity: 'warning', title, cause: 'A failover tries the VM, but may fail.' };
+}
+
 /**
  * Why a failover could not use the definition on the quorum disk, even if all hosts can reach the VM's disks.
  */

@@ -10,6 +10,7 @@ import { keeper, memoize, memoizeEach } from './memoize.ts';
 import type { SiteState } from './state.ts';
 import {
   allTrialsFailed,
+  notProvedByTrials,
   notRestarted,
   type SyncState,
   storedObstacle,
@@ -275,7 +276,10 @@ function mergeVm(
       ? null
       : (notRestarted(left) ??
         storedObstacle(sync, storedAt, shown.vm.name) ??
-        (untried.length === 0 ? allTrialsFailed(tried) : null));
+        (untried.length === 0 ? allTrialsFailed(tried) : null) ??
+        (protection.protected && isActive(shown.vm.state)
+          ? notProvedByTrials(protection.findings, tried)
+          : null));
   // It has returned home since, but its home host has not reported that yet.
   const away = running.some(({ host }) => host.name === moved?.home) ? undefined : moved;
   return {

@@ -1,11 +1,14 @@
 import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backup.ts';
+import { namesOf } from '../../health/coverage/risk.ts';
+import { titleWithHost, troublesOf } from '../../health/judge.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
 import { count, formatBytes } from '../../util/words.ts';
 import { concernsOf } from '../backup/schedule/problems.ts';
+import { type Judged } from '../health/readHealth.ts';
 import { backupSummaryMessage, type Message } from '../notify/message.ts';
 
 /** The backups that one host makes. No `status` if the host is down or does not say. */
-export interface HostBackups {
+interface HostBackups {
   host: string;
   status?: Pick<BackupsSection, 'vms' | 'repositories'> | undefined;
 }
@@ -21,18 +24,34 @@ const concernWords: Record<ReturnType<typeof concernsOf>[number], string> = {
 };
 
 /** The backups of the whole cluster in one message, with what is wrong first: services cut the end off. Pure. */
-export function backupSummary(hosts: readonly HostBackups[], now: number): Message {
+export function backupSummary(judged: Judged, now: number): Message {
+  const hosts = judged.reports.map(
+    (one): HostBackups => ({
+      host: one.host,
+      status: 'status' in one ? one.status.sections.backups : undefined,
+    }),
+  );
+  const problems = troublesOf(judged);
+  const inNoJob = judged.vms.filter(
+    ({ uuid, coverage }) =>
+      coverage !== 'unknown' && hosts.every(({ status }) => !status?.vms.some((vm) => vm.uuid === uuid)),
+  );
   const vms = hosts.flatMap(({ status }) => status?.vms ?? []);
   const silent = hosts.filter(({ status }) => status === undefined).map(({ host }) => host);
-  const bad = vms.filter((vm) => troublesOf(vm).length > 0);
+  const bad = vms.filter((vm) => troublesOfVm(vm).length > 0);
   const recent = vms.filter(
     ({ from, last }) => from === undefined && last !== undefined && now - last.at <= dayMs,
   );
-  return backupSummaryMessage(titleOf(countOf(vms), countOf(bad), silent.length), [
+  return backupSummaryMessage(titleOf(countOf(vms), countOf(bad), silent.length, problems.length), [
+    ...problems
+      .slice(0, mostVms)
+      .map((one) => `${one.severity === 'error' ? 'Error' : 'Warning'}: ${titleWithHost(one)}`),
+    ...(problems.length > mostVms ? [`and ${problems.length - mostVms} more.`] : []),
     ...silent.map((host) => `${host} did not report: the backups of its VMs are not known.`),
     ...bad.slice(0, mostVms).map((vm) => vmLine(vm, now)),
     ...(bad.length > mostVms ? [`and ${bad.length - mostVms} more.`] : []),
     ...(vms.length === 0 ? [] : [`${count(countOf(recent), 'VM')} backed up in the last 24 hours.`]),
+    ...(inNoJob.length === 0 ? [] : [`Without backups: ${namesOf(inNoJob)}.`]),
     ...repositoryLines(hosts),
   ]);
 }
@@ -40,14 +59,15 @@ export function backupSummary(hosts: readonly HostBackups[], now: number): Messa
 /** A VM may be in several jobs. */
 const countOf = (vms: readonly VmBackup[]): number => new Set(vms.map(({ uuid }) => uuid)).size;
 
-function titleOf(all: number, bad: number, silent: number): string {
+function titleOf(all: number, bad: number, silent: number, problems: number): string {
   if (bad > 0) return `Backups: ${bad} of ${count(all, 'VM')} ${bad === 1 ? 'needs' : 'need'} attention.`;
   if (silent > 0) return `Backups: ${count(silent, 'host')} did not report.`;
-  return all === 0 ? 'Backups: no VM is in a job.' : `Backups: ${count(all, 'VM')}, no problems.`;
+  if (all === 0) return 'Backups: no VM is in a job.';
+  return `Backups: ${count(all, 'VM')}, ${problems === 0 ? 'no problems' : `but the site has ${count(problems, 'problem')}`}.`;
 }
 
 /** Also names what is too early for an alert: a summary must not call a VM without a backup fine. */
-function troublesOf(vm: VmBackup): string[] {
+function troublesOfVm(vm: VmBackup): string[] {
   const concerns = concernsOf(vm).map((concern) => concernWords[concern]);
   if (concerns.length > 0) return concerns;
   if (vm.failures > 0) return [`failed ${count(vm.failures, 'time')}, and is tried again`];
@@ -59,7 +79,7 @@ function vmLine(vm: VmBackup, now: number): string {
   const hours = Math.max(0, Math.round((now - (last?.at ?? now)) / hourMs));
   const age = hours < 48 ? count(hours, 'hour') : count(Math.round(hours / 24), 'day');
   return [
-    `${name} (job ${job}) ${troublesOf(vm).join(', and ')}.`,
+    `${name} (job ${job}) ${troublesOfVm(vm).join(', and ')}.`,
     ...(last === undefined ? [] : [`The latest is ${age} old.`]),
     ...(error === undefined ? [] : [error.message]),
   ].join(' ');

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { VmBackup } from '../../contract/backups/backup.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import { dayMs, GiB, hourMs } from '../../util/units.ts';
+import { hostStatusWith, type Monitored, statusWith, vmNamed } from '../api/monitoring/testing/statuses.ts';
 import { readJournal } from '../history/journal.ts';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
@@ -37,9 +38,30 @@ const online = (...names: string[]): void => {
     online: names.includes(name),
   }));
   fake.engine = { ...fake.engine, engine: 'running', quorate: true, members };
+  fake.config = fake.config && { ...fake.config, nodeName: names[0] ?? '' };
 };
-const backedUp = (...vms: VmBackup[]): void => {
-  Object.assign(fake.host.peers, { call: () => Promise.resolve({ status: { vms, repositories: [] } }) });
+/** What n2 reports. All is well on n1, which has no VMs. */
+const reporting = (change: (sections: Monitored) => unknown = () => undefined): void => {
+  const call = async (name: string) => {
+    if (!fake.engine.members.some((one) => one.name === name && one.online)) throw new Error('no answer');
+    return hostStatusWith((sections) => {
+      sections.system.nodeName = name;
+      Object.assign(sections.cluster, { members: fake.engine.members, links: [] });
+      if (name === 'n2') change(sections);
+      else [sections.vms.vms, sections.backups.vms] = [[], []];
+    });
+  };
+  Object.assign(fake.host.peers, { call });
+};
+/** n2 has 0.3.0. */
+const earlier = (...vms: VmBackup[]): void => {
+  const now = { ...fake.host.peers };
+  const call = async (...asked: Parameters<typeof now.call>) => {
+    if (asked[0] !== 'n2') return await now.call(...asked);
+    if (asked[1] === 'backup.status') return { status: { vms, repositories: [] } };
+    throw new MinimeError({ kind: 'unsupported', message: 'unknown call' });
+  };
+  Object.assign(fake.host.peers, { call });
 };
 /** Both hosts look, each with a new agent. */
 const look = async (): Promise<void> => {
@@ -52,7 +74,7 @@ beforeEach(async () => {
   fake = new FakeHost(folder);
   fake.now = morning;
   online('n1', 'n2');
-  backedUp(vm('web'));
+  reporting();
   const ping = { url: 'https://monitor.example.net/x' };
   const settings = { email: { to: ['ops@example.net'] }, webhook: null, ping, summaryAt: '08:00' };
   await setNotifications(fake.host, settings, { revision: 0, by: 'anna@desk' });
@@ -69,12 +91,15 @@ describe('the ping', () => {
     ['a host is gone', () => online('n2')],
     [
       'a host does not answer',
-      () => Object.assign(fake.host.peers, { call: () => Promise.reject(new Error('no')) }),
+      () =>
+        reporting(() => {
+          throw new Error('no');
+        }),
     ],
+    ['a VM has crashed', () => reporting(({ vms }) => vms.vms.push(vmNamed('db', { state: 'crashed' })))],
     ['there is no quorum', () => Object.assign(fake.engine, { quorate: false })],
-    ['VMs stay down', () => fake.documents.set('alarm-n2', 'told')],
-    ['a backup is late', () => backedUp(vm('web', { late: true }))],
-    ['a backup is damaged', () => backedUp(vm('web', { damage: 'A block differs.' }))],
+    ['a backup is late on a host of 0.3.0', () => earlier(vm('web', { late: true }))],
+    ['a backup is damaged there', () => earlier(vm('web', { damage: 'A block differs.' }))],
   ])('stops if %s', async (_case, spoil) => {
     spoil();
     await look();
@@ -83,7 +108,13 @@ describe('the ping', () => {
 
   it('continues while a host in maintenance is off', async () => {
     online('n2');
-    fake.documents.set('maintenance-n1', '{}');
+    reporting(({ policy }) => Object.assign(policy.maintenance, { n1: { since: 0 } }));
+    await look();
+    expect(fake.pings).toHaveLength(1);
+  });
+
+  it('continues beside a host of 0.3.0 whose backups are good', async () => {
+    earlier(vm('web'));
     await look();
     expect(fake.pings).toHaveLength(1);
   });
@@ -126,7 +157,13 @@ describe('the summary', () => {
       { host: 'n2', status: { vms: [vm('db'), vm('new', { last: undefined })], repositories: [nas] } },
       { host: 'n3' },
     ];
-    expect(backupSummary(hosts, morning)).toEqual({
+    const reports = hosts.map(({ host, status }) =>
+      status === undefined
+        ? { host, error }
+        : { host, status: hostStatusWith(({ backups }) => Object.assign(backups, status)) },
+    );
+    const judged = { ...statusWith(), vms: [], reports };
+    expect(backupSummary(judged, morning)).toEqual({
       kind: 'backup-summary',
       title: 'Backups: 2 of 3 VMs need attention.',
       lines: [

@@ -1,6 +1,8 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
+import { titleWithHost } from '../../health/judge.ts';
 import { concernsOf } from '../backup/schedule/problems.ts';
 import { lastDue } from '../backup/schedule/schedule.ts';
+import { type Judged, readHealth } from '../health/readHealth.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground, sendPing } from '../notify/send.ts';
 import { readChannels } from '../notify/settings.ts';
@@ -8,9 +10,10 @@ import type { EngineState } from '../ports/clusterEngine.ts';
 import { alarmedHosts } from '../recovery/alarm.ts';
 import { readStandbyProblems } from '../run-files/vmwareStatus.ts';
 import { vmwareSettings } from '../vmware/hosts/settings.ts';
-import { backupSummary, type HostBackups } from './backupSummary.ts';
+import { BackupGaps } from './backupGaps.ts';
+import { backupSummary } from './backupSummary.ts';
 
-const askTimeoutMs = 10_000;
+const askMs = 45_000;
 /** A date follows. The document says that the summary of that day was sent. */
 const summaryPrefix = 'summary-';
 
@@ -21,11 +24,13 @@ const summaryPrefix = 'summary-';
 export class RoutineReports {
   readonly #host: Host;
   readonly #self: string;
+  readonly #gaps: BackupGaps;
   #lastTrouble: string | undefined;
 
   constructor(host: Host, self: string) {
     this.#host = host;
     this.#self = self;
+    this.#gaps = new BackupGaps(host);
   }
 
   async look(): Promise<void> {
@@ -34,54 +39,22 @@ export class RoutineReports {
     if (!state.quorate || state.members.find(({ online }) => online)?.name !== this.#self) return;
     const { ping, summaryAt, editedAt = 0 } = await readChannels(host);
     const summary = summaryAt === undefined ? undefined : await unsentSummary(host, summaryAt, editedAt);
-    if (ping === undefined && summary === undefined) return;
-    const backups = await askForBackups(host, state);
-    if (summary !== undefined) await sendSummary(host, summary, backups);
+    const isWatchDue = await this.#gaps.isDue();
+    if (ping === undefined && summary === undefined && !isWatchDue) return;
+    const judged = await readHealth(host, {
+      read: (sections) =>
+        host.peers.call(this.#self, 'host.status', { sections: [...sections] }, { timeoutMs: askMs }),
+      askMs,
+      withRoom: summary !== undefined,
+    });
+    if (summary !== undefined) await sendSummary(host, summary, judged);
+    if (isWatchDue) await this.#gaps.look(judged);
     if (ping === undefined) return;
-    const trouble = (await troubleOf(host, backups)) ?? (await vmwareTroubleOf(host));
+    const [trouble] = judged.problems.filter(({ severity }) => severity === 'error').map(titleWithHost);
     if (trouble === undefined) await sendPing(host, ping.url);
     else if (trouble !== this.#lastTrouble) host.log.warn({ trouble }, 'withholding the ping');
     this.#lastTrouble = trouble;
   }
-}
-
-const askForBackups = ({ peers, log }: Host, { members }: EngineState): Promise<HostBackups[]> =>
-  Promise.all(
-    members.map(async ({ name: host, online }): Promise<HostBackups> => {
-      if (!online) return { host };
-      try {
-        return { host, ...(await peers.call(host, 'backup.status', {}, { timeoutMs: askTimeoutMs })) };
-      } catch (error) {
-        log.warn({ error, other: host }, 'cannot ask a host about its backups');
-        return { host };
-      }
-    }),
-  );
-
-/** Why not all is well. Undefined if it is. A host in maintenance may be off. */
-async function troubleOf({ engine }: Host, backups: readonly HostBackups[]): Promise<string | undefined> {
-  const alarms = await alarmedHosts({ engine });
-  const maintained = await engine.documents(hostDocuments.maintenance(''));
-  for (const { host, status } of backups) {
-    if (status === undefined && !maintained.has(hostDocuments.maintenance(host)))
-      return `${host} does not report`;
-    if (alarms.has(host)) return `VMs of ${host} are down`;
-    const lacking = status?.vms.find((vm) =>
-      concernsOf(vm).some((concern) => concern === 'missing' || concern === 'damaged'),
-    );
-    if (lacking !== undefined) return `${lacking.name} has no good recent backup`;
-  }
-  return undefined;
-}
-
-async function vmwareTroubleOf(host: Host): Promise<string | undefined> {
-  const [{ hosts }, alarms, [noKeeper]] = await Promise.all([
-    vmwareSettings.read(host.engine),
-    alarmedHosts(host),
-    readStandbyProblems(host),
-  ]);
-  const alarmed = hosts.find(({ name }) => alarms.has(name));
-  return noKeeper?.title ?? (alarmed && `${alarmed.name} does not answer, or VMs of it are down`);
 }
 
 /** The document of the summary that is due, unless it was sent. One that was missed is caught up. */
@@ -92,11 +65,11 @@ async function unsentSummary(host: Host, time: string, editedAt: number): Promis
   return (await host.engine.documents(summaryPrefix)).has(name) ? undefined : name;
 }
 
-async function sendSummary(host: Host, name: string, backups: readonly HostBackups[]): Promise<void> {
+async function sendSummary(host: Host, name: string, judged: Judged): Promise<void> {
   const { engine, clock } = host;
   // Only one host can create it, even if two take themselves for the first member.
   if (!(await engine.createDocument(name, 'sent'))) return;
-  notifyInBackground(host, backupSummary(backups, clock.now()));
+  notifyInBackground(host, backupSummary(judged, clock.now()));
   for (const earlier of (await engine.documents(summaryPrefix)).keys())
     if (earlier !== name) await engine.removeDocument(earlier);
 }

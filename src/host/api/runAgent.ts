@@ -6,9 +6,11 @@ import { carryOut, listen } from '../linux/machine/agentSocket.ts';
 import { allSent } from '../notify/send.ts';
 import { serve } from './consoles/consoleServer.ts';
 import { SharedSections } from './consoles/sharedSections.ts';
+import { answerFrom } from './healthStatus.ts';
 import { keepTextfile } from './monitoring/textfile.ts';
 import { mounterFor } from './mountForEngine.ts';
 import { dispatch } from './peers/peerServer.ts';
+import { sparingReaders } from './sparingReaders.ts';
 
 const sendingMs = 5000;
 
@@ -40,6 +42,8 @@ export async function runAgent(
   });
   host.agent = agent;
   shown.agent = agent;
+  const readers = sparingReaders(shown);
+  answerFrom(host, readers);
   const sections = new SharedSections(shown);
   const mount = mounterFor(host, signal);
   // The agent itself answers consoles and other hosts, as `vmcl serve` and `vmcl dispatch` would.
@@ -59,7 +63,7 @@ export async function runAgent(
     },
   });
   await agent.begin();
-  const metrics = keepTextfile(shown);
+  const metrics = keepTextfile(shown, readers);
   await aborted(signal);
   metrics.stop();
   // What was noted is not sent again, but the VMs wait for the next agent.

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import {
   type Acknowledgement,
   acknowledgementSchema,
+  maxAccepted,
   type NewAcknowledgement,
 } from '../../contract/cluster/acknowledgement.ts';
 import { MinimeError } from '../../contract/errors.ts';
@@ -23,6 +24,8 @@ const what = 'The list of acknowledged problems';
 const mostKept = 100;
 /** "Until it changes" expires too: after this time, a problem deserves another look. */
 const longestMs = 30 * 24 * hourMs;
+/** As a date, so that earlier releases keep an accepted risk too. */
+const never = Date.UTC(9999, 0);
 /** Several admins may acknowledge problems at the same time. */
 const tries = 5;
 
@@ -60,14 +63,29 @@ export async function acknowledge(
     }),
   );
   const about = new Set(made.map(({ problem }) => problem));
-  await change(host, (before) => [...made, ...before.filter(({ problem }) => !about.has(problem))]);
+  await change(host, (before) =>
+    [...made.map((one) => withEarlier(one, before)), ...before.filter(({ problem }) => !about.has(problem))]
+      // The last ones may be dropped.
+      .sort((a, b) => Number(b.accepted !== undefined) - Number(a.accepted !== undefined)),
+  );
   await noteEvent(host, {
     kind: 'problem-acknowledged',
     severity: 'info',
     by,
-    text: `Acknowledged: ${made[0]?.title.replace(/\.$/, '') ?? ''}${made.length > 1 ? ` and ${made.length - 1} more` : ''}.`,
+    text: `${made[0]?.accepted === undefined ? 'Acknowledged' : 'Accepted'}: ${made[0]?.title.replace(/\.$/, '') ?? ''}${made.length > 1 ? ` and ${made.length - 1} more` : ''}.`,
     ...(made[0]?.note === undefined ? {} : { details: [made[0].note] }),
   });
+}
+
+/** What admins have accepted adds up. */
+function withEarlier(word: Acknowledgement, before: readonly Acknowledgement[]): Acknowledgement {
+  if (word.accepted === undefined) return word;
+  const earlier = before.find(({ problem }) => problem === word.problem)?.accepted ?? [];
+  return {
+    ...word,
+    until: never,
+    accepted: [...new Set([...word.accepted, ...earlier])].slice(0, maxAccepted),
+  };
 }
 
 /** Shows the problems again. Ignores those that are not acknowledged. */

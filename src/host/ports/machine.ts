@@ -1,5 +1,6 @@
 import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
+import { type ForeignVm } from '../../contract/host-api/hostState.ts';
 import { type Denial } from '../../provision/denials.ts';
 
 /** CPU time of all cores since boot, in clock ticks. */
@@ -93,6 +94,8 @@ export interface Machine {
   denials(withinMs: number): Promise<Denial[]>;
   /** The security module that is on, but lacks Minime's rules. Undefined also if that cannot be told. */
   lacksRules(): Promise<Denial['by'] | undefined>;
+  /** VMs outside the libvirt that Minime uses. */
+  foreignVms(): Promise<ForeignVm[]>;
   /** True if this program is installed. */
   hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */

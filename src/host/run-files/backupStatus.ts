@@ -1,10 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import {
-  type BackupsSection,
-  backupsSectionSchema,
-  backupTaskSchema,
-} from '../../contract/backups/backup.ts';
+import { backupsSectionSchema, backupTaskSchema } from '../../contract/backups/backup.ts';
 import type { Host } from '../host.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { StatusFile } from './statusFile.ts';
@@ -13,10 +9,12 @@ import { StatusFile } from './statusFile.ts';
 const shownSchema = backupsSectionSchema.pick({
   repositories: true,
   vms: true,
+  passedOver: true,
+  names: true,
   tasks: true,
   problems: true,
 });
-export type BackupStatus = Pick<BackupsSection, 'repositories' | 'vms' | 'tasks' | 'problems'>;
+export type BackupStatus = z.infer<typeof shownSchema>;
 
 const fileName = 'backups.json';
 

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import pMap from 'p-map';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
+import { isTied } from '../../contract/vm/protection.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { autostartOnKvm } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
@@ -100,7 +101,7 @@ export async function leaveAutostartToHypervisor(
   if (!isLeft) return await rm(path, { force: true });
   if (
     !isAlone(await host.config()) &&
-    judgePortability(vm, await new PortabilityReader(host).view()).protected
+    !isTied(judgePortability(vm, await new PortabilityReader(host).view()))
   ) {
     throw new MinimeError({
       kind: 'conflict',

@@ -3,6 +3,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import { type HostConfig, isAlone } from '../../contract/host-api/manifest.ts';
 import { NewerError } from '../../contract/stored/stored.ts';
+import { isTied } from '../../contract/vm/protection.ts';
 import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
@@ -197,7 +198,7 @@ class SyncRun {
       const kept = await keptAutostart(this.#host);
       await replaceAutostart(
         this.#host,
-        vms.filter((vm) => !kept.includes(vm.uuid) || judgePortability(vm, view).protected),
+        vms.filter((vm) => !kept.includes(vm.uuid) || !isTied(judgePortability(vm, view))),
       );
     } catch (error) {
       this.#problem(autostartNotTakenOver(this.#config.nodeName, error));

@@ -112,6 +112,7 @@ export class FakeHost extends FakeHypervisor {
         denials: () => Promise.resolve([]),
         hasTool: () => Promise.resolve(true),
         answersAt: (address) => Promise.resolve(this.answering.has(address)),
+        foreignVms: () => Promise.resolve([]),
         lacksRules: () => Promise.resolve(undefined),
         clockSynchronised: () => Promise.resolve(true),
       },

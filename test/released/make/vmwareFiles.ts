@@ -7,6 +7,7 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts';
 import { metricsOf } from '../../../src/host/api/monitoring/metrics.ts';
+import { judgedAlone } from '../../../src/host/api/monitoring/testing/statuses.ts';
 import type { Host } from '../../../src/host/host.ts';
 import { giveOrder } from '../../../src/host/vmware/recovery/orders.ts';
 import { FixtureFolder } from '../fixtureFolder.ts';
@@ -57,7 +58,7 @@ export async function saveVmware(work: string, hostProgram: string, to: string):
   for (const path of ['single/import', 'single/commands.tsv']) copy(before.path(path), made.path(path));
   const boardInput = await saveOutput(made, at);
   const hostKey = sections.vmware?.settings.hosts[0]?.hostKey ?? '';
-  const metrics = metricsOf({ at, sections, errors: [] });
+  const metrics = metricsOf(judgedAlone({ at, sections, errors: [] }, sections.system?.nodeName));
   const facts: VmwareFacts = {
     release: version,
     at,

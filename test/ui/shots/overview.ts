@@ -69,10 +69,16 @@ export const overviewShots: readonly Shot[] = [
         .click(),
   },
   {
+    name: 'overview-accept',
+    scenario: 'withRisks',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => page.getByRole('button', { name: /^Accept: desk/ }).click(),
+  },
+  {
     name: 'overview-acknowledged',
     scenario: 'acknowledged',
     hash: `#/clusters/${CLUSTER}/overview`,
-    act: (page) => page.getByRole('button', { name: '2 acknowledged problems' }).click(),
+    act: (page) => page.getByRole('button', { name: '3 acknowledged problems' }).click(),
   },
   {
     name: 'overview-confirm-off',

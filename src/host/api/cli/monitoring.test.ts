@@ -5,11 +5,13 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
+import { acceptanceId } from '../../../health/coverage/risk.ts';
+import { acknowledge } from '../../policy/acknowledged.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { alertRules } from '../monitoring/alertRules.ts';
-import { sparingReaders } from '../monitoring/sparingReaders.ts';
 import { keepTextfile, readMetrics, renewTextfile } from '../monitoring/textfile.ts';
 import { sectionReaders } from '../sectionReaders.ts';
+import { sparingReaders } from '../sparingReaders.ts';
 import { exitCodes } from './exitCodes.ts';
 import { runVmcl } from './run.ts';
 
@@ -26,6 +28,13 @@ beforeEach(async () => {
   // The clock of the fake would let every time limit pass at once.
   fake.host.clock.sleep = () => new Promise(() => undefined);
   for (const path of [folder, fake.host.paths.state]) await mkdir(path);
+  const risks = (['backup-no-job', 'notifications-off'] as const).map((id) => ({
+    problem: acceptanceId(id),
+    title: '',
+    severity: 'warning' as const,
+    accepted: ['revision 0'],
+  }));
+  await acknowledge(fake.host, risks, 'admin');
 });
 afterEach(() => rm(root, { recursive: true }));
 
@@ -93,6 +102,13 @@ describe('vmcl check', () => {
     const { codes, out, err } = await run('check', ...argv);
     expect(out).toContain(`MINIME ${start}`);
     expect({ codes, err, lines: out.split('\n').length - 1 }).toEqual({ codes: [code], err: '', lines: 1 });
+  });
+
+  it('adds cause and remedy with -v', async () => {
+    fake.documents.clear();
+    expect((await run('check', '-v')).out).toMatch(
+      /^MINIME WARNING.*\nwarning: No VM is backed up.* Add a job/,
+    );
   });
 
   it('is not OK if it only prints its help', async () => {

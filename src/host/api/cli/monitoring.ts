@@ -2,11 +2,13 @@ import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { withTimeout } from '../../../util/time.ts';
+import { readHealth } from '../../health/readHealth.ts';
 import { configOf, type Host } from '../../host.ts';
+import { statusReader } from '../healthStatus.ts';
 import { alertRules } from '../monitoring/alertRules.ts';
 import { monitoredSections } from '../monitoring/observed.ts';
 import { pluginCodes } from '../monitoring/pluginCodes.ts';
-import { pluginLine, type Verdict, verdictOf } from '../monitoring/pluginOutput.ts';
+import { pluginDetails, pluginLine, type Verdict, verdictOf } from '../monitoring/pluginOutput.ts';
 import { defaultTextfileFolder, readMetrics, startTextfile, stopTextfile } from '../monitoring/textfile.ts';
 import { sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
@@ -65,17 +67,9 @@ function secondsOf(text: string): number {
 async function judge(host: Host, limitMs: number): Promise<Verdict> {
   // A host without Minime has no problems, but is not OK.
   await configOf(host);
-  // What the status says about backups and failovers comes from the agent, and stays as it is when the agent dies.
-  // No task has this ID, so the order only shows whether the agent answers.
-  const answered = withTimeout(host.agent.cancelBackupTask('none'), Math.min(agentLimitMs, limitMs / 2));
-  const [status, agentAnswers] = await Promise.all([
-    readStatus(host, sectionReaders(host), monitoredSections),
-    answered.then(
-      () => true,
-      () => false,
-    ),
-  ]);
-  return verdictOf(status, { agentAnswers });
+  const read = statusReader(host, undefined, Math.min(agentLimitMs, limitMs / 2));
+  const judged = await readHealth(host, { read, askMs: (limitMs * 2) / 3 });
+  return { ...verdictOf(judged), details: pluginDetails(judged) };
 }
 
 function unknown(error: unknown): Verdict {
@@ -94,17 +88,18 @@ export function addCheck(program: Command, host: Host, finish: Finish, { output 
       'check this host as a Nagios plugin, with exit codes of its own: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN',
     )
     .option('-t, --timeout <seconds>', 'report UNKNOWN after this time', secondsOf, 30)
+    .option('-v, --verbose', 'add a line for each problem, with its cause and remedy')
     .configureOutput({
       writeOut: (text) => void output.write(text),
       outputError: (text) =>
         void output.write(pluginLine({ state: 'UNKNOWN', text: `${text} Usage: vmcl check [-t SECONDS]` })),
     })
-    .action(async ({ timeout }: { timeout: number }) => {
+    .action(async ({ timeout, verbose }: { timeout: number; verbose?: boolean }) => {
       const limitMs = timeout * 1000;
       const verdict = await withTimeout(judge(host, limitMs), limitMs, { remedy: whereItHangs }).catch(
         unknown,
       );
-      output.write(pluginLine(verdict));
+      output.write(`${pluginLine(verdict)}${verbose === true ? (verdict.details ?? '') : ''}`);
       finish(pluginCodes[verdict.state]);
     });
 }

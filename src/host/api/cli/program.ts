@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
+import { readHealth } from '../../health/readHealth.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { orderAgent } from '../../linux/machine/agentSocket.ts';
@@ -14,6 +15,8 @@ import { acceptDisk } from '../../sync/noteDisk.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
+import { statusReader } from '../healthStatus.ts';
+import { isUnread } from '../monitoring/pluginOutput.ts';
 import { askPeers } from '../peers/askPeers.ts';
 import { answerOriginalCommand, type ServeBackups } from '../peers/originalCommand.ts';
 import { dispatch } from '../peers/peerServer.ts';
@@ -54,9 +57,10 @@ export function vmclProgram(
     .description('the state of this host and its cluster')
     .option('--json', 'all of it, for programs')
     .action(async ({ json }: { json?: boolean }) => {
-      const status = await readStatus(host, sectionReaders(host));
-      print(json === true ? JSON.stringify(status) : statusText(status));
-      finish(status.errors.length === 0 ? exitCodes.done : exitCodes.partly);
+      const judged = json === true ? undefined : await readHealth(host, { read: statusReader(host) });
+      const status = judged?.status ?? (await readStatus(host, sectionReaders(host)));
+      print(judged === undefined ? JSON.stringify(status) : statusText(judged));
+      finish(status.errors.some(isUnread) ? exitCodes.partly : exitCodes.done);
     });
 
   addMetrics(program, host, finish, terminal);

@@ -1,22 +1,27 @@
-import type { HostStatus } from '../../../contract/host-api/hostState.ts';
-import { countedVms } from '../monitoring/observed.ts';
-import { problemsOf } from '../status.ts';
-
+import { type ClusterSection } from '../../../contract/cluster/clusterState.ts';
+import { titleWithHost } from '../../../health/judge.ts';
+import { type Judged } from '../../health/readHealth.ts';
+import { vmsOfSelf } from '../monitoring/observed.ts';
 /** A short summary for people. Programs use --json. */
-export function statusText(status: HostStatus): string {
+export function statusText(judged: Judged): string {
+  const { status, problems, acknowledged } = judged;
   const { system, cluster } = status.sections;
-  const vms = countedVms(status);
-  const engine =
-    cluster === undefined || cluster.engine === 'none'
-      ? 'no cluster'
-      : `cluster ${cluster.name ?? '?'}: engine ${cluster.engine}, ${cluster.quorate ? 'quorate' : 'not quorate'}, ` +
-        `${cluster.members.filter(({ online }) => online).length} of ${cluster.members.length} hosts`;
-  const running = vms.filter(({ state }) => state === 'running').length;
-  const unprotected = vms.filter(({ protection }) => !protection.protected).length;
+  const vms = vmsOfSelf(judged);
+  const running = vms.filter(({ isRunning }) => isRunning).length;
+  const unprotected = vms.filter(({ isProtected }) => isProtected === false).length;
   return [
     `${system?.nodeName ?? '?'} (vmcl ${system?.vmclVersion ?? '?'})`,
-    engine,
+    engineText(cluster),
     `${vms.length} VMs, ${running} running, ${unprotected} unprotected`,
-    ...new Set(problemsOf(status).map(({ severity, title }) => `${severity}: ${title}`)),
+    ...problems.map((finding) => `${finding.severity}: ${titleWithHost(finding)}`),
+    ...acknowledged.map((finding) => `acknowledged: ${titleWithHost(finding)}`),
   ].join('\n');
+}
+
+function engineText(cluster: ClusterSection | undefined): string {
+  if (cluster === undefined || cluster.engine === 'none') return 'no cluster';
+  if (cluster.alone) return 'single host';
+  const { name = '?', engine, quorate, members } = cluster;
+  const online = members.filter((member) => member.online).length;
+  return `cluster ${name}: engine ${engine}, ${quorate ? 'quorate' : 'not quorate'}, ${online} of ${members.length} hosts`;
 }

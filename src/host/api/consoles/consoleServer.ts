@@ -138,6 +138,7 @@ export function consoleHandlers(
     'vm.startTargets': ({ uuid }) => offerStart(host, uuid),
     'vm.startOn': (request, context) => done(startVmOn(host, request, context)),
     'problems.acknowledge': ({ problems, by }) => done(acknowledge(host, problems, by)),
+    'problems.accept': ({ problems, by }) => done(acknowledge(host, problems, by)),
     'problems.withdraw': ({ problems }) => done(withdrawAcknowledgement(host, problems)),
     'backupDisk.add': (params) => done(addBackupDisk(host, params)),
     'backupDisk.list': async () => ({ disks: await listBackupDisks(host) }),

@@ -9,7 +9,14 @@ interface Rule {
 
 /** Kinds of problems that a rule of their own reports. */
 const withOwnRule = [
-  ...['hypervisor-unreachable', 'engine-stopped', 'not-quorate', 'member-offline', 'link-down'],
+  ...[
+    'hypervisor-unreachable',
+    'engine-stopped',
+    'not-quorate',
+    'member-offline',
+    'host-failed',
+    'link-down',
+  ],
   ...['vms-stay-down', 'vms-paused', 'vm-crashed', 'vms-unprotected'],
   ...['vms-not-backed-up', 'backup-damaged', 'backup-repository-unusable'],
 ].join('|');

@@ -1,13 +1,20 @@
 import type { VmBackup } from '../../../contract/backups/backup.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
+import { troublesOf } from '../../../health/judge.ts';
+import { type Judged } from '../../health/readHealth.ts';
 import { expositionOf, type Gauge, type Labels, type Sample } from './exposition.ts';
-import { hasOtherHosts, monitoredSections, observedVms, openProblems, vmsToProtect } from './observed.ts';
+import { hasOtherHosts, monitoredSections, observedVms, vmsOfSelf } from './observed.ts';
 
 /** Dashboards and rules of admins go by the names of metrics and labels, so none is ever renamed or removed. */
-export const metricsOf = (status: HostStatus): string =>
-  expositionOf(
-    [hostGauges, clusterGauges, vmGauges, backupGauges, repositoryGauges].flatMap((of) => of(status)),
-  );
+export const metricsOf = (judged: Judged): string =>
+  expositionOf([
+    ...hostGauges(judged),
+    ...clusterGauges(judged.status),
+    ...vmGauges(judged),
+    ...backupGauges(judged.status),
+    ...repositoryGauges(judged.status),
+    ...vmwareGauges(judged.status),
+  ]);
 
 const gauge = (name: string, help: string, samples: readonly Sample[]): Gauge => ({
   name: `minime_${name}`,
@@ -30,14 +37,15 @@ const gaugesFor =
 const divided = (value: number | undefined, by: number): number | undefined =>
   value === undefined ? undefined : value / by;
 
-function hostGauges(status: HostStatus): Gauge[] {
+function hostGauges(judged: Judged): Gauge[] {
+  const { status } = judged;
   const { system, cluster, vms } = status.sections;
   const info = {
     node: system?.nodeName ?? '',
     cluster_name: cluster?.name ?? '',
     version: system?.vmclVersion ?? '',
   };
-  const problems = openProblems(status);
+  const problems = troublesOf(judged);
   // Alerts have a label `severity` of their own.
   const perProblem = gaugesFor(problems, ({ id, severity }) => ({ id, level: severity }));
   const perSection = gaugesFor(monitoredSections, (section) => ({ section }));
@@ -48,7 +56,7 @@ function hostGauges(status: HostStatus): Gauge[] {
     single('hypervisor_up', '1 if libvirt answers.', system?.hypervisor.reachable ?? vms !== undefined),
     perProblem(
       'problems',
-      'Problems of this kind that no admin has acknowledged.',
+      'Problems of this kind in the cluster that no admin has acknowledged.',
       ({ id, severity }) => problems.filter((one) => one.id === id && one.severity === severity).length,
     ),
   ];
@@ -85,14 +93,18 @@ function clusterGauges(status: HostStatus): Gauge[] {
 
 const vmLabels = ({ name, uuid }: { name: string; uuid: string }): Labels => ({ vm: name, uuid });
 
-function vmGauges(status: HostStatus): Gauge[] {
-  const perVm = gaugesFor(observedVms(status), vmLabels);
-  const perActiveVm = gaugesFor(vmsToProtect(status), vmLabels);
+function vmGauges(judged: Judged): Gauge[] {
+  const { status } = judged;
+  const perVm = gaugesFor(observedVms(judged), vmLabels);
+  const perAnyVm = gaugesFor(vmsOfSelf(judged), vmLabels);
   const perStorage = gaugesFor(status.sections.vms?.storage ?? [], ({ folder }) => ({ folder }));
   return [
     perVm('vm_wanted', '1 if the VM should run.', ({ isWanted }) => isWanted),
     perVm('vm_running', '1 if the VM runs on this host.', ({ isRunning }) => isRunning),
-    perActiveVm('vm_protected', '1 if another host could start the VM.', (vm) => vm.protection.protected),
+    perAnyVm('vm_protected', '1 if another host could start the VM.', (vm) => vm.isProtected),
+    perAnyVm('vm_backed_up', '1 if the VM has a recent restore point.', ({ coverage }) =>
+      coverage === 'unknown' ? undefined : coverage === 'backed-up',
+    ),
     perStorage('storage_size_bytes', 'Size of storage that holds VM disks.', ({ space }) => space?.size),
     perStorage(
       'storage_free_bytes',
@@ -140,5 +152,16 @@ function repositoryGauges({ sections }: HostStatus): Gauge[] {
     per('repository_size_bytes', 'Size of its file system.', ({ size }) => size),
     per('repository_free_bytes', 'Free space of its file system.', ({ free }) => free),
     per('repository_daily_growth_bytes', 'By how much it grows in a day.', ({ perDay }) => perDay),
+  ];
+}
+
+function vmwareGauges({ sections }: HostStatus): Gauge[] {
+  const per = gaugesFor(sections.vmware?.keeper?.hosts ?? [], ({ name }) => ({ host: name }));
+  return [
+    per(
+      'vmware_host_up',
+      '1 if that VMware host answers.',
+      ({ state, silent }) => state !== undefined && silent === undefined,
+    ),
   ];
 }

@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
+import { type Judged } from '../../health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
 import { pluginLine, verdictOf } from './pluginOutput.ts';
 import { alone, backupOf, type Monitored, statusWith, vmNamed } from './testing/statuses.ts';
 
-const seriesOf = (status: HostStatus): string[] => metricsOf(status).split('\n');
-const lineOf = (status: HostStatus): string => pluginLine(verdictOf(status, { agentAnswers: true }));
+const seriesOf = (status: Judged): string[] => metricsOf(status).split('\n');
+const lineOf = (status: Judged): string => pluginLine(verdictOf(status));
 
-const linkDown: Finding = { id: 'link-down', severity: 'warning', host: 'n1', title: 'Link 1 is down.' };
+const linkDown: Finding = { id: 'serial-heartbeat-down', severity: 'warning', title: 'Link 1 is down.' };
 const staysDown: Finding = {
   ...{ id: 'vms-stay-down', severity: 'error', host: 'n2', title: '1 VM of n2 could not be started.' },
   down: [{ uuid: 'uuid-db', name: 'db' }],
@@ -87,13 +88,13 @@ describe('the line of the Nagios plugin', () => {
       'CRITICAL - 2 problems: 1 VM of n2 could not be started; Link 1 is down |',
       ({ cluster, failover }) => [cluster.problems.push(linkDown), failover.problems.push(staysDown)],
     ],
-    ['CRITICAL - db has crashed |', ({ vms }) => vms.vms.push(vmNamed('db', { state: 'crashed' }))],
+    ['CRITICAL - n1: db has crashed |', ({ vms }) => vms.vms.push(vmNamed('db', { state: 'crashed' }))],
     [
-      'WARNING - db could not start on another host |',
+      'WARNING - 1 running VM could not start on another host |',
       ({ vms }) => vms.vms.push(vmNamed('db', { protection: { protected: false, findings: [] } })),
     ],
     [
-      'CRITICAL - The VM storage /x is 99 % full |',
+      'CRITICAL - n1: /x is 99 % full |',
       ({ vms }) =>
         vms.storage?.push({ folder: '/x', source: 'x', shared: false, space: { size: 100, free: 1 } }),
     ],
@@ -108,7 +109,13 @@ describe('the line of the Nagios plugin', () => {
         statusWith(({ cluster, policy }) => {
           cluster.problems = [{ ...linkDown, severity }];
           policy.acknowledged = [
-            { problem: 'link-down|n1|', title: linkDown.title, severity: 'warning', by: 'a', at: 0 },
+            {
+              problem: 'serial-heartbeat-down||',
+              title: linkDown.title,
+              severity: 'warning',
+              by: 'a',
+              at: 0,
+            },
           ];
         }),
       ).split(' ')[1];

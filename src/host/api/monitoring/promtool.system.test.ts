@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
+import { type Judged } from '../../health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
 import { alone, backupOf, type Monitored, statusWith, vmNamed } from './testing/statuses.ts';
@@ -39,7 +40,7 @@ it('accepts the alert rules', () => {
 });
 
 /** An hour of scrapes of the real metrics. `timestamps`: what the agent wrote, in promtool's notation. */
-function scrapes(status: HostStatus, timestamps = '0+60x60') {
+function scrapes(status: Judged, timestamps = '0+60x60') {
   const samples = [...metricsOf(status).matchAll(/^(minime_\w+)(?:\{(.*)\})? (\S+)$/gm)];
   return samples.map(([, name, labels, value]) => ({
     series: `${name}{instance="n1",job="node",${labels ?? ''}}`,

@@ -6,17 +6,19 @@ import { readStored } from '../../../contract/stored/stored.ts';
 import type { AtomicSteps } from '../../../files/replaceFile.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { PeriodicLoop } from '../../agent/periodicLoop.ts';
+import { readHealth } from '../../health/readHealth.ts';
 import { configOf, type Host } from '../../host.ts';
 import { diskSteps, writeAtomically } from '../../util/atomicFile.ts';
 import { open, rm } from '../../util/files.ts';
 import { isMissing, readIfExists } from '../../util/filesIfThere.ts';
 import { parseJson } from '../../util/json.ts';
 import { writeStored } from '../../util/storedFile.ts';
+import { statusReader } from '../healthStatus.ts';
 import { type SectionReaders, sectionReaders } from '../sectionReaders.ts';
+import { sparingReaders } from '../sparingReaders.ts';
 import { readStatus } from '../status.ts';
 import { metricsOf } from './metrics.ts';
 import { monitoredSections } from './observed.ts';
-import { sparingReaders } from './sparingReaders.ts';
 
 /** Where Debian's and Ubuntu's node_exporter looks. */
 export const defaultTextfileFolder = '/var/lib/prometheus/node-exporter';
@@ -26,7 +28,7 @@ const settingPath = (host: Host): string => join(host.paths.state, 'metrics.json
 const fileIn = (folder: string): string => join(folder, 'minime.prom');
 
 export const readMetrics = async (host: Host, readers = sectionReaders(host)): Promise<string> =>
-  metricsOf(await readStatus(host, readers, monitoredSections));
+  metricsOf(await readHealth(host, { read: statusReader(host, readers) }));
 
 /** Undefined if the agent keeps no file. */
 async function chosenFolder(host: Host): Promise<string | undefined> {
@@ -111,8 +113,7 @@ export async function renewTextfile(host: Host, readers: SectionReaders): Promis
 }
 
 /** For the agent. `shown` answers from its last known state, so a run starts few tools. */
-export function keepTextfile(shown: Host): PeriodicLoop {
-  const readers = sparingReaders(shown);
+export function keepTextfile(shown: Host, readers = sparingReaders(shown)): PeriodicLoop {
   return new PeriodicLoop({
     clock: shown.clock,
     run: () => renewTextfile(shown, readers),

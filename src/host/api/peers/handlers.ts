@@ -37,6 +37,7 @@ import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
 import { withHost } from '../../vmware/hosts/reach.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
+import { statusForPeer } from '../healthStatus.ts';
 
 type Handlers = {
   [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;
@@ -55,6 +56,7 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       return { host: await nodeNameOf(host) };
     },
     survey: () => surveyHost(host),
+    'host.status': ({ sections }) => statusForPeer(host, sections),
     'host.fate': ({ host: other }) => fateSeenHere(host, other),
     'host.vms': async (lists) => {
       await receiveVmLists(host, asker, lists);

@@ -1,7 +1,9 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { PolicySection } from '../../../contract/host-api/hostState.ts';
+import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { policyProblems } from '../../../planner/rules/policyProblems.ts';
+import { agentProblems } from '../../health/agentProblems.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { viewNotifications } from '../../notify/settings.ts';
 import { acknowledgedProblems, readAcknowledged } from '../../policy/acknowledged.ts';
@@ -9,6 +11,9 @@ import { fencingNeverTestedWarning } from '../../policy/fencingWarning.ts';
 import { fencedSince, readFenceTested, readMaintenance } from '../../policy/notes.ts';
 import { readPolicyInForce } from '../../policy/policy.ts';
 import { timeoutProblems } from '../../policy/timeouts.ts';
+import { alarmedHosts } from '../../recovery/alarm.ts';
+import { isAgentDown } from '../../vmware/agentDown.ts';
+import { vmwareSettings } from '../../vmware/hosts/settings.ts';
 
 /**
  * `nameOf` returns the name of a VM by UUID, or the UUID if this host does not know the VM. Rejects with
@@ -35,7 +40,10 @@ export async function readPolicySection(
     fenceTested,
     notifications: notifications.view,
     acknowledged,
+    alarms: await readAlarms(host),
     problems: [
+      // Not while it only restarts: a console would show that for minutes.
+      ...((await isAgentDown(host, false)) ? await agentProblems(host, 1000) : []),
       ...problems,
       ...notifications.problems,
       ...(await acknowledgedProblems(host)),
@@ -44,6 +52,18 @@ export async function readPolicySection(
       ...timeoutProblems(fencing.method, timing ?? {}),
     ],
   };
+}
+
+/** Without those of hosts that were removed. */
+async function readAlarms(host: Host): Promise<string[]> {
+  const alarmed = await alarmedHosts(host);
+  if (alarmed.size === 0) return [];
+  // The section `vmware` says why its settings cannot be read.
+  const [{ members }, { hosts }] = await Promise.all([
+    host.engine.state(),
+    vmwareSettings.read(host.engine).catch(() => noVmware),
+  ]);
+  return [...members, ...hosts].map(({ name }) => name).filter((name) => alarmed.has(name));
 }
 
 /**

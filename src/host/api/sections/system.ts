@@ -1,3 +1,4 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { SystemSection } from '../../../contract/host-api/hostState.ts';
 import { newerRemedy } from '../../../contract/stored/stored.ts';
@@ -37,6 +38,17 @@ export async function readSystem(
     ...locks.filter(({ id }) => id === 'storage-locks-never-end' || id === 'storage-locks-not-seen'),
   );
   problems.push(...(await newerFileProblems(host, nodeName)));
+  const foreignVms = await host.machine.foreignVms().catch((error: unknown) => {
+    const title = `It is not known whether ${nodeName} has VMs outside qemu:///system.`;
+    problems.push({
+      id: 'foreign-vms-unknown',
+      severity: 'warning',
+      host: nodeName,
+      title,
+      cause: toErrorInfo(error).message,
+    });
+    return undefined;
+  });
   const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,
@@ -48,6 +60,7 @@ export async function readSystem(
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
     selfTest,
+    foreignVms,
     problems: [...problems, ...failures],
   };
 }

@@ -10,7 +10,7 @@ import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verifica
 import { BackupMemory } from './memory.ts';
 import { BackupAlerts, type DamagedVm } from './news.ts';
 import { OpenRestores } from './openRestores.ts';
-import { type OwnVm, ownVms } from './ownVms.ts';
+import { type OwnVm, sortVms } from './ownVms.ts';
 import { backupProblems, runsDamaged } from './problems.ts';
 import { Repositories } from './repositories.ts';
 import { dropRequest, readRequests } from './requests.ts';
@@ -41,6 +41,8 @@ export class BackupKeeper {
   #vms: OwnVm[] = [];
   /** When we began to read them, by `clock.elapsed`. */
   #vmsAt = 0;
+  #passedOver: Record<string, string> = {};
+  #names: Record<string, string> = {};
   #stopped = false;
 
   private constructor(
@@ -121,11 +123,21 @@ export class BackupKeeper {
    */
   async #lookAtRestores(): Promise<void> {
     const at = this.#host.clock.elapsed();
-    const vms = await ownVms(this.#host);
+    const { own: vms, passedOver } = await sortVms(this.#host);
     const before = new Set(this.#vms.map(({ uuid }) => uuid));
     // What we remember of a VM that has arrived ends when it left, and other hosts have backed it up since.
     if (vms.some(({ uuid }) => !before.has(uuid))) this.#repositories.expire(at);
     this.#vms = vms;
+    this.#passedOver = passedOver;
+    this.#names = Object.fromEntries(
+      this.#settings.jobs
+        .flatMap((job) => (job.vms.kind === 'only' ? job.vms.vms : []))
+        .flatMap((uuid) => {
+          const name =
+            vms.find((vm) => vm.uuid === uuid)?.name ?? this.#repositories.nameOf(uuid) ?? this.#names[uuid];
+          return name === undefined ? [] : [[uuid, name]];
+        }),
+    );
     this.#vmsAt = at;
     const { repositories } = this.#settings;
     for (const open of this.#restores.due({ vms, at }, repositories, (name) =>
@@ -271,6 +283,8 @@ export class BackupKeeper {
     return {
       repositories,
       vms,
+      passedOver: this.#passedOver,
+      names: this.#names,
       tasks: this.#tasks.all(),
       problems: [
         ...backupProblems(this.#self, vms, repositories),

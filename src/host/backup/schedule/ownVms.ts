@@ -20,16 +20,39 @@ export interface OwnVm extends BackedUpVm {
  * The VMs that this host backs up: those that run here, and those that are off and belong here. If a VM has
  * moved away, its new host backs it up, so no two hosts back up the same VM. The keeper also has those of VMware.
  */
-export async function ownVms(host: Host): Promise<OwnVm[]> {
+export const ownVms = async (host: Host): Promise<OwnVm[]> => (await sortVms(host)).own;
+
+/** `why`: set if no job can take it here. */
+type SeenVm = OwnVm & { why: string | undefined };
+
+/** With the reason for each other VM, so that none is left out in silence. */
+export async function sortVms(host: Host): Promise<{ own: OwnVm[]; passedOver: Record<string, string> }> {
   const [here, kept] = await Promise.all([vmsHere(host), keptVms(host)]);
   const isTwice = ({ findings }: KeptVm): boolean => findings.some(({ id }) => id === 'vmware-vm-twice');
   const ofVmware = kept
-    .filter((vm) => !vm.isSwitching && !isTwice(vm) && !here.some(({ uuid }) => uuid === vm.uuid))
-    .map(({ uuid, name, power }) => ({ uuid, name, isActive: power !== 'off' }));
-  return [...here, ...ofVmware];
+    // A move makes the last backups itself.
+    .filter((vm) => !vm.isSwitching && !here.some(({ uuid, why }) => uuid === vm.uuid && why === undefined))
+    .map((vm) => ({
+      uuid: vm.uuid,
+      name: vm.name,
+      isActive: vm.power !== 'off',
+      why: isTwice(vm) ? reasons.twice : undefined,
+    }));
+  const all: SeenVm[] = [...here, ...ofVmware];
+  return {
+    own: all.flatMap(({ why, ...vm }) => (why === undefined ? vm : [])),
+    passedOver: Object.fromEntries(all.flatMap(({ uuid, why }) => (why === undefined ? [] : [[uuid, why]]))),
+  };
 }
 
-async function vmsHere(host: Host): Promise<OwnVm[]> {
+const reasons = {
+  transient: 'A transient VM has no definition. Give it one with virsh dumpxml and virsh define.',
+  noDisk: 'A VM that is off is backed up only while its host has its quorum disk.',
+  away: 'A VM that has moved away is backed up only by its new host.',
+  twice: 'A VM that is on both VMware and KVM is backed up only on KVM.',
+};
+
+async function vmsHere(host: Host): Promise<SeenVm[]> {
   const record = await knownCopies(host);
   const vms = (await host.hypervisor.vms()).filter((vm) => !isOutdatedOnKvm(record, vm));
   // Each look at the quorum disk may have to start a process.
@@ -40,13 +63,15 @@ async function vmsHere(host: Host): Promise<OwnVm[]> {
   const moved = disk === undefined ? undefined : await movedOrNone(disk);
   // A VM that is just leaving may be off here and already run on the other host.
   const away = moved?.flatMap(({ uuid, state }) => (state === 'cleared' ? [] : [uuid]));
+  const whyOff = (uuid: string): string | undefined =>
+    away === undefined ? reasons.noDisk : away.includes(uuid) ? reasons.away : undefined;
   return vms
-    .filter(({ incoming, persistent }) => incoming !== true && persistent)
-    .filter(({ uuid, state }) => isActive(state) || away?.includes(uuid) === false)
-    .map(({ uuid, name, state, spec }) => {
+    .filter(({ incoming }) => incoming !== true)
+    .map(({ uuid, name, state, spec, persistent }) => {
+      const why = persistent ? (isActive(state) ? undefined : whyOff(uuid)) : reasons.transient;
       const [disk] = disksFromPoints(spec.disks);
       const runsFrom = disk === undefined ? {} : { runsFrom: disk.from.repository };
       const damage = spec.damage === undefined ? {} : { damage: spec.damage };
-      return { uuid, name, isActive: isActive(state), ...runsFrom, ...damage };
+      return { uuid, name, isActive: isActive(state), ...runsFrom, ...damage, why };
     });
 }

@@ -2,14 +2,11 @@ import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.
 import { isGap, type LeftOut, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { isMissing } from '../../../health/site/backups.ts';
 import { firstOf } from '../../../util/words.ts';
 
-/** Failed backups are retried, so admins are notified only after this many failures. */
-const toleratedFailures = 3;
 const namedVms = 5;
 const shortDays = 7;
-
-const isMissing = ({ failures, late }: VmBackup): boolean => failures >= toleratedFailures || late;
 
 const gapsOf = ({ last, from }: VmBackup): LeftOut[] =>
   from === undefined ? (last?.leftOut ?? []).filter(isGap) : [];

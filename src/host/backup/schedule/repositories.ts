@@ -83,6 +83,13 @@ export class Repositories {
     return { uuids: look?.survey?.users ?? [], at: look?.at ?? 0 };
   }
 
+  /** The name that a VM has in its latest restore point. */
+  nameOf(uuid: string): string | undefined {
+    return [...this.#looks.values()].flatMap(
+      ({ survey }) => survey?.vms.find((vm) => vm.uuid === uuid && vm.last !== undefined)?.name ?? [],
+    )[0];
+  }
+
   isUsable(name: string): boolean {
     return this.#looks.get(name)?.survey !== undefined;
   }
@@ -109,12 +116,13 @@ export class Repositories {
     return repositories.map(({ name, folder }) => {
       const { survey, error } = this.#looks.get(name) ?? {};
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
-      const { id, size, free, clones, perDay, unwritable } = survey;
+      const { id, source, size, free, clones, perDay, unwritable } = survey;
       const use = usesOf(id);
       return {
         name,
         folder,
         id,
+        source,
         size,
         free,
         clones,

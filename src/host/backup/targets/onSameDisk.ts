@@ -1,6 +1,9 @@
 import { realpath } from 'node:fs/promises';
+import { isDiskPlace } from '../../../contract/backups/backupDisk.ts';
+import { isMachinePlace } from '../../../contract/backups/machinePlace.ts';
 import type { SameDisk } from '../../../contract/backups/sameDisk.ts';
 import type { Below } from '../../linux/machine/physicalDisks.ts';
+import { mountOf } from '../../util/proc.ts';
 import type { Storage } from './openRepository.ts';
 
 /** What else is on the physical disks of this folder. Undefined if it is on no disk of this host. */
@@ -34,4 +37,12 @@ export async function onSameDisk(
     if (await sharesAny(paths)) vms.push(name);
   }
   return { system, vms, unknown: [...unknown] };
+}
+
+/** The device or export that holds this repository. Undefined if it is no folder of this host. */
+export async function mountedAt({ host }: Storage, place: string): Promise<string | undefined> {
+  if (isMachinePlace(place) || isDiskPlace(place)) return undefined;
+  // The folders of embedded hosts are not where their names say.
+  const folder = await realpath(place).catch(() => place);
+  return mountOf(folder, await host.machine.mounts())?.source;
 }

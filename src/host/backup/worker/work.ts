@@ -34,7 +34,7 @@ import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copy.ts';
 import { leaveQueue, ownerOf } from '../run/inTurn.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
-import { onSameDisk } from '../targets/onSameDisk.ts';
+import { mountedAt, onSameDisk } from '../targets/onSameDisk.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
 import { publicKeysOf } from '../targets/remote/sshKey.ts';
 import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
@@ -156,7 +156,10 @@ export function workers(platform: Platform): Workers {
       );
     },
     'ssh-key': async ({ folder }) => publicKeysOf((await signingKeys(host))[0], machineOf(folder)),
-    survey: async ({ folder, recent }) => await survey(await openAt(folder), await signingKeys(host), recent),
+    survey: async ({ folder, recent }) => ({
+      ...(await survey(await openAt(folder), await signingKeys(host), recent)),
+      source: await mountedAt(platform, folder),
+    }),
     queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
     'leave-queue': async ({ folder, vm }) => {
       await leaveQueue(host, await openAt(folder), vm);

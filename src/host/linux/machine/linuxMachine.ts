@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { NfsMount } from '../../../contract/cluster/storageLocks.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { BlockDevice } from '../../../contract/host-api/blockDevice.ts';
+import { type ForeignVm } from '../../../contract/host-api/hostState.ts';
 import { blockDevices } from '../../../provision/blockDevices.ts';
 import { type Denial, recentDenials } from '../../../provision/denials.ts';
 import { nfsMountOf } from '../../../provision/nfs.ts';
@@ -14,6 +15,7 @@ import { CachedValue } from '../../util/cachedValue.ts';
 import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { toolEnvironment } from '../runner/startTool.ts';
+import { findForeignVms } from './foreignVms.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
 import { lacksRules } from './lacksRules.ts';
 import { hasMark, withMark } from './marks.ts';
@@ -241,6 +243,10 @@ export class LinuxMachine implements Machine {
 
   denials(withinMs: number): Promise<Denial[]> {
     return recentDenials((...argv) => this.#runner.run(argv, { timeoutMs: logsTimeoutMs }), withinMs);
+  }
+
+  async foreignVms(): Promise<ForeignVm[]> {
+    return await findForeignVms(this.#runner, await this.mounts());
   }
 
   lacksRules(): Promise<Denial['by'] | undefined> {

@@ -25,13 +25,13 @@ type Vm = Pick<VmRecord, 'name' | 'persistent' | 'autostart' | 'spec' | 'unreada
 export type Draft = Omit<Finding, 'host' | 'subject'>;
 
 /**
- * Why a VM could not start on another host, or only with limits. An error means that the VM is not protected.
+ * Why a VM could not start on another host, or only with limits. An error ties it to its host (`isTied`).
  */
 export function judgePortability(vm: Vm, view: PortabilityView): Protection {
   const drafts = vm.unreadable === undefined ? judgeSpec(vm, view) : [unreadable(vm.unreadable)];
   const findings = drafts.map((draft) => ({ ...draft, host: view.host, subject: vm.name }));
   return {
-    protected: !findings.some(({ severity }) => severity === 'error'),
+    protected: !findings.some(({ id, severity }) => severity === 'error' || id === 'vm-not-proved'),
     findings,
     ...(view.isAlone === true ? { alone: true as const } : {}),
   };
@@ -76,11 +76,40 @@ function judgePersistence({ persistent }: Vm): Draft[] {
   ];
 }
 
+/** Optical, floppy and tape drives, by the kernel's names and udev's links. */
+const drives = /^\/dev\/((sr|scd|fd|n?st)\d|cdr|dvd|tape)/;
+/** Any number of VMs can open these, and they do the same on every host. */
+const commonDevices = /^\/dev\/(null|zero|u?random|net\/tun|vhost-|dri\/|shm|hugepages)/;
+
+/** A trial shows only that the path exists. */
+const isOwnToHost = ({ what, path }: { what: string; path: string }): boolean =>
+  path.startsWith('/dev/') ? !commonDevices.test(path) : /^(socket|device|persistent memory)/.test(what);
+
+const notProved = (
+  what: string,
+  cause: string,
+  remedy = 'Take that out of its definition. Until then a failover tries the VM, but may fail.',
+): Draft => ({
+  id: 'vm-not-proved',
+  severity: 'warning',
+  title: `Not proved for other hosts: ${what}.`,
+  cause,
+  remedy,
+});
+
 function judgeDisk(disk: VmDisk, view: StorageView): Draft[] {
   if (disk.source === undefined) return [];
   const where = describeSource(disk.source);
   const shared = sharing(disk.source, view);
   if (shared === 'yes') return judgeBaseImages(disk, view);
+  if (disk.source.kind === 'block' && (['cdrom', 'floppy'].includes(disk.device) || drives.test(where)))
+    return [
+      notProved(
+        `this host's own drive ${where}`,
+        'Another host has another medium, or none.',
+        `Eject ${disk.target}, or take it out of the VM.`,
+      ),
+    ];
   if (shared === 'unknown') {
     return [
       {
@@ -162,6 +191,13 @@ function judgeHostThing(thing: HostThing, view: StorageView): Draft[] {
   switch (thing.is) {
     case 'checked':
       if (isSharedPath(`${thing.path}/`, view)) return [];
+      if (isOwnToHost(thing))
+        return [
+          notProved(
+            `the ${thing.what} ${thing.path}`,
+            'What another host has at that path may be taken, or lead to something else.',
+          ),
+        ];
       return [
         {
           id: 'vm-host-thing',
@@ -177,13 +213,7 @@ function judgeHostThing(thing: HostThing, view: StorageView): Draft[] {
       ];
     case 'unknown':
       return [
-        {
-          id: 'vm-not-proved',
-          severity: 'warning',
-          title: `Not proved for other hosts: ${thing.what}.`,
-          cause: 'This host cannot tell what that needs, and a trial start cannot show it.',
-          remedy: 'Start the VM once on each other host, or take that out of its definition.',
-        },
+        notProved(thing.what, 'This host cannot tell what that needs, and a trial start cannot show it.'),
       ];
   }
 }

@@ -1,3 +1,4 @@
+import { isTied } from '../../../contract/vm/protection.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
@@ -22,7 +23,7 @@ export function EnterMaintenanceDialog({ host, clusterKey, clusterId, close }: E
     (row) => isActive(row.state) && row.runningOn.some(({ id }) => id === host.id),
   );
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
-  const stuck = [...here.filter((row) => !row.shown.vm.protection.protected), ...outdated].map(
+  const stuck = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated].map(
     (row) => row.name,
   );
   return (

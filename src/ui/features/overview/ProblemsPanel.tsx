@@ -30,7 +30,12 @@ export function ProblemsPanel({ cluster }: { cluster: Cluster }) {
   // The cards above already show what happened to failed hosts.
   const problems = foldNotes(mine.filter(({ finding }) => finding.id !== HOST_FAILED));
   const known = acknowledged.filter(({ problem }) => problem.clusterKey === cluster.key);
-  const nothing = mine.length > 0 ? words.noneBeside : known.length > 0 ? words.noneNew : words.none;
+  const nothing =
+    mine.length > 0
+      ? words.noneBeside
+      : known.some(({ word }) => word.accepted === undefined)
+        ? words.noneNew
+        : words.none;
   const [open, setOpen] = useState(false);
   // An admin may be typing in the dialog of a problem when worse ones push it out of sight.
   const [shownBefore, setShownBefore] = useState<ReadonlySet<string>>(new Set());

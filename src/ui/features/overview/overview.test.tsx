@@ -24,7 +24,7 @@ import {
 } from '../../testing/fixtures/failovers.ts';
 import { T0 } from '../../testing/fixtures/hosts.ts';
 import { readinessOf } from '../../testing/fixtures/plans.ts';
-import { healthy, hostDown, storageFull, troubled } from '../../testing/fixtures/scenarios.ts';
+import { healthy, hostDown, storageFull, troubled, withRisks } from '../../testing/fixtures/scenarios.ts';
 import { moveToNow } from '../../testing/harness/moveToNow.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers } from '../../testing/scriptedBridge.ts';
@@ -51,6 +51,21 @@ it('keeps what was entered for a problem while the link to the hosts drops', asy
   fireEvent.change(note(), { target: { value: 'ticket 7' } });
   await act(async () => bridge.setLink(false));
   expect(note().value).toBe('ticket 7');
+});
+
+it('accepts a risk only for the VMs that are ticked', async () => {
+  const asked: unknown[] = [];
+  await open(withRisks(), {
+    'problems.acknowledge': ({ problems }) => {
+      asked.push(...problems);
+      return {};
+    },
+  });
+  fireEvent.click(screen.getByRole('button', { name: /^Accept: desk, sandbox/ }));
+  const dialog = within(screen.getByRole('dialog'));
+  fireEvent.click(dialog.getByRole('checkbox', { name: 'desk' }));
+  await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Accept' })));
+  expect(asked).toMatchObject([{ problem: 'backup-vms-foreign||accepted', accepted: ['kvm1 ops sandbox'] }]);
 });
 
 it('keeps what was entered for a problem that worse ones push out of sight', async () => {
@@ -417,7 +432,7 @@ describe('a failover that is over', () => {
     cleanup();
     await open(acknowledged());
     expect(screen.queryByRole('region', { name: /^kvm3 failed/ })).toBeNull();
-    fireEvent.click(screen.getByRole('button', { name: '2 acknowledged problems' }));
+    fireEvent.click(screen.getByRole('button', { name: '3 acknowledged problems' }));
     expect(screen.getByText(/^Acknowledged by anna@desk-4 until it changes: Power supply/)).toBeTruthy();
   });
 });

@@ -52,7 +52,13 @@ function Known({ cluster, known: { problem, word } }: { cluster: Cluster; known:
           </Button>
         }
         action={
-          <div className="mm-dim">{word.note === undefined ? text : words.withNote(text, word.note)}</div>
+          <div className="mm-dim">
+            {word.accepted !== undefined
+              ? words.accepted(word.by)
+              : word.note === undefined
+                ? text
+                : words.withNote(text, word.note)}
+          </div>
         }
       />
       {withdraw.error === null ? null : <ErrorNotice error={withdraw.error} />}

@@ -1,6 +1,7 @@
 import { Button, Checkbox } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Finding } from '../../../contract/finding.ts';
+import { isTied } from '../../../contract/vm/protection.ts';
 import { selectBackups } from '../../../health/site/backups.ts';
 import { type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
@@ -88,7 +89,7 @@ function RestoreLinks({ clusterKey, vms }: Pick<DownVmsProps, 'clusterKey' | 'vm
   const isOnDeadHost = (row: VmRow | undefined): boolean =>
     row !== undefined &&
     row.left !== null &&
-    !row.shown.vm.protection.protected &&
+    isTied(row.shown.vm.protection) &&
     row.shown.vm.disks.some(({ source, shared }) => source !== undefined && !shared);
   const rows = (backups?.rows ?? []).filter(
     ({ uuid, last }) =>

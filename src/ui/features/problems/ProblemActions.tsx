@@ -12,6 +12,7 @@ import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
+import { AcceptRisk } from './AcceptRisk.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
 import { texts } from './texts.ts';
@@ -20,7 +21,7 @@ const words = texts.actions;
 
 /** The buttons that help with a problem, shown below its text. */
 export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
-  const { resume, finding, staleSince } = problem;
+  const { resume, acceptable, finding, staleSince } = problem;
   if (cluster.id === null) return null;
   if (resume !== undefined) return <ResumeVms clusterId={cluster.id} paused={resume} />;
   if (finding.copy !== undefined) return <CopyRemedy cluster={cluster} named={finding.copy} />;
@@ -39,6 +40,9 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
           {actions.map((action) => (
             <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
           ))}
+          {acceptable === undefined ? null : (
+            <AcceptRisk clusterId={cluster.id} finding={finding} items={acceptable} />
+          )}
         </div>
       )}
     </>

@@ -42,7 +42,19 @@ const acknowledge = {
   noteTooLong: (most: number) => `Use ${most} characters at most.`,
 };
 
+const accept = {
+  open: 'Accept…',
+  openOf: (problem: string) => `Accept: ${problem}`,
+  title: 'Accept this risk?',
+  action: 'Accept',
+  meaning:
+    'It no longer counts as a problem, for any admin or monitoring, and this does not expire. You can take it back on the Overview, among the acknowledged problems.',
+  which: 'Accept it for',
+  only: (names: string) => `Only for ${names}`,
+};
+
 const acknowledged = {
+  accepted: (by: string) => `Accepted by ${by}`,
   title: (problems: number) => count(problems, 'acknowledged problem'),
   withdraw: 'Show it again',
   untilChange: (by: string) => `Acknowledged by ${by} until it changes`,
@@ -65,4 +77,4 @@ const down = {
     'The cluster stops trying to start what you leave off. You can start it yourself at any time.',
 };
 
-export const texts = { screen, actions, acknowledge, acknowledged, down };
+export const texts = { screen, actions, accept, acknowledge, acknowledged, down };

@@ -159,8 +159,8 @@ describe('freshness', () => {
 });
 
 describe('problems', () => {
-  it('finds only the unprotected VM in a healthy cluster', () => {
-    expect(problemIds(healthy())).toEqual(['vms-unprotected']);
+  it('finds only the unprotected VM and the missing backups in a healthy cluster', () => {
+    expect(problemIds(healthy())).toEqual(['vms-unprotected', 'backup-no-job']);
     expect(selectProblems(state(healthy()))[0]?.finding.title).toBe(
       '2 running VMs could not start on another host',
     );

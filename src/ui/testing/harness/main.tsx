@@ -39,6 +39,7 @@ const known: Record<string, () => Snapshot> = {
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
   troubled: scenarios.troubled,
+  withRisks,
   bare: scenarios.bare,
   empty: scenarios.empty,
   prompting: scenarios.prompting,

@@ -1,7 +1,9 @@
-import { noBackups, type VmBackup } from '../../../../contract/backups/backup.ts';
+import { type BackupJob, noBackups, type VmBackup } from '../../../../contract/backups/backup.ts';
 import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hostState.ts';
 import { noVmware } from '../../../../contract/vmware/vmwareSettings.ts';
+import { judge, stateOf } from '../../../../health/judge.ts';
 import { GiB, hourMs } from '../../../../util/units.ts';
+import { type Judged } from '../../../health/readHealth.ts';
 import { noEngine } from '../../../linux/pacemaker/compose.ts';
 
 export type Monitored = Omit<Sections, 'load' | 'history' | 'trials'>;
@@ -20,7 +22,29 @@ export const backupOf = (name: string, more: Partial<VmBackup> = {}): VmBackup =
 });
 
 /** The host n1 of a healthy cluster of three, after `change`. */
-export function statusWith(change: (sections: Monitored) => void = () => undefined): HostStatus {
+export const statusWith = (change?: (sections: Monitored) => void): Judged =>
+  judgedAlone(hostStatusWith(change));
+
+/** As if no other host had been asked. */
+export function judgedAlone(status: HostStatus, self = 'n1'): Judged {
+  const reports = [{ host: self, status }];
+  return { ...judge(stateOf(reports, { id: 'c', name: 'lab' })), self, status, reports };
+}
+
+export const jobFor = (vms: BackupJob['vms'], more: Partial<BackupJob> = {}): BackupJob => ({
+  ...{
+    name: 'Nightly',
+    repository: 'NAS',
+    vms,
+    limit: 0,
+    verify: 'no',
+    schedule: { days: [1], times: ['02:00'] },
+  },
+  ...{ retention: { last: 3, days: 0, weeks: 0, months: 0, years: 0 }, ...more },
+});
+
+export function hostStatusWith(change: (sections: Monitored) => void = () => undefined): HostStatus {
+  const settings = { ...noBackups, jobs: [jobFor({ kind: 'all', except: ['uuid-spare', 'uuid-db'] })] };
   const peers = () => ['n2', 'n3'].map((peer) => ({ peer, connected: true, latencyUs: 250 }));
   const sections: Monitored = {
     system: {
@@ -37,7 +61,12 @@ export function statusWith(change: (sections: Monitored) => void = () => undefin
       members: ['n1', 'n2', 'n3'].map((name, index) => ({ name, nodeId: index + 1, online: true })),
       links: [0, 1].map((link) => ({ link, localAddress: '192.0.2.1', peers: peers() })),
       ...{
-        fencing: { ...noEngine.fencing, method: 'sbd-disk', enabled: true },
+        fencing: {
+          ...noEngine.fencing,
+          method: 'sbd-disk',
+          enabled: true,
+          watchdog: { device: '/dev/watchdog' },
+        },
         quorumDisks: [],
         problems: [],
       },
@@ -47,7 +76,7 @@ export function statusWith(change: (sections: Monitored) => void = () => undefin
     failover: { rejoined: true, problems: [] },
     vmware: { settings: noVmware, moves: [], problems: [] },
     backups: {
-      ...{ revision: 1, settings: noBackups, vms: [backupOf('web')], tasks: [], problems: [] },
+      ...{ revision: 1, settings, vms: [backupOf('web')], tasks: [], problems: [] },
       repositories: [
         { name: 'NAS', folder: '/srv/backup', id: 'r', size: 100 * GiB, free: 40 * GiB, perDay: GiB },
       ],
@@ -61,5 +90,5 @@ export function statusWith(change: (sections: Monitored) => void = () => undefin
 export function alone({ cluster, vms }: Monitored): void {
   Object.assign(cluster, { members: cluster.members.slice(0, 1), links: [], fencing: noEngine.fencing });
   delete cluster.votes;
-  vms.vms = [vmNamed('web', { protection: { protected: false, findings: [] } })];
+  vms.vms = [vmNamed('web', { protection: { protected: true, alone: true, findings: [] } })];
 }

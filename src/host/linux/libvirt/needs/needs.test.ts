@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isTied } from '../../../../contract/vm/protection.ts';
 import { judgePortability } from '../../../protection/portability/findings.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
 import { adapt, type ThisHost } from './adapt.ts';
@@ -49,6 +50,19 @@ describe('what a VM needs of its host', () => {
     const { findings } = judge(domain('', options));
     expect(findings.map(({ id }) => id)).toEqual(['vm-not-proved', 'vm-not-proved']);
     expect(findings[1]?.title).toContain('/srv/scratch.img');
+  });
+
+  it.each([
+    `<disk type='block' device='cdrom'><source dev='/dev/sr0'/><target dev='sda' bus='sata'/><readonly/></disk>`,
+    `<disk type='block' device='floppy'><source dev='/dev/disk/by-id/usb-FDD'/><target dev='fda'/></disk>`,
+    `<disk type='block' device='lun'><source dev='/dev/sr1'/><target dev='sdb' bus='scsi'/></disk>`,
+    `<serial type='tcp'><source mode='bind' host='0.0.0.0' service='4555'/></serial>`,
+    `<serial type='unix'><source mode='connect' path='/run/modem'/></serial>`,
+    `<input type='evdev'><source dev='/dev/input/event3'/></input>`,
+    '<teleporter/>',
+  ])('leaves it unprotected, though a failover still tries it: %s', (device) => {
+    const protection = judge(domain(device));
+    expect([protection.protected, isTied(protection)]).toEqual([false, false]);
   });
 
   it('is nothing for the devices of an ordinary VM', () => {

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { isTied } from '../../../../contract/vm/protection.ts';
 import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { responsibleInstance } from '../../../../health/site/vms.ts';
@@ -100,9 +101,7 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           vm={{ uuid, name }}
           isGone={!isOnKvm && !isOnEsxi}
           holder={isOnKvm ? responsibleInstance(onKvm).host.name : undefined}
-          mayStartElsewhere={
-            onKvm !== undefined && onKvm.left !== null && onKvm.shown.vm.protection.protected
-          }
+          mayStartElsewhere={onKvm !== undefined && onKvm.left !== null && !isTied(onKvm.shown.vm.protection)}
           isOnEsxi={isOnEsxi}
           vmware={vmware}
           folder={found.folder}

@@ -1,6 +1,7 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
+import { isTied } from '../../../../contract/vm/protection.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
@@ -31,7 +32,7 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
     (row) => isActive(row.state) && row.runningOn.some((one) => one.id === host.id),
   );
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
-  const stuck = [...here.filter((row) => !row.shown.vm.protection.protected), ...outdated].map(
+  const stuck = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated].map(
     (row) => row.name,
   );
   const members = useConsole(selectClusters).find(({ key }) => key === clusterKey)?.hosts ?? [];

@@ -175,7 +175,10 @@ function Protection({ row }: { row: VmRow }) {
 }
 
 function firstReason(row: VmRow): string {
-  const [first, ...more] = row.findings.filter((finding) => finding.severity === 'error');
+  const [first, ...more] = [
+    ...row.findings.filter(({ severity }) => severity === 'error'),
+    ...row.findings.filter(({ id }) => id === 'vm-not-proved'),
+  ];
   if (first === undefined) return words.noReason;
   const title = first.title.charAt(0).toLowerCase() + first.title.slice(1);
   return more.length > 0 ? words.andMore(title, more.length) : title;

@@ -117,6 +117,7 @@ describe('open problems', () => {
     expect(counted(failedOver())).toEqual([
       'kvm3 failed: 3 VMs are down',
       '1 running VM could not start on another host',
+      'No VM is backed up: there is no backup job',
     ]);
     const [shown] = selectConcerns(state(failedOver())).incidents[CLUSTER_ID] ?? [];
     expect(shown?.consequences.map(({ finding }) => finding.id).sort()).toEqual([

@@ -1,12 +1,12 @@
-import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
-import type { Finding } from '../../../src/contract/finding.ts';
-import type { LoadSection, StoredDefinition, Vm } from '../../../src/contract/host-api/hostState.ts';
-import { memoryNeeded } from '../../../src/contract/host-api/survey.ts';
-import { isOutdated } from '../../../src/contract/vm/copies.ts';
-import { surveyedTrials } from '../../../src/contract/vm/trial.ts';
-import { isActive } from '../../../src/contract/vm/vm.ts';
-import type { SilentHost, SurveyedHost } from '../../../src/planner/fromSurveys.ts';
-import type { ClusterState, KnownHost } from './clusterState.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { LoadSection, StoredDefinition, Vm } from '../../contract/host-api/hostState.ts';
+import { memoryNeeded } from '../../contract/host-api/survey.ts';
+import { isOutdated } from '../../contract/vm/copies.ts';
+import { isTied } from '../../contract/vm/protection.ts';
+import { surveyedTrials } from '../../contract/vm/trial.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import type { SilentHost, SurveyedHost } from '../../planner/fromSurveys.ts';
+import { type HostToPlan, type Reported, type StateToPlan } from './stateToPlan.ts';
 
 export interface Surveys {
   surveys: SurveyedHost[];
@@ -19,7 +19,7 @@ export interface Surveys {
  * Builds a survey from what the hosts last reported. The VMs of a host that is not a member are included only
  * if the host is one of `failed`: otherwise a failover has handled them or is about to.
  */
-export function surveysOf(state: ClusterState, failed: readonly string[] = []): Surveys {
+export function surveysOf(state: StateToPlan, failed: readonly string[] = []): Surveys {
   const result: Surveys = { surveys: [], silent: [], problems: [] };
   const runsOnline = new Set(
     state.hosts.flatMap(({ view, online }) => (online && view !== null ? runningVms(view) : []).map(uuidOf)),
@@ -58,7 +58,7 @@ export function surveysOf(state: ClusterState, failed: readonly string[] = []): 
 
 const uuidOf = (vm: Vm): string => vm.uuid;
 
-const runningVms = ({ sections }: HostView): Vm[] =>
+const runningVms = ({ sections }: Reported): Vm[] =>
   (sections.vms?.vms ?? []).filter((vm) => isActive(vm.state) && !isOutdated(vm));
 
 function surveyedVm(
@@ -83,7 +83,7 @@ function surveyedVm(
  * Undefined if the definition is usable, or if no online host has mounted the disk, so its content is
  * unknown.
  */
-function storedObstacles(state: ClusterState): (host: string, uuid: string) => string | undefined {
+function storedObstacles(state: StateToPlan): (host: string, uuid: string) => string | undefined {
   const stored = new Map<string, Map<string, StoredDefinition['state']>>();
   for (const { view, online } of state.hosts) {
     for (const { home, definitions } of online ? (view?.sections.quorumDisks?.disks ?? []) : []) {
@@ -110,7 +110,7 @@ function storedObstacles(state: ClusterState): (host: string, uuid: string) => s
 
 /** Why a VM could not start on another host, worded to follow a colon. Undefined if it could. */
 export function unprotectedReason({ protection }: Vm): string | undefined {
-  if (protection.protected) return undefined;
+  if (!isTied(protection)) return undefined;
   const first = protection.findings.find((finding) => finding.severity === 'error');
   return first === undefined ? 'it is not protected' : afterColon(first.title);
 }
@@ -127,8 +127,8 @@ const afterColon = (title: string): string =>
  * it accepts VMs.
  */
 function unavailableReason(
-  state: ClusterState,
-  { name, view, online, member }: KnownHost,
+  state: StateToPlan,
+  { name, view, online, member }: HostToPlan,
 ): string | undefined {
   if (state.maintenance.has(name)) return 'it is in maintenance';
   if (member === false) return 'it is not a member of the cluster now';
@@ -138,7 +138,7 @@ function unavailableReason(
   return undefined;
 }
 
-function unknownHost({ name, view }: KnownHost): Finding {
+function unknownHost({ name, view }: HostToPlan): Finding {
   return {
     id: 'host-figures-unknown',
     severity: 'warning',

@@ -1,11 +1,11 @@
-import type { SystemSection } from '../../../contract/host-api/hostState.ts';
-import { minuteMs } from '../../../util/units.ts';
-import type { Host } from '../../host.ts';
-import { findingOf } from '../../util/findingOf.ts';
-import { type SectionReaders, sectionReaders } from '../sectionReaders.ts';
+import type { SystemSection } from '../../contract/host-api/hostState.ts';
+import { minuteMs } from '../../util/units.ts';
+import type { Host } from '../host.ts';
+import { findingOf } from '../util/findingOf.ts';
+import { type SectionReaders, sectionReaders } from './sectionReaders.ts';
 
-/** As often as for a console. */
-const systemFreshMs = 5 * minuteMs;
+/** Every host of the cluster may ask within this time. */
+const systemFreshMs = minuteMs;
 
 /**
  * Readers for an agent that no one watches. The section `system` is not cached by `shown`: it starts tools, and its
@@ -29,7 +29,8 @@ export function sparingReaders(shown: Host): SectionReaders {
       return { ...section, hypervisor, problems: [...section.problems, silent] };
     }
     const at = shown.clock.elapsed();
-    if (last === undefined || !last.section.hypervisor.reachable || at - last.at > systemFreshMs)
+    const hasError = last?.section.problems.some(({ severity }) => severity === 'error') === true;
+    if (last === undefined || hasError || at - last.at > systemFreshMs)
       last = { section: await readers.system(), at };
     return last.section;
   };

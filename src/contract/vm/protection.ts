@@ -1,0 +1,6 @@
+import { type Protection } from '../host-api/hostState.ts';
+/** True if a failover does not even try the VM. One that is only not proved is unprotected too, but gets its chance. */
+export const isTied = ({ protected: isProtected, findings }: Protection): boolean =>
+  !isProtected &&
+  (findings.some(({ severity }) => severity === 'error') ||
+    findings.every(({ id }) => id !== 'vm-not-proved'));
