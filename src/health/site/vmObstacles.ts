@@ -35,9 +35,10 @@ export function notProvedByTrials(findings: readonly Finding[], tried: readonly 
   const passed = tried.map(({ trial }) => trial).filter(({ obstacles }) => obstacles.length === 0);
   if (passed.some(({ leftOut }) => leftOut.length === 0)) return null;
   if (tried.length === 0 && findings.every(({ id }) => !leftToTrials.includes(id))) return null;
+  const lack = tried[0]?.trial.obstacles[0];
   const title =
     passed[0] === undefined
-      ? 'No other host has passed a trial start of it yet.'
+      ? `No other host has passed a trial start of it yet${lack === undefined ? '' : `: ${lack.title}`}.`
       : `Not proved for other hosts: ${passed[0].leftOut.join(', ')}.`;
   return { id: 'vm-not-proved', severity: 'warning', title, cause: 'A failover tries the VM, but may fail.' };
 }

@@ -39,7 +39,7 @@ const known: Record<string, () => Snapshot> = {
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
   troubled: scenarios.troubled,
-  withRisks,
+  withRisks: scenarios.withRisks,
   bare: scenarios.bare,
   empty: scenarios.empty,
   prompting: scenarios.prompting,

@@ -14,7 +14,6 @@ describe('the result of trial starts', () => {
   it.each([
     [[on('n2'), on('n3')], [], 'can start on 2 hosts'],
     [[on('n2'), on('n3', 'no bridge vmbr7')], [], 'can start on n2, not on n3: no bridge vmbr7'],
-    [[on('n3', 'no bridge vmbr7')], ['n2'], 'cannot start elsewhere so far, not on n3: no bridge vmbr7'],
     [['n2', 'n3', 'n4', 'n5'].map((host) => on(host)), [], 'can start on 4 hosts'],
     [[], ['n2'], 'not tried yet'],
     [[], [], undefined],

@@ -33,7 +33,6 @@ export function trialStatus({ tried, untried }: Pick<VmRow, 'tried' | 'untried'>
       word: words.canStart(named(proved)),
       ...(failed.length === 0 ? {} : { because }),
     };
-  if (failed.length > 0) return { tone: 'warning', word: words.cannotStart, because };
   return untried.length === 0 ? null : { tone: 'waiting', word: words.notTried };
 }
 

@@ -35,7 +35,6 @@ const definitionMeanings: Record<SyncState, string> = {
 /** Trial starts on other hosts. `hosts`: the name of one, or how many. */
 const trials = {
   canStart: (hosts: string) => `can start on ${hosts}`,
-  cannotStart: 'cannot start elsewhere so far',
   notOn: (hosts: string) => `not on ${hosts}`,
   notOnBecause: (hosts: string, reason: string) => `not on ${hosts}: ${reason}`,
   notTried: 'not tried yet',
