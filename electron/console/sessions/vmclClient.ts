@@ -53,6 +53,8 @@ export interface VmclClient {
   ): Promise<HostCallResult<K>>;
   /** Like the call of the same name, but an invalid section does not invalidate the others. */
   subscribe(options?: HostCallOptions): Promise<UncheckedStatus>;
+  /** Resolves when the calls that were made so far have ended. */
+  settled(): Promise<unknown>;
   dispose(): void;
 }
 
@@ -69,6 +71,7 @@ const messageProgress = new ProgressType<unknown>();
 export function createVmclClient(stream: Duplex, label: string, events: VmclClientEvents): VmclClient {
   let brokenBy: MinimeError | null = null;
   let lastToken = 0;
+  const underWay = new Map<number, Promise<unknown>>();
 
   // Must be registered before the listeners of reader and writer, which cannot distinguish a broken stream
   // from an invalid message. Never removed, since an error of a stream without a listener would end the
@@ -133,11 +136,14 @@ export function createVmclClient(stream: Duplex, label: string, events: VmclClie
         progress === null ? params : { ...params, progressToken: token },
         cancellation.token,
       );
-      return result.parse(await Promise.race([sent, end.promise]));
+      const answer = Promise.race([sent, end.promise]);
+      underWay.set(token, answer);
+      return result.parse(await answer);
     } catch (thrown) {
       cancellation.cancel();
       throw brokenBy ?? asMinimeError(thrown, label, name);
     } finally {
+      underWay.delete(token);
       end.clear();
       progress?.dispose();
     }
@@ -149,6 +155,7 @@ export function createVmclClient(stream: Duplex, label: string, events: VmclClie
       // by a type parameter.
       request(name, params, hostCalls[name].result as unknown as z.ZodType<HostCallResult<K>>, callOptions),
     subscribe: (callOptions = {}) => request('subscribe', {}, uncheckedStatusSchema, callOptions),
+    settled: () => Promise.allSettled(underWay.values()),
     dispose() {
       brokenBy ??= ended(label);
       connection.dispose();

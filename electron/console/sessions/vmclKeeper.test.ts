@@ -34,6 +34,22 @@ describe('the vmcl of a session', () => {
     expect((await hello()).host).toBe('n1');
   });
 
+  test('lets the old vmcl finish a call that it has begun', async () => {
+    const { link, session, serve, reached } = scriptedSession();
+    const box = serve();
+    link.set({ state: 'connected', privilege: 'root' });
+    await reached('online');
+    const [first, client] = [box.current, session.vmcl()];
+    first.remote.stream.cork();
+    const answer = client.call('hello', { protocol: HOST_PROTOCOL, consoleVersion: '0' });
+    session.refresh();
+    await vi.waitFor(() => expect(session.vmcl()).not.toBe(client));
+    first.remote.stream.uncork();
+    expect((await answer).host).toBe('n1');
+    await first.closedByConsole;
+    expect(session.view().connection.state).toBe('online');
+  });
+
   test('starts vmcl again if the old one ends during the restart', async () => {
     const { link, session, serve, reached } = scriptedSession();
     const box = serve();

@@ -57,6 +57,8 @@ export class VmclKeeper {
   /** Aborts the current attempt to start vmcl, or the wait before the next one. */
   #attempt = new AbortController();
   #failures = 0;
+  /** How to end each vmcl that has a successor, but still answers earlier calls. */
+  readonly #replaced = new Map<AbortSignal, () => void>();
 
   constructor(options: VmclKeeperOptions) {
     this.#options = options;
@@ -81,7 +83,8 @@ export class VmclKeeper {
   stop(): void {
     this.#attempt.abort();
     this.#attempt = new AbortController();
-    this.#endServing();
+    this.#replaceServing();
+    for (const end of this.#replaced.values()) end();
   }
 
   async #start(): Promise<void> {
@@ -91,6 +94,7 @@ export class VmclKeeper {
     const { signal } = attempt;
     const { link, isReadOnly = false, consoleVersion, programChecks, onSection, onFound } = this.#options;
     const pushed = new Set<SectionName>();
+    const isOver = (): boolean => signal.aborted || this.#replaced.has(signal);
     try {
       const found = await openVmcl(
         link,
@@ -100,11 +104,12 @@ export class VmclKeeper {
             this.#lastHeardAt = this.#options.clock.now();
           },
           onSection: (notice) => {
+            if (isOver()) return;
             pushed.add(notice.section);
             onSection(notice);
           },
           onBroken: (error) => {
-            if (!signal.aborted) this.#broken(error);
+            if (!isOver()) this.#broken(error);
           },
         },
       );
@@ -125,7 +130,7 @@ export class VmclKeeper {
   }
 
   #serve(vmcl: OpenedVmcl, life: AbortController): void {
-    this.#endServing();
+    this.#replaceServing();
     this.#serving = { vmcl, since: this.#options.clock.now(), life };
     // The next attempt must not abort this controller, since the stream of the running vmcl depends on it.
     this.#attempt = new AbortController();
@@ -139,7 +144,7 @@ export class VmclKeeper {
       // Negative if the clock was set back: then we do not know.
       if (silentMs >= 0 && silentMs < SILENCE_MS) return;
       vmcl.ping(ANSWER_MS).catch((error: unknown) => {
-        if (!signal.aborted) this.#broken(error);
+        if (this.#serving?.vmcl === vmcl) this.#broken(error);
       });
     }, SILENCE_MS);
     signal.addEventListener('abort', () => clearInterval(timer), { once: true });
@@ -167,9 +172,16 @@ export class VmclKeeper {
     this.#attempt.signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
   }
 
-  #endServing(): void {
-    this.#serving?.life.abort();
-    this.#serving?.vmcl.close();
+  #replaceServing(): void {
+    if (this.#serving === null) return;
+    const { vmcl, life } = this.#serving;
     this.#serving = null;
+    const end = (): void => {
+      if (!this.#replaced.delete(life.signal)) return;
+      life.abort();
+      vmcl.close();
+    };
+    this.#replaced.set(life.signal, end);
+    void vmcl.client.settled().then(end);
   }
 }
