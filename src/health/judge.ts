@@ -1,5 +1,5 @@
-import { type ClusterSection } from '../contract/cluster/clusterState.ts';
-import { type ErrorInfo } from '../contract/errors.ts';
+import type { ClusterSection } from '../contract/cluster/clusterState.ts';
+import type { ErrorInfo } from '../contract/errors.ts';
 import { type Finding, severityRank } from '../contract/finding.ts';
 import { type HostStatus, sectionNames } from '../contract/host-api/hostState.ts';
 import { type SiteVm, selectSiteVms } from './coverage/siteVms.ts';

@@ -83,5 +83,7 @@ it.each([
     );
     backups.vms = places.map((repository) => backupOf('web', { repository }));
   });
-  expect(problems).toEqual(isLost ? [expect.stringContaining('The only backups lie with the VMs')] : []);
+  expect(problems.map((text) => text.split(',')[0])).toEqual(
+    isLost ? ['warning: The only backups lie with the VMs'] : [],
+  );
 });

@@ -1,7 +1,7 @@
 import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
-import { initialPolicy, type Policy } from '../../../src/contract/cluster/policy.ts';
+import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
-import { type StateToPlan } from '../../../src/health/readiness/stateToPlan.ts';
+import type { StateToPlan } from '../../../src/health/readiness/stateToPlan.ts';
 import { isOnline, knownCluster } from './clusterRef.ts';
 
 export type ClusterState = StateToPlan<HostView>;

@@ -12,22 +12,16 @@ import type {
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import type { SectionName } from '../../../src/contract/host-api/hostState.ts';
-import type { VmwareSection } from '../../../src/contract/host-api/vmwareSection.ts';
 import {
   eachOf,
   noQuestion,
   type Question,
   readinessQuestion,
 } from '../../../src/health/readiness/question.ts';
-import { surveysOf } from '../../../src/health/readiness/surveys.ts';
-import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import type { ClusterInput } from '../../../src/planner/input.ts';
-import { eachReadiness } from '../../../src/planner/readiness.ts';
-import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
-import { siteHosts, vmwarePlanInput } from '../../../src/planner/vmware/planInput.ts';
 import type { Clock } from '../clock.ts';
 import { isOnline } from '../clusters/clusterRef.ts';
-import { type ClusterState, readClusterState } from '../clusters/clusterState.ts';
+import { readClusterState } from '../clusters/clusterState.ts';
 import { vmwareOf } from '../clusters/keeper.ts';
 import type { EventHub } from '../events.ts';
 import { isSimilar } from './alike.ts';

@@ -1,7 +1,7 @@
-import { type BackupsSection, type RepositoryView } from '../../contract/backups/backup.ts';
+import type { BackupsSection, RepositoryView } from '../../contract/backups/backup.ts';
 import { parseMachinePlace } from '../../contract/backups/machinePlace.ts';
-import { type Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
-import { type Vm, type VmsSection } from '../../contract/host-api/hostState.ts';
+import type { Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
+import type { Vm, VmsSection } from '../../contract/host-api/hostState.ts';
 import { storageAt } from '../../contract/host-api/storage.ts';
 import { namesOf, type Risk, type RiskItem, risksOf } from './risk.ts';
 

@@ -1,9 +1,9 @@
-import { type BackupJob } from '../../contract/backups/backup.ts';
+import type { BackupJob } from '../../contract/backups/backup.ts';
 import { isChosen, unmatchedPatterns } from '../../contract/backups/chosenVms.ts';
-import { type Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
 import { namesOf } from './risk.ts';
-import { type SiteVm } from './siteVms.ts';
+import type { SiteVm } from './siteVms.ts';
 export interface Existing {
   vms: readonly SiteVm[];
   /** UUIDs of VMs that are not gone although no host lists them, such as one that is being restored. */

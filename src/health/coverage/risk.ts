@@ -3,7 +3,7 @@ import {
   maxAcceptedLength,
   problemId,
 } from '../../contract/cluster/acknowledgement.ts';
-import { type Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { firstOf } from '../../util/words.ts';
 /** What an admin can accept of a risk: a VM, a repository. `key` is stored, so it never changes its form. */
 export interface RiskItem {

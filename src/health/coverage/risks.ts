@@ -1,9 +1,9 @@
-import { type Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
-import { type PolicySection } from '../../contract/host-api/hostState.ts';
+import type { Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
+import type { PolicySection } from '../../contract/host-api/hostState.ts';
 import { type ClusterBackups, selectBackups } from '../site/backups.ts';
 import { type Cluster, selectClusters } from '../site/clusters.ts';
 import { memoize } from '../site/memoize.ts';
-import { type SiteState } from '../site/state.ts';
+import type { SiteState } from '../site/state.ts';
 import { type ClusterVmware, selectVmware } from '../site/vmware.ts';
 import { besideRisks, type HostStorage } from './besideVms.ts';
 import { jobProblems } from './jobProblems.ts';

@@ -1,4 +1,4 @@
-import { type BackupsSection } from '../../contract/backups/backup.ts';
+import type { BackupsSection } from '../../contract/backups/backup.ts';
 import { isChosen } from '../../contract/backups/chosenVms.ts';
 import { isActive, isStuck } from '../../contract/vm/vm.ts';
 import {
@@ -9,9 +9,9 @@ import {
   selectBackups,
 } from '../site/backups.ts';
 import { selectClusters } from '../site/clusters.ts';
-import { type HostIdentity } from '../site/hosts.ts';
+import type { HostIdentity } from '../site/hosts.ts';
 import { memoize } from '../site/memoize.ts';
-import { type SiteState } from '../site/state.ts';
+import type { SiteState } from '../site/state.ts';
 import { responsibleInstance, selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
 import { type ClusterVmware, selectVmware } from '../site/vmware.ts';
 /**

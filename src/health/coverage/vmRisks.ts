@@ -1,11 +1,11 @@
-import { type Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
-import { type Finding } from '../../contract/finding.ts';
-import { type SystemSection } from '../../contract/host-api/hostState.ts';
+import type { Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { SystemSection } from '../../contract/host-api/hostState.ts';
 import { firstOf } from '../../util/words.ts';
-import { type ClusterBackups } from '../site/backups.ts';
-import { type EsxiVm } from '../site/vmware.ts';
+import type { ClusterBackups } from '../site/backups.ts';
+import type { EsxiVm } from '../site/vmware.ts';
 import { namesOf, type Risk, risksOf } from './risk.ts';
-import { type Coverage, type SiteVm } from './siteVms.ts';
+import type { Coverage, SiteVm } from './siteVms.ts';
 /** Every VM that is neither backed up nor excluded, unless its host reports that itself. */
 export function vmRisks(
   vms: readonly SiteVm[],

@@ -6,7 +6,7 @@ import type {
   QuorumDisksSection,
   SyncReport,
 } from '../../contract/host-api/hostState.ts';
-import { type RiskItem } from '../coverage/risk.ts';
+import type { RiskItem } from '../coverage/risk.ts';
 import { selectRisks } from '../coverage/risks.ts';
 import { type Cluster, selectClusters, selectFreeHosts } from '../site/clusters.ts';
 import type { HostIdentity } from '../site/hosts.ts';

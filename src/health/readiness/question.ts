@@ -1,13 +1,13 @@
-import { type Readiness } from '../../contract/cluster/plan.ts';
+import type { Readiness } from '../../contract/cluster/plan.ts';
 import { initialPolicy } from '../../contract/cluster/policy.ts';
-import { type Finding } from '../../contract/finding.ts';
-import { type VmwareSection } from '../../contract/host-api/vmwareSection.ts';
+import type { Finding } from '../../contract/finding.ts';
+import type { VmwareSection } from '../../contract/host-api/vmwareSection.ts';
 import { fromSurveys } from '../../planner/fromSurveys.ts';
-import { type ClusterInput } from '../../planner/input.ts';
+import type { ClusterInput } from '../../planner/input.ts';
 import { eachReadiness } from '../../planner/readiness.ts';
 import { policyProblems } from '../../planner/rules/policyProblems.ts';
 import { siteHosts, vmwarePlanInput } from '../../planner/vmware/planInput.ts';
-import { type StateToPlan } from './stateToPlan.ts';
+import type { StateToPlan } from './stateToPlan.ts';
 import { surveysOf } from './surveys.ts';
 export interface Question {
   /** Linux hosts and ESXi hosts fail over apart from each other. */

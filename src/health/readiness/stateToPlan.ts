@@ -1,6 +1,6 @@
-import { type ClusterSection } from '../../contract/cluster/clusterState.ts';
-import { type Policy } from '../../contract/cluster/policy.ts';
-import { type HostView } from '../../contract/console-api/consoleApi.ts';
+import type { ClusterSection } from '../../contract/cluster/clusterState.ts';
+import type { Policy } from '../../contract/cluster/policy.ts';
+import type { HostView } from '../../contract/console-api/consoleApi.ts';
 export type Reported = Pick<HostView, 'sections'>;
 
 /** What is known about a host of a cluster. */

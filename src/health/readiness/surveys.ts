@@ -1,12 +1,12 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { LoadSection, StoredDefinition, Vm } from '../../contract/host-api/hostState.ts';
+import { isTied } from '../../contract/host-api/protection.ts';
 import { memoryNeeded } from '../../contract/host-api/survey.ts';
 import { isOutdated } from '../../contract/vm/copies.ts';
-import { isTied } from '../../contract/vm/protection.ts';
 import { surveyedTrials } from '../../contract/vm/trial.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import type { SilentHost, SurveyedHost } from '../../planner/fromSurveys.ts';
-import { type HostToPlan, type Reported, type StateToPlan } from './stateToPlan.ts';
+import type { HostToPlan, Reported, StateToPlan } from './stateToPlan.ts';
 
 export interface Surveys {
   surveys: SurveyedHost[];

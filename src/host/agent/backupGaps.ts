@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { problemId } from '../../contract/cluster/acknowledgement.ts';
-import { type Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { troublesOf } from '../../health/judge.ts';
 import { minuteMs } from '../../util/units.ts';
 import { readBackupSettings } from '../backup/schedule/settings.ts';
-import { type Judged } from '../health/readHealth.ts';
-import { type Host } from '../host.ts';
+import type { Judged } from '../health/readHealth.ts';
+import type { Host } from '../host.ts';
 import { backupsFailingMessage } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { readChannels } from '../notify/settings.ts';

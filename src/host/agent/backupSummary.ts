@@ -4,7 +4,7 @@ import { titleWithHost, troublesOf } from '../../health/judge.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
 import { count, formatBytes } from '../../util/words.ts';
 import { concernsOf } from '../backup/schedule/problems.ts';
-import { type Judged } from '../health/readHealth.ts';
+import type { Judged } from '../health/readHealth.ts';
 import { backupSummaryMessage, type Message } from '../notify/message.ts';
 
 /** The backups that one host makes. No `status` if the host is down or does not say. */

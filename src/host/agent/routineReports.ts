@@ -1,15 +1,9 @@
-import { hostDocuments } from '../../contract/cluster/documents.ts';
 import { titleWithHost } from '../../health/judge.ts';
-import { concernsOf } from '../backup/schedule/problems.ts';
 import { lastDue } from '../backup/schedule/schedule.ts';
 import { type Judged, readHealth } from '../health/readHealth.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground, sendPing } from '../notify/send.ts';
 import { readChannels } from '../notify/settings.ts';
-import type { EngineState } from '../ports/clusterEngine.ts';
-import { alarmedHosts } from '../recovery/alarm.ts';
-import { readStandbyProblems } from '../run-files/vmwareStatus.ts';
-import { vmwareSettings } from '../vmware/hosts/settings.ts';
 import { BackupGaps } from './backupGaps.ts';
 import { backupSummary } from './backupSummary.ts';
 

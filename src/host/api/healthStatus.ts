@@ -1,6 +1,6 @@
 import { type HostStatus, type SectionName, sectionNames } from '../../contract/host-api/hostState.ts';
 import { agentProblems } from '../health/agentProblems.ts';
-import { type Host } from '../host.ts';
+import type { Host } from '../host.ts';
 import { type SectionReaders, sectionReaders } from './sectionReaders.ts';
 import { sparingReaders } from './sparingReaders.ts';
 import { readStatus } from './status.ts';

@@ -1,4 +1,4 @@
-import { type Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { withTimeout } from '../../util/time.ts';
 import { configIfGood, type Host, nodeNameOf } from '../host.ts';
 /** What a status says about backups and failovers comes from the agent, and stays as it is when the agent dies. */

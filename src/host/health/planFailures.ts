@@ -1,10 +1,10 @@
-import { type Readiness } from '../../contract/cluster/plan.ts';
-import { type HostReport } from '../../health/judge.ts';
+import type { Readiness } from '../../contract/cluster/plan.ts';
+import type { HostReport } from '../../health/judge.ts';
 import { eachOf, readinessQuestion } from '../../health/readiness/question.ts';
 import { selectClusters } from '../../health/site/clusters.ts';
-import { type SiteState } from '../../health/site/state.ts';
+import type { SiteState } from '../../health/site/state.ts';
 import { selectVmware } from '../../health/site/vmware.ts';
-import { type Host } from '../host.ts';
+import type { Host } from '../host.ts';
 /** What would happen if each host failed now. Other work runs between two plans. */
 export async function planFailures(
   { clock }: Host,

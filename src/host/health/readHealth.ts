@@ -1,6 +1,6 @@
 import { noBackups } from '../../contract/backups/backup.ts';
 import { toErrorInfo } from '../../contract/errors.ts';
-import { type Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/finding.ts';
 import { type HostStatus, type SectionName, sectionNames } from '../../contract/host-api/hostState.ts';
 import { type HostReport, judge, type SiteHealth, stateOf } from '../../health/judge.ts';
 import { backupProblems } from '../backup/schedule/problems.ts';

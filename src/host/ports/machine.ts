@@ -1,7 +1,7 @@
 import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
-import { type ForeignVm } from '../../contract/host-api/hostState.ts';
-import { type Denial } from '../../provision/denials.ts';
+import type { ForeignVm } from '../../contract/host-api/hostState.ts';
+import type { Denial } from '../../provision/denials.ts';
 
 /** CPU time of all cores since boot, in clock ticks. */
 export interface CpuTicks {

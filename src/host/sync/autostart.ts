@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import pMap from 'p-map';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
-import { isTied } from '../../contract/vm/protection.ts';
+import { isTied } from '../../contract/host-api/protection.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { autostartOnKvm } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';

@@ -6,12 +6,9 @@ import { readHealth } from '../../health/readHealth.ts';
 import { configOf, type Host } from '../../host.ts';
 import { statusReader } from '../healthStatus.ts';
 import { alertRules } from '../monitoring/alertRules.ts';
-import { monitoredSections } from '../monitoring/observed.ts';
 import { pluginCodes } from '../monitoring/pluginCodes.ts';
 import { pluginDetails, pluginLine, type Verdict, verdictOf } from '../monitoring/pluginOutput.ts';
 import { defaultTextfileFolder, readMetrics, startTextfile, stopTextfile } from '../monitoring/textfile.ts';
-import { sectionReaders } from '../sectionReaders.ts';
-import { readStatus } from '../status.ts';
 import type { Terminal } from './context.ts';
 import { exitCodes, reasonOf } from './exitCodes.ts';
 

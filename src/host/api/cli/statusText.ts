@@ -1,6 +1,6 @@
-import { type ClusterSection } from '../../../contract/cluster/clusterState.ts';
+import type { ClusterSection } from '../../../contract/cluster/clusterState.ts';
 import { titleWithHost } from '../../../health/judge.ts';
-import { type Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../health/readHealth.ts';
 import { vmsOfSelf } from '../monitoring/observed.ts';
 /** A short summary for people. Programs use --json. */
 export function statusText(judged: Judged): string {

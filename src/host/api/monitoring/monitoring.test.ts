@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
-import type { HostStatus } from '../../../contract/host-api/hostState.ts';
-import { type Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
 import { pluginLine, verdictOf } from './pluginOutput.ts';

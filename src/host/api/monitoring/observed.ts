@@ -1,17 +1,6 @@
-import { covers, problemId } from '../../../contract/cluster/acknowledgement.ts';
-import { type Finding, severityRank } from '../../../contract/finding.ts';
-import type { HostStatus, SectionName, Vm } from '../../../contract/host-api/hostState.ts';
-import {
-  storageErrorPercent,
-  storageWarningPercent,
-  usedPercent,
-} from '../../../contract/host-api/storage.ts';
-import { isOutdated } from '../../../contract/vm/copies.ts';
-import { isActive, isStuck, pauseText } from '../../../contract/vm/vm.ts';
-import { type SiteVm } from '../../../health/coverage/siteVms.ts';
-import { firstOf } from '../../../util/words.ts';
-import { type Judged } from '../../health/readHealth.ts';
-import { problemsOf } from '../status.ts';
+import type { HostStatus, SectionName } from '../../../contract/host-api/hostState.ts';
+import type { SiteVm } from '../../../health/coverage/siteVms.ts';
+import type { Judged } from '../../health/readHealth.ts';
 
 /** Those that have a series of `minime_section_up`. */
 export const monitoredSections = [

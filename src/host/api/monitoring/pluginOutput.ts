@@ -1,10 +1,9 @@
 import { type Finding, inSentences } from '../../../contract/finding.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
-import type { HostStatus } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
 import { titleWithHost, troublesOf } from '../../../health/judge.ts';
 import { count } from '../../../util/words.ts';
-import { type Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../health/readHealth.ts';
 import { hasOtherHosts, observedVms, vmsOfSelf } from './observed.ts';
 import type { pluginCodes } from './pluginCodes.ts';
 

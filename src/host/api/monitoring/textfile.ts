@@ -16,9 +16,7 @@ import { writeStored } from '../../util/storedFile.ts';
 import { statusReader } from '../healthStatus.ts';
 import { type SectionReaders, sectionReaders } from '../sectionReaders.ts';
 import { sparingReaders } from '../sparingReaders.ts';
-import { readStatus } from '../status.ts';
 import { metricsOf } from './metrics.ts';
-import { monitoredSections } from './observed.ts';
 
 /** Where Debian's and Ubuntu's node_exporter looks. */
 export const defaultTextfileFolder = '/var/lib/prometheus/node-exporter';

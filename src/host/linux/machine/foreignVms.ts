@@ -1,10 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { type ForeignVm } from '../../../contract/host-api/hostState.ts';
+import type { ForeignVm } from '../../../contract/host-api/hostState.ts';
 import { sharedFileSystems } from '../../../contract/host-api/sharedFileSystems.ts';
 import { printable } from '../../../contract/printable.ts';
 import type { Mount } from '../../ports/machine.ts';
-import { type Runner } from '../../ports/runner.ts';
+import type { Runner } from '../../ports/runner.ts';
 import { mountOf } from '../../util/proc.ts';
 import { readAll } from '../readProc.ts';
 

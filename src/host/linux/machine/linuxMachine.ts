@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { NfsMount } from '../../../contract/cluster/storageLocks.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { BlockDevice } from '../../../contract/host-api/blockDevice.ts';
-import { type ForeignVm } from '../../../contract/host-api/hostState.ts';
+import type { ForeignVm } from '../../../contract/host-api/hostState.ts';
 import { blockDevices } from '../../../provision/blockDevices.ts';
 import { type Denial, recentDenials } from '../../../provision/denials.ts';
 import { nfsMountOf } from '../../../provision/nfs.ts';

@@ -1,4 +1,4 @@
-import { isTied } from '../../../contract/vm/protection.ts';
+import { isTied } from '../../../contract/host-api/protection.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';

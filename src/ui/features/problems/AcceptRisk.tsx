@@ -1,7 +1,7 @@
 import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { problemTitle } from '../../../contract/cluster/acknowledgement.ts';
-import { type Finding } from '../../../contract/finding.ts';
+import type { Finding } from '../../../contract/finding.ts';
 import { acceptanceId, namesOf, type RiskItem } from '../../../health/coverage/risk.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';

@@ -1,9 +1,9 @@
 import { Button, Checkbox } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Finding } from '../../../contract/finding.ts';
-import { isTied } from '../../../contract/vm/protection.ts';
+import { isTied } from '../../../contract/host-api/protection.ts';
 import { selectBackups } from '../../../health/site/backups.ts';
-import { type VmRow } from '../../../health/site/vms.ts';
+import type { VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';

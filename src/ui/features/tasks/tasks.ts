@@ -4,7 +4,7 @@ import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import { type Failover, selectFailovers } from '../../../health/site/failovers.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { memoize } from '../../../health/site/memoize.ts';
-import { type HostSections } from '../../../health/site/state.ts';
+import type { HostSections } from '../../../health/site/state.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import type { Route } from '../../routes/routes.ts';
 import type { ConsoleState } from '../../store/state.ts';

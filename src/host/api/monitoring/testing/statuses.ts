@@ -3,7 +3,7 @@ import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hos
 import { noVmware } from '../../../../contract/vmware/vmwareSettings.ts';
 import { judge, stateOf } from '../../../../health/judge.ts';
 import { GiB, hourMs } from '../../../../util/units.ts';
-import { type Judged } from '../../../health/readHealth.ts';
+import type { Judged } from '../../../health/readHealth.ts';
 import { noEngine } from '../../../linux/pacemaker/compose.ts';
 
 export type Monitored = Omit<Sections, 'load' | 'history' | 'trials'>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isTied } from '../../../../contract/vm/protection.ts';
+import { isTied } from '../../../../contract/host-api/protection.ts';
 import { judgePortability } from '../../../protection/portability/findings.ts';
 import { parseDomain } from '../definitions/domainXml.ts';
 import { adapt, type ThisHost } from './adapt.ts';

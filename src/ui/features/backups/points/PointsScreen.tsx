@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
-import { isTied } from '../../../../contract/vm/protection.ts';
+import { isTied } from '../../../../contract/host-api/protection.ts';
 import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { responsibleInstance } from '../../../../health/site/vms.ts';

@@ -1,7 +1,7 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
-import { isTied } from '../../../../contract/vm/protection.ts';
+import { isTied } from '../../../../contract/host-api/protection.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';

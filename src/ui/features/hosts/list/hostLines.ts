@@ -1,5 +1,5 @@
 import type { ClusterHost } from '../../../../health/site/clusters.ts';
-import { type HostSections } from '../../../../health/site/state.ts';
+import type { HostSections } from '../../../../health/site/state.ts';
 import { runningCount } from '../../../../health/site/vmCounts.ts';
 import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';

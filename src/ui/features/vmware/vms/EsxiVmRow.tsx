@@ -11,7 +11,7 @@ import { HostName } from '../../../components/HostName.tsx';
 import { Status, StatusIcon, type Tone } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
-import { type OtherCopy } from '../../../store/selectors/copies.ts';
+import type { OtherCopy } from '../../../store/selectors/copies.ts';
 import { backupWord } from '../../backups/backupWords.ts';
 import { useCopyItems } from '../../copies/CopyActions.tsx';
 import { copyStatus } from '../../copies/copyStatus.ts';

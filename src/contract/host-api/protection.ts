@@ -1,4 +1,4 @@
-import { type Protection } from '../host-api/hostState.ts';
+import type { Protection } from './hostState.ts';
 /** True if a failover does not even try the VM. One that is only not proved is unprotected too, but gets its chance. */
 export const isTied = ({ protected: isProtected, findings }: Protection): boolean =>
   !isProtected &&
