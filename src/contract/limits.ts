@@ -31,8 +31,27 @@ export const limits = {
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
   vmxFile: bytes(1 * MiB, 'The `.vmx` of a VMware VM. A larger one is refused.'),
   ovfFile: bytes(4 * MiB, 'An `.ovf`, or its manifest. A larger one is refused.'),
+  ovfParts: count(100_000, 'Elements and attributes in an `.ovf`. More are refused.'),
+  ovfItems: count(1000, 'Devices in an `.ovf`. More are refused.'),
+  importValue: count(
+    1000,
+    'Characters of one value in a `.vmx` or `.ovf` that is imported. The rest is not read.',
+  ),
+  importNotes: count(
+    16_384,
+    'Characters of the notes of an imported VM. The preview says that the rest is left out.',
+  ),
+  importNames: count(200, 'Settings or files that one finding of an import names. The others are counted.'),
+  packedMedium: bytes(
+    16_384 * MiB,
+    'A CD image that is unpacked from gzip for an import. A larger one is refused.',
+  ),
   diskDescriptor: bytes(1 * MiB, 'The descriptor of a VMDK disk. A larger one is refused.'),
   diskExtents: count(4096, 'Extents in the descriptor of a VMDK disk. More are refused.'),
+  vmExtents: count(
+    65_536,
+    'Extents in all disks and snapshots of an imported VM, or in one disk of Workstation. More are refused.',
+  ),
   diskLinks: count(
     255,
     'Snapshots below a VMDK disk that is imported, or read from Workstation. More are refused.',

@@ -1,6 +1,6 @@
 import type { Finding } from '../contract/finding.ts';
 import { attribute, children, element, findAll, type XmlElement } from '../util/xml.ts';
-import { bootsFromIde } from './drives.ts';
+import { bootOf, bootsFromIde } from './drives.ts';
 import type { Card, Machine } from './machine.ts';
 
 /** By port group: what takes its place on a KVM host. */
@@ -17,7 +17,7 @@ const nameNumber = ({ pciSlot = 0 }: Card): number | undefined =>
   pciSlot > 0 && pciSlot < 2 ** 13 ? (pciSlot % 1024) + Math.floor(pciSlot / 1024) : undefined;
 
 const models = new Map([
-  ...['vmxnet3', 'e1000', 'e1000e'].map((model) => [model, model] as const),
+  ...['vmxnet3', 'e1000', 'e1000e', 'rtl8139', 'virtio'].map((model) => [model, model] as const),
   // The old vmxnet begins as this card too.
   ...['vlance', 'vmxnet'].map((model) => [model, 'pcnet'] as const),
 ]);
@@ -61,7 +61,8 @@ export function cardsOf(
     const { slot, mac } = card;
     const to = Object.hasOwn(networks, card.network) ? networks[card.network] : undefined;
     const same = models.get(card.model);
-    const model = same !== undefined && has(same) ? same : has('e1000e') ? 'e1000e' : 'e1000';
+    const device = same === 'virtio' ? 'virtio-net-pci' : same;
+    const model = device !== undefined && has(device) ? same : has('e1000e') ? 'e1000e' : 'e1000';
     if (to === undefined)
       warn({
         id: 'vmware-card-unconnected',
@@ -82,6 +83,7 @@ export function cardsOf(
       mac === undefined ? undefined : element('mac', { address: mac }),
       to && element('source', { [to.kind]: to.name }),
       element('model', { type: model }),
+      bootOf(machine, slot),
       to === undefined || !card.isConnected ? element('link', { state: 'down' }) : undefined,
       port === 0
         ? undefined

@@ -98,7 +98,7 @@ export function domainOf(
       machine.secureBoot ? on('smm') : undefined,
     ]),
     cpuOf(machine, hasKvm),
-    element('clock', { offset: machine.isWindows ? 'localtime' : 'utc' }),
+    element('clock', { offset: (machine.hasLocalClock ?? machine.isWindows) ? 'localtime' : 'utc' }),
     element('on_reboot', {}, 'restart'),
     element('devices', {}, [...drives.devices, ...cards.devices, ...usualDevices]),
     ...cards.ofQemu,

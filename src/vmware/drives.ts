@@ -16,12 +16,13 @@ export const bootsFromIde = ({ firmware, bootDisk }: Machine): boolean =>
   firmware === 'bios' && bootDisk?.startsWith('ide') === true;
 
 /**
- * VMware's SCSI controllers that QEMU has too. Its `lsilogic` is another chip than VMware's and needs another driver, which
+ * The SCSI controllers that QEMU has too. Its `lsilogic` is another chip than VMware's and needs another driver, which
  * fewer guests have than that for SATA.
  */
 const scsiModels = new Map([
   ['pvscsi', { model: 'vmpvscsi', device: 'pvscsi', most: 64 }],
   ['lsisas1068', { model: 'lsisas1068', device: 'mptsas1068', most: 8 }],
+  ['virtio-scsi', { model: 'virtio-scsi', device: 'virtio-scsi-pci', most: 65 }],
 ]);
 const sataPorts = 6;
 
@@ -38,22 +39,37 @@ interface DriveOptions {
   has(device: string): boolean;
 }
 
-const placed = (dev: string | undefined, { bus, controller, target, unit }: Place): XmlElement[] => [
+const placed = (
+  dev: string | undefined,
+  { bus, controller, target, unit }: Place,
+): (XmlElement | undefined)[] => [
   element('target', { dev, bus }),
-  element('address', {
-    type: 'drive',
-    controller: bus === 'ide' ? '0' : String(controller),
-    bus: bus === 'ide' ? String(controller) : '0',
-    target: String(target),
-    unit: String(unit),
-  }),
+  bus === 'virtio'
+    ? undefined
+    : element('address', {
+        type: 'drive',
+        controller: bus === 'ide' ? '0' : String(controller),
+        bus: bus === 'ide' ? String(controller) : '0',
+        target: String(target),
+        unit: String(unit),
+      }),
 ];
 
 /** On SAS, the firmware boots from a disk without an address, but Linux does not see it. */
 const wwnOf = ({ uuid = '0'.repeat(12) }: Machine, index: number): XmlElement =>
   element('wwn', {}, `5${uuid.slice(-12)}${index.toString(16).padStart(3, '0')}`);
 
-/** Disks, their controllers, and an empty CD drive. A disk stays on its kind of controller if it can; otherwise SATA. */
+/** The place of a drive or card in the boot order. By default, an installer's CD starts only while the disk is blank. */
+export function bootOf(machine: Machine, slot: string): XmlElement | undefined {
+  const { firmware, bootOrder = [], bootDisk = [], disks, media = [], cards } = machine;
+  // UEFI looks only at the disks in this list, and VMware's own list stays behind.
+  const others = [...(firmware === 'efi' ? disks : []), ...media].map((one) => one.slot);
+  const present = new Set([...disks, ...media, ...cards].map((one) => one.slot));
+  const order = [...new Set([bootOrder, bootDisk, others].flat())].filter((one) => present.has(one));
+  return order.includes(slot) ? element('boot', { order: String(order.indexOf(slot) + 1) }) : undefined;
+}
+
+/** Disks, their controllers, and CD drives. A disk stays on its kind of controller if it can; otherwise SATA. */
 export function drivesOf(
   machine: Machine,
   options: DriveOptions,
@@ -68,9 +84,11 @@ export function drivesOf(
   const placeOf = ({ slot, controller }: MachineDisk): Place => {
     if (controller === 'ide' && bootsFromIde(machine))
       return { bus: 'ide', controller: Number(slot[3]), target: 0, unit: Number(slot[5]) };
+    if (controller === 'virtio') return { bus: 'virtio', controller: 0, target: 0, unit: 0 };
     const same = scsiModels.get(controller);
-    // QEMU's UEFI firmware cannot boot from either.
-    if (same === undefined || machine.firmware === 'efi' || !options.has(same.device)) return onSata();
+    // QEMU's UEFI firmware cannot boot from those of VMware.
+    const canBoot = machine.firmware === 'bios' || controller === 'virtio-scsi';
+    if (same === undefined || !canBoot || !options.has(same.device)) return onSata();
     const one = scsi.get(controllerOf(slot)) ?? { index: scsi.size, model: same.model, used: 0 };
     scsi.set(controllerOf(slot), one);
     return one.used < same.most
@@ -81,10 +99,19 @@ export function drivesOf(
   const moved = disks.flatMap(({ slot, controller, place }) =>
     place.bus === 'sata' && controller !== 'sata' ? `${slot} (${controller})` : [],
   );
-  // UEFI looks only at the disks in this list, and VMware's own list stays behind.
-  const others = machine.firmware === 'efi' ? [...targets.keys()] : [];
-  const bootOrder = [...new Set([machine.bootDisk, ...others])];
-  const cd = [...placed(`sd${letters(disks.length)}`, onSata()), element('readonly')];
+  const { media = [] } = machine;
+  const cds = (media.length === 0 && machine.hasCdDrive ? [undefined] : media).map((medium, index) =>
+    element('disk', { type: 'file', device: 'cdrom' }, [
+      medium && element('driver', { name: 'qemu', type: 'raw' }),
+      medium && element('source', { file: options.pathOf(medium.slot) }),
+      ...placed(
+        `sd${letters(disks.length + index)}`,
+        medium?.controller === 'ide' ? placeOf(medium) : onSata(),
+      ),
+      element('readonly'),
+      medium && bootOf(machine, medium.slot),
+    ]),
+  );
   return {
     devices: [
       ...disks.map(({ slot, controller, place }, index) =>
@@ -93,12 +120,10 @@ export function drivesOf(
           element('source', { file: options.pathOf(slot) }),
           ...placed(targets.get(slot), place),
           controller === 'lsisas1068' && place.bus === 'scsi' ? wwnOf(machine, index) : undefined,
-          bootOrder.includes(slot)
-            ? element('boot', { order: String(bootOrder.indexOf(slot) + 1) })
-            : undefined,
+          bootOf(machine, slot),
         ]),
       ),
-      ...(machine.hasCdDrive ? [element('disk', { type: 'file', device: 'cdrom' }, cd)] : []),
+      ...cds,
       ...[...scsi.values()].map(({ index, model }) =>
         element('controller', { type: 'scsi', index: String(index), model }),
       ),

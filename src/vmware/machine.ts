@@ -10,7 +10,7 @@ export interface MachineDisk {
   slot: string;
   /** As it is written, so it may lead anywhere. */
   file: string;
-  /** `ide`, `sata`, `nvme`, or the kind of SCSI controller: `pvscsi`, `lsisas1068`, `lsilogic`, `buslogic`. */
+  /** `ide`, `sata`, `nvme`, or the kind of SCSI controller: `pvscsi`, `lsisas1068`, `lsilogic`, `buslogic`, `virtio` … */
   controller: string;
 }
 
@@ -55,6 +55,14 @@ export interface Machine {
   cards: Card[];
   /** What cannot come along to KVM. An `error` means that it cannot run there. */
   findings: Finding[];
+  /** The images in its CD drives. Only an import sets this and what follows: a backup has no CDs. */
+  media?: MachineDisk[];
+  /** Slots of drives and cards that it tries before `bootDisk`. */
+  bootOrder?: string[];
+  /** False if `firmware` is only the default. */
+  namesFirmware?: boolean;
+  /** Default: true for Windows. */
+  hasLocalClock?: boolean | undefined;
 }
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
@@ -83,6 +91,9 @@ function diskAt(vmx: Vmx, slot: string): MachineDisk {
   const controller = bus === 'scsi' ? (small(vmx, `${controllerOf(slot)}.virtualDev`) ?? 'lsilogic') : bus;
   return { slot, file: vmx.get(`${slot}.fileName`) ?? '', controller };
 }
+
+export const cdDrivesOf = (vmx: Vmx): MachineDisk[] =>
+  driveSlots.filter((slot) => kindOfDrive(vmx, slot) === 'cd').map((slot) => diskAt(vmx, slot));
 
 function networkOf(vmx: Vmx, slot: string): string {
   const type = small(vmx, `${slot}.connectionType`) ?? 'bridged';

@@ -20,10 +20,23 @@ export const vmImportSchema = z.object({
     .optional(),
   /** By port group. They take precedence over those of the cluster. */
   networks: z.record(z.string().max(1000), kvmNetworkSchema).optional(),
+  /** Port groups whose cards stay unconnected, even if the cluster has a network for them. */
+  unconnected: z.array(z.string().max(1000)).max(100).optional(),
+  /** Default: what its files name, or else what its disk needs. */
+  firmware: z.enum(['bios', 'efi']).optional(),
   /** It gets a new UUID and new MAC addresses, so that it can run beside the original. */
   asCopy: z.boolean().optional(),
 });
 export type VmImport = z.infer<typeof vmImportSchema>;
+
+const driveSchema = z.object({
+  slot: z.string(),
+  target: z.string(),
+  path: z.string(),
+  size: bytes,
+  snapshots: bytes,
+  files: z.array(z.string()).optional(),
+});
 
 /** What an import makes. */
 export const importedVmSchema = z.object({
@@ -35,10 +48,10 @@ export const importedVmSchema = z.object({
   vcpus: z.number().int(),
   /** What it boots with. */
   firmware: z.enum(['bios', 'efi']),
-  /** `size`: bytes, as the guest sees it. `snapshots`: how many are merged into it. */
-  disks: z.array(
-    z.object({ slot: z.string(), target: z.string(), path: z.string(), size: bytes, snapshots: bytes }),
-  ),
+  /** `size`: bytes, as the guest sees it. `snapshots`: how many are merged into it. `files`: what it is read from. */
+  disks: z.array(driveSchema),
+  /** The images in its CD drives, if there are any. */
+  media: z.array(driveSchema).optional(),
   /** `network`: its port group. `to`: absent if it is not connected. */
   cards: z.array(
     z.object({ network: z.string(), mac: z.string().optional(), to: kvmNetworkSchema.optional() }),

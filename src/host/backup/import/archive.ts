@@ -6,6 +6,7 @@ import {
   type SourceFile,
   type SourceFiles,
 } from '../../adapters/vmware/vmdk/sourceFile.ts';
+import { markIn } from './formats.ts';
 
 const block = 512;
 
@@ -25,13 +26,18 @@ const hasChecksum = (header: Buffer): boolean =>
 interface Extended {
   name?: string | undefined;
   size?: string | undefined;
+  isSparse?: boolean;
 }
 
 /** What a header of GNU's type `L` or POSIX's `x` says about the next member. */
 function extendedBy(type: string, content: Buffer): Extended {
   const text = textAt(content, 0, content.length);
   if (type === 'L') return { name: text };
-  return { name: /^\d+ path=(.*)$/m.exec(text)?.[1], size: /^\d+ size=(\d+)$/m.exec(text)?.[1] };
+  return {
+    name: /^\d+ path=(.*)$/m.exec(text)?.[1],
+    size: /^\d+ size=(\d+)$/m.exec(text)?.[1],
+    isSparse: text.includes(' GNU.sparse.'),
+  };
 }
 
 /** The ordinary files in an OVA, which is a tar archive. They are read where they are: nothing is unpacked. */
@@ -45,8 +51,11 @@ export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
     if (header.every((byte) => byte === 0)) break;
     const size = Number(extended.size ?? numberAt(header, 124, 12));
     if (!hasChecksum(header) || Number.isNaN(size))
-      throw at === 0 ? noArchive(archive.name) : damagedFile(archive.name, `No file begins at byte ${at}.`);
+      throw at === 0
+        ? noArchive(archive.name, header)
+        : damagedFile(archive.name, `No file begins at byte ${at}.`);
     const type = textAt(header, 156, 1);
+    if (type === 'S' || extended.isSparse === true) throw hasHoles(archive.name);
     const member = archive.part(lastPart(extended.name ?? textAt(header, 0, 100)), at + block, size);
     extended = type === 'L' || type === 'x' ? extendedBy(type, await member.whole(limits.ovfFile)) : {};
     if (type === '0' || type === '') {
@@ -62,10 +71,18 @@ export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
   };
 }
 
-const noArchive = (name: string): MinimeError =>
+/** Such a member is stored without its holes, so as a raw disk it would have its data at the wrong places. */
+const hasHoles = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: `${name} has sparse files, which an OVA must not have.`,
+    remedy: 'Unpack it with "tar -xf" into an empty folder, and import that folder.',
+  });
+
+const noArchive = (name: string, head: Buffer): MinimeError =>
   new MinimeError({
     kind: 'invalid-input',
     message: `${name} is not an OVA.`,
-    cause: 'It is not a tar archive.',
+    cause: `It is not a tar archive. Its first bytes show ${markIn(head) ?? 'no known format'}.`,
     remedy: 'If it is compressed, unpack it first.',
   });

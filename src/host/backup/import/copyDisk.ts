@@ -10,7 +10,8 @@ import { mustHaveRoom } from './room.ts';
 const windowBytes = 2 * MiB;
 const parallel = 4;
 
-async function writeData(to: Image, offset: number, data: Buffer): Promise<void> {
+/** Leaves out blocks of zeros. */
+export async function writeData(to: Pick<Image, 'write'>, offset: number, data: Buffer): Promise<void> {
   let start = 0;
   for (let at = 0; start < data.length; at += blockBytes) {
     // Also true past the end.

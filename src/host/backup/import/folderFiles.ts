@@ -1,6 +1,6 @@
 import type { Stats } from 'node:fs';
-import { type FileHandle, open, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { type FileHandle, open, readdir, realpath } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import { SourceFile, type SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { withoutLinks } from '../../util/unfollowing.ts';
@@ -29,6 +29,14 @@ export class FolderFiles implements SourceFiles {
     this.#opened.push({ name, file, before });
     if (!before.isFile()) throw notReadable(path, 'It is not an ordinary file.');
     return new SourceFile(file, name, before.size);
+  }
+
+  /** The name of the opened file that this path leads to, if any. */
+  async openedAs(path: string): Promise<string | undefined> {
+    // Only then is the path followed, since its storage may be dead.
+    const name = this.#opened.find((one) => one.name === basename(path))?.name;
+    if (name === undefined) return undefined;
+    return (await realpath(path).catch(() => path)) === join(this.place, name) ? name : undefined;
   }
 
   /** Rejects with `conflict` if a file was written since it was opened. */

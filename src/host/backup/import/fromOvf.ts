@@ -1,24 +1,23 @@
 import { createHash } from 'node:crypto';
-import { open as openFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
 import type { Finding } from '../../../contract/finding.ts';
 import { limits } from '../../../contract/limits.ts';
-import { temporaryFor } from '../../../files/replaceFile.ts';
 import { GiB } from '../../../util/units.ts';
 import { firstOf } from '../../../util/words.ts';
-import { type OvfDisk, parseManifest, parseOvf } from '../../../vmware/ovf.ts';
-import { type OpenNamed, openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import { parseManifest } from '../../../vmware/ovf/manifest.ts';
+import { parseOvf } from '../../../vmware/ovf/ovf.ts';
+import type { OvfDisk } from '../../../vmware/ovf/storage.ts';
+import { cannotBeRead, openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import {
   damagedFile,
   lastPart,
-  SourceFile,
+  type SourceFile,
   type SourceFiles,
 } from '../../adapters/vmware/vmdk/sourceFile.ts';
-import { writeAll } from '../images/rawImage.ts';
-import { eachOnce, type ForeignDisk, type ForeignVm, type Reading } from './foreignVm.ts';
-import { mustHaveRoom } from './room.ts';
+import { type ForeignDisk, type ForeignVm, type Reading, withDrives } from './foreignVm.ts';
+import { formatOf, headOf, isSurelyRaw, markIn, openRaw } from './formats.ts';
+import { openQcow2 } from './qcow2.ts';
+import { joined, unpacked, unpackedHead } from './unpack.ts';
+import { UsedFiles } from './usedFiles.ts';
 
 type Checksums = ReadonlyMap<string, { algorithm: string; digest: string }>;
 
@@ -40,113 +39,112 @@ async function mustMatch(
 
 /** `href` is a URL, but not every writer escapes it. */
 function written(files: SourceFiles, href: string): string {
+  const last = lastPart(href);
   try {
-    return files.names.some((name) => name.startsWith(lastPart(href))) ? href : decodeURIComponent(href);
+    return files.names.some((name) => name.startsWith(last)) ? href : decodeURIComponent(href);
   } catch {
     return href;
   }
 }
 
-async function chunksOf(files: SourceFiles, name: string, open: OpenNamed): Promise<SourceFile[]> {
-  const chunkName = (index: number): string => `${lastPart(name)}.${String(index).padStart(9, '0')}`;
-  const chunks = [await open(chunkName(0))];
-  while (files.names.includes(chunkName(chunks.length))) chunks.push(await open(chunkName(chunks.length)));
-  return chunks;
+interface Package {
+  files: SourceFiles;
+  used: UsedFiles;
+  signal: AbortSignal;
 }
 
-/** Joins and unpacks a disk into a file without a name, which cannot be left behind. */
-async function unpacked<T>(
-  parts: readonly SourceFile[],
-  { file: name = '', isGzipped, capacity }: OvfDisk,
-  { signal, scratchFolder }: Reading,
-  work: (file: SourceFile) => Promise<T>,
-): Promise<T> {
-  const path = temporaryFor(join(scratchFolder, 'import'));
-  const file = await openFile(path, 'wx+', 0o600);
-  try {
-    await rm(path);
-    let size = 0;
-    async function* joined(): AsyncGenerator<Buffer> {
-      for (const part of parts) yield* part.pieces(signal);
-    }
-    const store = async (pieces: AsyncIterable<Buffer>): Promise<void> => {
-      for await (const piece of pieces) {
-        if (size > 1.1 * capacity + GiB)
-          throw damagedFile(name, 'It unpacks to far more than its disk holds.');
-        await mustHaveRoom(scratchFolder);
-        await writeAll(file, size, piece);
-        size += piece.length;
-      }
-    };
-    const storing = isGzipped
-      ? pipeline(joined, createGunzip({ chunkSize: 2 ** 20 }), store)
-      : store(joined());
-    await storing.catch((error: NodeJS.ErrnoException) => {
-      throw String(error.code).startsWith('Z_') ? damagedFile(name, `gzip: ${error.message}.`) : error;
-    });
-    return await work(new SourceFile(file, name, size));
-  } finally {
-    await file.close();
+async function chunksOf({ files, used }: Package, name: string): Promise<SourceFile> {
+  const chunkName = (index: number): string => `${name}.${String(index).padStart(9, '0')}`;
+  const chunks = [await used.open(chunkName(0))];
+  while (files.names.includes(chunkName(chunks.length)))
+    chunks.push(await used.open(chunkName(chunks.length)));
+  return joined(name, chunks);
+}
+
+type Content = Pick<ForeignDisk, 'content' | 'use'>;
+
+const ready = (content: SourceDisk): Content => ({ content, use: (_reading, work) => work(content) });
+
+/** The preview could not list the files that a packed descriptor names. */
+const packedVmdk = (file: SourceFile): Promise<SourceDisk> =>
+  openVmdk(file, () =>
+    Promise.reject(
+      cannotBeRead(file.name, 'It is packed with gzip, and needs other files.', 'Unpack it first.'),
+    ),
+  );
+
+/** Knows the format before anything is unpacked. */
+async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boolean): Promise<Content> {
+  if (disk?.file === undefined) return ready({ size: 0, snapshots: 0, overlay: async () => false });
+  const { files, used, signal } = from;
+  const name = written(files, disk.file);
+  const file = disk.isChunked ? await chunksOf(from, lastPart(name)) : await used.open(name);
+  const isPlain = isSurelyRaw(disk, file.size);
+  const isPacked = !isPlain && markIn(await headOf(file)) === 'gzip';
+  const head = isPacked ? await unpackedHead(file, signal) : await headOf(file);
+  const format = isMedium || isPlain ? 'raw' : formatOf(disk, head);
+  if (format === 'raw') {
+    used.mustEndIn(file.name, ...(isMedium ? ['.iso'] : ['.raw', '.img']));
+    // Nothing in a raw file shows that its end is missing.
+    if (!isPacked) file.mustHave(0, disk.fileSize);
   }
+  const open = async (whole: SourceFile): Promise<SourceDisk> => {
+    if (format === 'raw') return openRaw(whole);
+    if (format === 'qcow2') return await openQcow2(whole);
+    return await (isPacked ? packedVmdk(whole) : used.vmdk(whole));
+  };
+  if (!isPacked) return ready(await open(file));
+  const most = isMedium ? limits.packedMedium.value : 1.1 * disk.capacity + GiB;
+  return {
+    content: undefined,
+    use: (reading, work) => unpacked(file, most, reading, async (whole) => await work(await open(whole))),
+  };
 }
-
-const empty: SourceDisk = { size: 0, snapshots: 0, overlay: async () => false };
 
 /** A VM that was exported: an `.ovf` with its disks, and perhaps a manifest. */
-export async function fromOvf(files: SourceFiles, name: string, signal: AbortSignal): Promise<ForeignVm> {
+export async function fromOvf(
+  files: SourceFiles,
+  name: string,
+  { signal, isArchive }: { signal: AbortSignal; isArchive: boolean },
+): Promise<ForeignVm> {
+  const used = new UsedFiles(files, isArchive);
   const manifest = files.names.find((one) => one.toLowerCase() === `${name.slice(0, -4).toLowerCase()}.mf`);
   const listed =
-    manifest === undefined ? [] : parseManifest(await (await files.open(manifest)).whole(limits.ovfFile));
+    manifest === undefined ? [] : parseManifest(await (await used.open(manifest)).whole(limits.ovfFile));
   const checksums = new Map(listed.map((one) => [lastPart(one.file), one]));
-  const ovf = await files.open(name);
+  const ovf = await used.open(name);
   const bytes = await ovf.whole(limits.ovfFile);
   await mustMatch(ovf, checksums, { signal, onRead: () => undefined });
-  const { machine, disks: described } = parseOvf(bytes);
-  const used: SourceFile[] = [];
-  const once = eachOnce(files);
-  const open: OpenNamed = async (path) => {
-    const file = await once(path);
-    used.push(file);
-    return file;
-  };
-
-  async function diskOf(slot: string, disk: OvfDisk): Promise<ForeignDisk> {
-    const before = used.length;
-    const file = disk.file === undefined ? undefined : written(files, disk.file);
-    let content: SourceDisk | undefined;
-    if (file === undefined) content = empty;
-    else if (disk.isChunked) await chunksOf(files, file, open);
-    else if (disk.isGzipped) await open(file);
-    else content = await openVmdk(await open(file), open);
-    const parts = used.slice(before);
+  const { machine, disks, files: referred } = parseOvf(bytes);
+  const vm = await withDrives(machine, async ({ slot }, isMedium) => {
+    const before = used.opened.length;
+    const { content, use } = await contentOf({ files, used, signal }, disks.get(slot), isMedium);
+    const parts = used.opened.slice(before);
     // An appliance may ask for a larger disk than it ships.
-    const grown = (one: SourceDisk): SourceDisk => ({ ...one, size: Math.max(one.size, disk.capacity) });
+    const grown = (size = 0): number => Math.max(size, disks.get(slot)?.capacity ?? 0);
     return {
       slot,
-      size: grown(content ?? empty).size,
-      snapshots: 0,
+      size: grown(content?.size) || parts.reduce((sum, { size }) => sum + size, 0),
+      snapshots: content?.snapshots ?? 0,
+      files: parts.map((part) => part.name),
       content,
       checkedBytes: parts.reduce((sum, part) => sum + (checksums.has(part.name) ? part.size : 0), 0),
       use: async (reading, work) => {
         for (const part of parts) await mustMatch(part, checksums, reading);
-        if (content !== undefined) return await work(grown(content));
-        return await unpacked(
-          parts,
-          disk,
-          reading,
-          async (whole) => await work(grown(await openVmdk(whole, open))),
-        );
+        return await use(reading, (one) => work({ ...one, size: grown(one.size) }));
       },
     };
-  }
-
-  const disks: ForeignDisk[] = [];
-  for (const { slot } of machine.disks) {
-    const disk = described.get(slot);
-    if (disk !== undefined) disks.push(await diskOf(slot, disk));
-  }
-  const unlisted = [ovf, ...used].flatMap((file) => (checksums.has(file.name) ? [] : file.name));
-  return { machine, disks, findings: unlisted.length === 0 ? [] : [notChecked(machine.name, unlisted)] };
+  });
+  const unlisted = used.opened
+    .map((file) => file.name)
+    .filter((one) => one !== manifest && !checksums.has(one));
+  const own = [...referred.map((href) => lastPart(written(files, href))), ...checksums.keys()];
+  const findings = [
+    ...vm.findings,
+    ...used.leftOut(machine.name, own),
+    ...(unlisted.length === 0 ? [] : [notChecked(machine.name, unlisted)]),
+  ];
+  return { ...vm, findings };
 }
 
 const notChecked = (name: string, files: readonly string[]): Finding => ({

@@ -2,11 +2,12 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
-import { machineOf } from '../../../vmware/machine.ts';
+import { importedMachineOf } from '../../../vmware/imported.ts';
 import { parseVmx } from '../../../vmware/vmx.ts';
-import { openVmdk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import type { SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
-import { eachOnce, type ForeignDisk, type ForeignVm } from './foreignVm.ts';
+import { type ForeignVm, withDrives } from './foreignVm.ts';
+import { openRaw } from './formats.ts';
+import { UsedFiles } from './usedFiles.ts';
 
 /** A folder that cannot be read is not known to be empty. */
 const mayHoldLock = (folder: string): Promise<boolean> =>
@@ -29,8 +30,9 @@ async function signOfRunning({ place, names }: SourceFiles): Promise<string | un
 
 /** A VM as ESXi and Workstation keep it. Rejects with `conflict` unless it is off. */
 export async function fromVmx(files: SourceFiles, name: string): Promise<ForeignVm> {
-  const vmx = parseVmx(await (await files.open(name)).whole(limits.vmxFile));
-  const machine = machineOf(vmx);
+  const used = new UsedFiles(files, false);
+  const vmx = parseVmx(await (await used.open(name)).whole(limits.vmxFile));
+  const machine = importedMachineOf(vmx);
   const sign = await signOfRunning(files);
   if (sign !== undefined) {
     throw new MinimeError({
@@ -48,18 +50,22 @@ export async function fromVmx(files: SourceFiles, name: string): Promise<Foreign
       remedy: 'Resume it in VMware, and shut it down.',
     });
   }
-  const open = eachOnce(files);
-  const disks: ForeignDisk[] = [];
-  for (const { slot, file } of machine.disks) {
-    const content = await openVmdk(await open(file), open);
+  const vm = await withDrives(machine, async ({ slot, file }, isMedium) => {
+    const before = used.opened.length;
+    if (isMedium) used.mustEndIn(file, '.iso');
+    const top = await used.open(file);
+    const content = isMedium ? openRaw(top) : await used.vmdk(top);
     const { size, snapshots } = content;
-    disks.push({ slot, size, snapshots, content, checkedBytes: 0, use: (_reading, work) => work(content) });
-  }
-  if (disks.every(({ snapshots }) => snapshots === 0)) return { machine, disks, findings: [] };
-  const title = `${machine.name} comes along as it is now, without its snapshots.`;
-  return {
-    machine,
-    disks,
-    findings: [{ id: 'vmware-snapshots-merged', severity: 'info', subject: machine.name, title }],
-  };
+    const names = used.opened.slice(before).map((one) => one.name);
+    return {
+      slot,
+      size,
+      snapshots,
+      files: names,
+      content,
+      checkedBytes: 0,
+      use: (_reading, work) => work(content),
+    };
+  });
+  return { ...vm, findings: [...vm.findings, ...used.leftOut(machine.name)] };
 }

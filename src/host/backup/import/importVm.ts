@@ -13,18 +13,17 @@ import type { Images } from '../images/images.ts';
 import type { Progress } from '../progress.ts';
 import { fileExists, makeFiles, noFolder } from '../restore/diskFiles.ts';
 import { trialStart } from '../restore/kvm/trialStart.ts';
-import { type BootDisk, fallbackLoader } from '../restore/kvm/uefi/fallbackLoader.ts';
+import { fallbackLoader } from '../restore/kvm/uefi/fallbackLoader.ts';
+import { type BootDisk, bootsWith } from '../restore/kvm/uefi/partitions.ts';
 import { handOverFor } from '../restore/kvm/useRestored.ts';
-import { writePatches } from '../restore/patches.ts';
+import { type Patches, writePatches } from '../restore/patches.ts';
 import { copyDisk } from './copyDisk.ts';
-import type { ForeignVm } from './foreignVm.ts';
+import { firmwareFor, type Seen } from './firmware.ts';
+import type { FolderFiles } from './folderFiles.ts';
+import type { ForeignDisk, ForeignVm } from './foreignVm.ts';
 import { defineImported, mustBeNew } from './mustBeNew.ts';
 import { withSource } from './openSource.ts';
-
-interface Place {
-  host: Host;
-  images: Images;
-}
+import { type Place, type Plan, planOf } from './plan.ts';
 
 export interface ImportOptions {
   signal: AbortSignal;
@@ -35,73 +34,20 @@ export interface ImportOptions {
   newUuid?: string | undefined;
 }
 
-interface Plan {
-  result: ImportedVm;
-  xml: string;
-  folder: string;
-}
-
-async function planOf(
-  { host, images }: Place,
-  source: ForeignVm,
-  wanted: VmImport,
-  newUuid: string,
-): Promise<Plan> {
-  const { folder, asCopy = false } = wanted;
-  const original = source.machine;
-  const vm = {
-    uuid: (asCopy ? undefined : original.uuid) ?? newUuid,
-    name: domainName(wanted.name ?? original.name),
-  };
-  const machine: Machine = {
-    ...original,
-    uuid: vm.uuid,
-    name: wanted.name ?? original.name,
-    cards: original.cards.map((card) => (asCopy ? { ...card, mac: undefined } : card)),
-  };
-  const obstacle = machine.findings.find(({ severity }) => severity === 'error');
-  if (obstacle !== undefined)
-    throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
-  mustHavePortGroups(machine, Object.keys(wanted.networks ?? {}));
-  const ofOtherCopies = await mustBeNew(host, vm);
-  const [format, targets] = [images.vmFormat, targetsOf(machine)];
-  const fileOf = (slot: string): string => `${vm.name}-${targets.get(slot)}.${format}`;
-  const pathOf = (slot: string): string => join(folder, fileOf(slot));
-  const present = await readdir(images.at(folder)).catch(noFolder(folder));
-  const taken = machine.disks.find(({ slot }) => present.includes(fileOf(slot)));
-  if (taken !== undefined) throw fileExists(pathOf(taken.slot));
-  const networks = { ...(await networksOf(host)), ...wanted.networks };
-  const { xml, findings } = domainOf(machine, {
-    networks,
-    pathOf,
-    format,
-    ...(await images.forVms?.abilities()),
-  });
-  const result: ImportedVm = {
-    vm,
-    memory: machine.memory,
-    vcpus: machine.vcpus,
-    firmware: machine.firmware,
-    disks: source.disks.map(({ slot, size, snapshots }) => {
-      return { slot, target: targets.get(slot) ?? '', path: pathOf(slot), size, snapshots };
-    }),
-    cards: machine.cards.map(({ network, mac }) => {
-      return { network, mac, to: Object.hasOwn(networks, network) ? networks[network] : undefined };
-    }),
-    findings: [...ofOtherCopies, ...findings, ...source.findings],
-  };
-  return { result, xml, folder };
-}
-
-function mustHavePortGroups({ name, cards }: Machine, chosen: readonly string[]): void {
-  const used = [...new Set(cards.map(({ network }) => network))];
-  const unknown = chosen.find((network) => !used.includes(network));
-  if (unknown === undefined) return;
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: `${name} has no network card on "${unknown}".`,
-    remedy: used.length === 0 ? 'It has none at all.' : `Its cards are on "${used.join('", "')}".`,
-  });
+/** An `.ovf` that was put beside the disks of other VMs could name one of them. */
+async function mustTakeNoDisk({ host, images }: Place, from: FolderFiles): Promise<void> {
+  for (const { name, spec } of await host.hypervisor.vms()) {
+    for (const { source, device } of spec.disks) {
+      const file =
+        source?.kind === 'file' && device !== 'cdrom' && (await from.openedAs(images.at(source.path)));
+      if (!file) continue;
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `The VM asks for ${file}, which is a disk of ${name} on this host.`,
+        remedy: 'Copy the files of the VM into a folder of their own.',
+      });
+    }
+  }
 }
 
 const asBootDisk = ({ size, overlay }: SourceDisk): BootDisk => ({
@@ -113,39 +59,50 @@ const asBootDisk = ({ size, overlay }: SourceDisk): BootDisk => ({
   },
 });
 
-const loaderFor = async ({ firmware, vm }: ImportedVm, disk: SourceDisk | undefined) =>
-  firmware === 'efi' && disk !== undefined ? await fallbackLoader(asBootDisk(disk), vm.name) : undefined;
+/** What the disks have shown so far. The first that can boot decides. */
+interface Inspection {
+  seen: Seen;
+  findings: Finding[];
+}
 
-/** All disks get their names together, or none does. Resolves with what was changed in them. */
-async function copyDisks(
+/** Resolves with the changes that the disk needs to boot. */
+async function inspect(
+  plan: Plan,
+  content: SourceDisk | undefined,
+  found: Inspection,
+): Promise<Patches | undefined> {
+  const disk = content && asBootDisk(content);
+  found.seen ??= disk === undefined ? 'packed' : await bootsWith(disk);
+  if (disk === undefined || plan.firmware(found.seen) !== 'efi') return undefined;
+  const loader = await fallbackLoader(disk, plan.name);
+  if (loader !== undefined) found.findings.push(loader.finding);
+  return loader?.patches;
+}
+
+/** All files get their names together, or none does. */
+async function copyDrives(
   images: Images,
-  { disks }: ForeignVm,
-  { result, folder }: Plan,
-  { signal, onProgress, mustBeUnchanged }: ImportOptions & { mustBeUnchanged: () => Promise<void> },
-): Promise<Finding[]> {
-  const total = disks.reduce((sum, { size, checkedBytes }) => sum + size + checkedBytes, 0);
-  const findings: Finding[] = [];
+  from: FolderFiles,
+  plan: Plan,
+  { signal, onProgress }: ImportOptions,
+): Promise<Inspection> {
+  const total = plan.files.reduce((sum, { disk }) => sum + disk.size + disk.checkedBytes, 0);
+  const found: Inspection = { seen: undefined, findings: [] };
   let read = 0;
-  const files = result.disks.map(({ path, target }, index) => ({
-    path: images.at(path),
-    target,
-    disk: disks[index],
-  }));
-  await makeFiles(files, async ({ target, disk }, path) => {
+  const files = plan.files.map((file) => ({ ...file, path: images.at(file.path) }));
+  await makeFiles(files, async ({ target, disk, isMedium }, path) => {
     const onRead = (bytes: number): void => {
       read += bytes;
       onProgress({ disk: target, share: Math.min(1, read / total), read });
     };
-    await disk?.use({ signal, onRead, scratchFolder: images.at(folder) }, async (content) => {
-      const to = { path, format: images.vmFormat };
+    await disk.use({ signal, onRead, scratchFolder: images.at(plan.folder) }, async (content) => {
+      const to = { path, format: isMedium ? 'raw' : images.vmFormat };
       await copyDisk(content, { images, to }, { signal, onRead });
-      const loader = await loaderFor(result, content);
-      await writePatches(images, to, loader?.patches);
-      if (loader !== undefined) findings.push(loader.finding);
+      if (!isMedium) await writePatches(images, to, await inspect(plan, content, found));
     });
-    await mustBeUnchanged();
+    await from.mustBeUnchanged();
   });
-  return findings;
+  return found;
 }
 
 /**
@@ -155,19 +112,19 @@ async function copyDisks(
 export async function importVm(place: Place, wanted: VmImport, options: ImportOptions): Promise<ImportedVm> {
   const { host, images } = place;
   const { signal, preview = false, newUuid = randomUUID() } = options;
-  return await withSource(images.at(wanted.path), signal, async (source, mustBeUnchanged) => {
+  return await withSource(images.at(wanted.path), signal, async (source, from) => {
     const plan = await planOf(place, source, wanted, newUuid);
-    const { result, xml } = plan;
+    await mustTakeNoDisk(place, from);
     if (preview) {
-      for (const { content } of source.disks) {
-        const loader = await loaderFor(result, content);
-        if (loader !== undefined) result.findings.push(loader.finding);
-      }
-      return result;
+      const found: Inspection = { seen: undefined, findings: [] };
+      for (const { disk, isMedium } of plan.files) if (!isMedium) await inspect(plan, disk.content, found);
+      const { result } = plan.outcome(found.seen);
+      return { ...result, findings: [...result.findings, ...found.findings] };
     }
-    await images.forVms?.mustReach(xml, images.at(plan.folder));
-    const changes = await copyDisks(images, source, plan, { ...options, mustBeUnchanged });
-    const paths = result.disks.map(({ path }) => path);
+    await images.forVms?.mustReach(plan.outcome(undefined).xml, images.at(plan.folder));
+    const { seen, findings: changes } = await copyDrives(images, from, plan, options);
+    const { result, xml } = plan.outcome(seen);
+    const paths = plan.files.map(({ path }) => path);
     await handOverFor(place, { uuid: result.vm.uuid, xml, paths, before: [] }, async () => {
       signal.throwIfAborted();
       // Again after hours of copying: a definition would replace one with the same UUID.

@@ -5,8 +5,12 @@ import { firstOf } from '../../../util/words.ts';
 import { archiveFiles } from './archive.ts';
 import { FolderFiles, notReadable } from './folderFiles.ts';
 import type { ForeignVm } from './foreignVm.ts';
+import { headOf, markIn } from './formats.ts';
 import { fromOvf } from './fromOvf.ts';
 import { fromVmx } from './fromVmx.ts';
+
+const remedy =
+  'Name the .vmx, .ovf or .ova of one VM. Unpack any other archive first, and export a VM of another hypervisor as an OVA.';
 
 /** macOS puts a `._X` beside each file that it copies. */
 function theOne(place: string, names: readonly string[], endings: readonly string[]): string {
@@ -19,9 +23,10 @@ function theOne(place: string, names: readonly string[], endings: readonly strin
     kind: 'invalid-input',
     message:
       name === undefined
-        ? `There is no VM of VMware in ${place}.`
+        ? `There is no ${endings.join(' or ')} in ${place}.`
         : `There are several VMs in ${place}: ${firstOf(found, 5)}.`,
-    remedy: 'Name the .vmx, .ovf or .ova of one VM.',
+    cause: name === undefined ? `It has ${firstOf(names, 10) || 'no files'}.` : undefined,
+    remedy,
   });
 }
 
@@ -36,25 +41,38 @@ const unreachable =
     });
   };
 
+async function vmIn(files: FolderFiles, name: string, signal: AbortSignal): Promise<ForeignVm> {
+  if (/\.vmt?x$/i.test(name)) return await fromVmx(files, name);
+  if (/\.ovf$/i.test(name)) return await fromOvf(files, name, { signal, isArchive: false });
+  const file = await files.open(name);
+  const mark = markIn(await headOf(file));
+  if (mark !== 'tar' && !/\.(?:ova|tar)$/i.test(name)) {
+    const cause = mark && `Its format is ${mark}.`;
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `${name} is no .vmx, OVF or OVA.`,
+      cause,
+      remedy,
+    });
+  }
+  const members = await archiveFiles(file);
+  return await fromOvf(members, theOne(name, members.names, ['.ovf']), { signal, isArchive: true });
+}
+
 /** Opens the VM at `path` for `work`, which must call `mustBeUnchanged` before it relies on what it has read. */
 export async function withSource<T>(
   path: string,
   signal: AbortSignal,
-  work: (vm: ForeignVm, mustBeUnchanged: () => Promise<void>) => Promise<T>,
+  work: (vm: ForeignVm, folder: FolderFiles) => Promise<T>,
 ): Promise<T> {
   const real = await realpath(path).catch(unreachable(path));
   const isFolder = (await stat(real)).isDirectory();
   const files = await FolderFiles.of(isFolder ? real : dirname(real)).catch(unreachable(path));
   try {
-    const name = theOne(path, isFolder ? files.names : [basename(real)], ['.vmx', '.ovf', '.ova']);
-    let vm: ForeignVm;
-    if (/\.vmx$/i.test(name)) vm = await fromVmx(files, name);
-    else if (/\.ovf$/i.test(name)) vm = await fromOvf(files, name, signal);
-    else {
-      const members = await archiveFiles(await files.open(name));
-      vm = await fromOvf(members, theOne(name, members.names, ['.ovf']), signal);
-    }
-    return await work(vm, () => files.mustBeUnchanged());
+    const name = isFolder
+      ? theOne(path, files.names, ['.vmx', '.ovf', '.ova', '.vmtx', '.tar'])
+      : basename(real);
+    return await work(await vmIn(files, name, signal), files);
   } finally {
     await files.close();
   }

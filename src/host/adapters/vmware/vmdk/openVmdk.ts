@@ -28,7 +28,7 @@ interface Placed {
   runsIn: RunsIn;
 }
 
-const cannotBeRead = (name: string, cause: string, remedy: string): MinimeError =>
+export const cannotBeRead = (name: string, cause: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'unsupported', message: `The disk ${name} cannot be read.`, cause, remedy });
 
 async function extentOf({ type, sectors, offset }: Extent, open: () => Promise<SourceFile>): Promise<RunsIn> {
@@ -73,13 +73,26 @@ export async function descriptorOf(file: SourceFile): Promise<Descriptor> {
   }
 }
 
-/** Opens a disk with all its snapshots. Rejects if a file is missing or does not fit. Later runs hide earlier ones. */
-export async function openVmdk(top: SourceFile, open: OpenNamed): Promise<SourceDisk & { runsIn: RunsIn }> {
+/**
+ * Opens a disk with all its snapshots. Rejects if a file is missing or does not fit. Later runs hide earlier ones.
+ * `count`: shared by the disks that are open together.
+ */
+export async function openVmdk(
+  top: SourceFile,
+  open: OpenNamed,
+  count = { extents: 0 },
+): Promise<SourceDisk & { runsIn: RunsIn }> {
   let link = top;
   let descriptor = await descriptorOf(top);
   const { size } = descriptor;
+  const ofLink = async (): Promise<Placed[]> => {
+    count.extents += descriptor.extents.length;
+    if (count.extents <= limits.vmExtents.value) return await extentsOf(link, descriptor, open);
+    const cause = `The disks and snapshots of the VM have more than ${limits.vmExtents.value} extents.`;
+    throw cannotBeRead(top.name, cause, 'Delete snapshots in VMware first.');
+  };
   // The oldest first.
-  let extents = await extentsOf(link, descriptor, open);
+  let extents = await ofLink();
   let snapshots = 0;
   for (let { parent } = descriptor; parent !== undefined; { parent } = descriptor) {
     if (++snapshots > limits.diskLinks.value)
@@ -89,7 +102,7 @@ export async function openVmdk(top: SourceFile, open: OpenNamed): Promise<Source
     descriptor = await descriptorOf(link);
     if (descriptor.cid !== parent.cid)
       throw damagedFile(child, `${link.name} was changed after this snapshot of it.`);
-    extents = [...(await extentsOf(link, descriptor, open)), ...extents];
+    extents = [...(await ofLink()), ...extents];
   }
   const runsIn: RunsIn = async (from, to) => {
     const touched = extents.filter(({ start, end }) => start < to && end > from);

@@ -17,6 +17,8 @@ interface ImportFlags extends JsonFlag {
   to: string;
   name?: string;
   network?: Networks;
+  unconnected?: string[];
+  firmware?: string;
   asCopy?: boolean;
   preview?: boolean;
 }
@@ -29,6 +31,11 @@ function addNetwork(text: string, before: Networks = {}): Networks {
   return { ...before, [portGroup]: { kind: network === undefined ? 'bridge' : 'network', name } };
 }
 
+function firmwareIn(text: string): string {
+  if (!/^(?:bios|u?efi)$/i.test(text)) throw new InvalidArgumentError('bios or efi is expected.');
+  return /bios/i.test(text) ? 'bios' : 'efi';
+}
+
 /** `vmcl import` */
 export function addImportCommand(program: Command, context: BackupContext): void {
   importCommand(program)
@@ -39,16 +46,28 @@ export function addImportCommand(program: Command, context: BackupContext): void
       'connect the cards of a port group to a bridge, or with =network:NAME to a network of libvirt; can be repeated',
       addNetwork,
     )
+    .option(
+      '--unconnected <portgroup>',
+      'leave the cards of a port group unconnected, even if the cluster has a network for it; can be repeated',
+      (group: string, before: string[] | undefined) => [...(before ?? []), group],
+    )
+    .option(
+      '--firmware <kind>',
+      'bios or efi; default: what its files name, or else what its disk needs',
+      firmwareIn,
+    )
     .option('--as-copy', 'give it a new UUID and new MAC addresses')
     .option('--preview', 'only show what it would become')
     .option(...jsonOption)
     .action(async (path: string, flags: ImportFlags) => {
-      const { to, name, network: networks, asCopy, preview = false } = flags;
+      const { to, name, network: networks, unconnected, firmware, asCopy, preview = false } = flags;
       const wanted = vmImportSchema.safeParse({
         path: resolve(path),
         folder: resolve(to),
         name,
         networks,
+        unconnected,
+        firmware,
         asCopy,
       });
       if (!wanted.success) {
@@ -66,11 +85,14 @@ export function addImportCommand(program: Command, context: BackupContext): void
 }
 
 function describe(imported: ImportedVm, isPreview: boolean): string[] {
-  const { vm, memory, vcpus, firmware, disks, cards, findings, obstacles = [] } = imported;
+  const { vm, memory, vcpus, firmware, disks, media = [], cards, findings, obstacles = [] } = imported;
   const hardware = `${count(vcpus, 'processor')}, ${formatBytes(memory)}, ${firmware === 'efi' ? 'UEFI' : 'BIOS'}`;
   const lines = [
     `${isPreview ? 'Would import' : 'Imported'} ${vm.name}: ${hardware}`,
-    ...disks.map(({ slot, path, size }) => `${slot}: ${path} (${formatBytes(size)})`),
+    ...[...disks, ...media].flatMap(({ slot, path, size, files = [] }) => [
+      `${slot}: ${path} (${formatBytes(size)})`,
+      ...(files.length === 0 ? [] : [`  from ${files.join(', ')}`]),
+    ]),
     ...cards.map(
       ({ network, mac, to }) => `${mac ?? 'new MAC address'} on ${network}: ${to?.name ?? 'not connected'}`,
     ),

@@ -1,38 +1,14 @@
 import type { Finding } from '../../../../../contract/finding.ts';
-import type { Image } from '../../../images/image.ts';
 import { PatchedDisk, type Patches } from '../../patches.ts';
 import { Fat, type FatEntry } from './fat.ts';
+import { type BootDisk, partitionsOf, sector } from './partitions.ts';
 
-export type BootDisk = Pick<Image, 'size' | 'read'>;
-
-const sector = 512;
-/** The type of an EFI system partition, as a GPT stores it. */
-const systemType = Buffer.from('28732ac11ff8d211ba4b00a0c93ec93b', 'hex');
 const fallback = 'BOOTX64.EFI';
 /** The best first: only shim is signed for Secure Boot. */
 const loaders = ['SHIMX64.EFI', 'SHIM.EFI', 'GRUBX64.EFI', 'BOOTMGFW.EFI', 'ELILO.EFI', 'GRUB.EFI'];
 /** What shim looks for beside itself. `FBX64.EFI` makes a boot entry for the original, which gets the guest's updates. */
 const besideShim = ['GRUBX64.EFI', 'GRUB.EFI', 'MMX64.EFI', 'FBX64.EFI'];
 const mostFolders = 32;
-
-async function systemPartition(disk: PatchedDisk): Promise<{ start: number; size: number } | undefined> {
-  const [mbr, gpt] = [await disk.read(0, sector), await disk.read(sector, sector)];
-  if (gpt.toString('latin1', 0, 8) !== 'EFI PART') {
-    const at = [446, 462, 478, 494].find(
-      (entry) => mbr[entry + 4] === 0xef && mbr.readUInt16LE(510) === 0xaa55,
-    );
-    return at === undefined
-      ? undefined
-      : { start: mbr.readUInt32LE(at + 8) * sector, size: mbr.readUInt32LE(at + 12) * sector };
-  }
-  const bytesAt = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt64LE(at)) * sector;
-  for (let index = 0; index < Math.min(gpt.readUInt32LE(80), 256); index++) {
-    const entry = await disk.read(bytesAt(gpt, 72) + index * gpt.readUInt32LE(84), 48);
-    if (entry.subarray(0, 16).equals(systemType))
-      return { start: bytesAt(entry, 32), size: bytesAt(entry, 40) - bytesAt(entry, 32) + sector };
-  }
-  return undefined;
-}
 
 const named = (entries: readonly FatEntry[], name: string): FatEntry | undefined =>
   entries.find((entry) => entry.name === name);
@@ -79,7 +55,8 @@ export async function fallbackLoader(
   const disk = new PatchedDisk(from);
   const cause = 'Its boot entries stay behind in VMware.';
   try {
-    const partition = from.size < 2 * sector ? undefined : await systemPartition(disk);
+    const partition =
+      from.size < 2 * sector ? undefined : (await partitionsOf(disk)).find(({ isSystem }) => isSystem);
     const copied =
       partition && (await copyLoader(new Fat(disk, partition, await disk.read(partition.start, sector))));
     if (copied === undefined) return undefined;

@@ -1,0 +1,123 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { MinimeError } from '../../../contract/errors.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import type { ImportedVm, VmImport } from '../../../contract/vmware/vmImport.ts';
+import { domainName, domainOf, targetsOf } from '../../../vmware/domain.ts';
+import type { Machine } from '../../../vmware/machine.ts';
+import type { SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import type { Host } from '../../host.ts';
+import { readdir } from '../../util/files.ts';
+import { networksOf } from '../../vmware/hosts/settings.ts';
+import type { Images } from '../images/images.ts';
+import type { Progress } from '../progress.ts';
+import { fileExists, makeFiles, noFolder } from '../restore/diskFiles.ts';
+import { trialStart } from '../restore/kvm/trialStart.ts';
+import { fallbackLoader } from '../restore/kvm/uefi/fallbackLoader.ts';
+import { type BootDisk, bootsWith } from '../restore/kvm/uefi/partitions.ts';
+import { handOverFor } from '../restore/kvm/useRestored.ts';
+import { type Patches, writePatches } from '../restore/patches.ts';
+import { copyDisk } from './copyDisk.ts';
+import { firmwareFor, type Seen } from './firmware.ts';
+import type { FolderFiles } from './folderFiles.ts';
+import type { ForeignDisk, ForeignVm } from './foreignVm.ts';
+import { defineImported, mustBeNew } from './mustBeNew.ts';
+import { withSource } from './openSource.ts';
+
+export interface Place {
+  host: Host;
+  images: Images;
+}
+
+export interface Plan {
+  name: string;
+  folder: string;
+  /** The disk that it boots from comes first. */
+  files: { disk: ForeignDisk; target: string; path: string; isMedium: boolean }[];
+  /** A packed disk shows which firmware it needs only while it is copied. */
+  firmware: (seen: Seen) => Machine['firmware'];
+  outcome: (seen: Seen) => { result: ImportedVm; xml: string };
+}
+
+/** What the VM becomes on this host. Changes nothing. */
+export async function planOf(
+  { host, images }: Place,
+  source: ForeignVm,
+  wanted: VmImport,
+  newUuid: string,
+): Promise<Plan> {
+  const { folder, asCopy = false, unconnected = [] } = wanted;
+  const original = source.machine;
+  const vm = {
+    uuid: (asCopy ? undefined : original.uuid) ?? newUuid,
+    name: domainName(wanted.name ?? original.name),
+  };
+  const machine: Machine = {
+    ...original,
+    uuid: vm.uuid,
+    name: wanted.name ?? original.name,
+    cards: original.cards.map((card) => (asCopy ? { ...card, mac: undefined } : card)),
+  };
+  const obstacle = machine.findings.find(({ severity }) => severity === 'error');
+  if (obstacle !== undefined)
+    throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
+  mustHavePortGroups(machine, [...Object.keys(wanted.networks ?? {}), ...unconnected]);
+  const ofOtherCopies = await mustBeNew(host, vm);
+  const drives = [...source.disks, ...source.media];
+  const [format, targets] = [images.vmFormat, targetsOf({ disks: drives })];
+  const isMedium = (slot: string): boolean => source.media.some((one) => one.slot === slot);
+  const fileOf = (slot: string): string =>
+    `${vm.name}-${targets.get(slot)}.${isMedium(slot) ? 'iso' : format}`;
+  const pathOf = (slot: string): string => join(folder, fileOf(slot));
+  const present = await readdir(images.at(folder)).catch(noFolder(folder));
+  const taken = drives.find(({ slot }) => present.includes(fileOf(slot)));
+  if (taken !== undefined) throw fileExists(pathOf(taken.slot));
+  const networks = Object.fromEntries(
+    Object.entries({ ...(await networksOf(host)), ...wanted.networks }).filter(
+      ([group]) => !unconnected.includes(group),
+    ),
+  );
+  const options = { networks, pathOf, format, ...(await images.forVms?.abilities()) };
+  const shown = ({ slot, size, snapshots, files }: ForeignDisk): ImportedVm['disks'][number] => {
+    return { slot, target: targets.get(slot) ?? '', path: pathOf(slot), size, snapshots, files };
+  };
+  const outcome: Plan['outcome'] = (seen) => {
+    const { firmware, findings: ofFirmware } = firmwareFor(machine, wanted.firmware, seen);
+    const secureBoot = machine.secureBoot && firmware === 'efi';
+    const { xml, findings } = domainOf({ ...machine, firmware, secureBoot }, options);
+    const result: ImportedVm = {
+      vm,
+      memory: machine.memory,
+      vcpus: machine.vcpus,
+      firmware,
+      disks: source.disks.map(shown),
+      ...(source.media.length === 0 ? {} : { media: source.media.map(shown) }),
+      cards: machine.cards.map(({ network, mac }) => {
+        return { network, mac, to: Object.hasOwn(networks, network) ? networks[network] : undefined };
+      }),
+      findings: [...ofOtherCopies, ...ofFirmware, ...findings, ...source.findings],
+    };
+    return { result, xml };
+  };
+  const files = drives
+    .map((disk) => ({ ...shown(disk), disk, isMedium: isMedium(disk.slot) }))
+    .sort((a, b) => Number(b.slot === machine.bootDisk) - Number(a.slot === machine.bootDisk));
+  return {
+    name: vm.name,
+    folder,
+    files,
+    outcome,
+    firmware: (seen) => firmwareFor(machine, wanted.firmware, seen).firmware,
+  };
+}
+
+function mustHavePortGroups({ name, cards }: Machine, chosen: readonly string[]): void {
+  const used = [...new Set(cards.map(({ network }) => network))];
+  const unknown = chosen.find((network) => !used.includes(network));
+  if (unknown === undefined) return;
+  throw new MinimeError({
+    kind: 'invalid-input',
+    message: `${name} has no network card on "${unknown}".`,
+    remedy: used.length === 0 ? 'It has none at all.' : `Its cards are on "${used.join('", "')}".`,
+  });
+}

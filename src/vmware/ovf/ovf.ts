@@ -1,0 +1,166 @@
+import type { Finding } from '../../contract/finding.ts';
+import { firstOf } from '../../util/words.ts';
+import { importedMachineOf, listOf } from '../imported.ts';
+import type { Machine } from '../machine.ts';
+import { vmxOf } from '../vmx.ts';
+import { deviceSettings, type Item, itemsOf, ofKind } from './items.ts';
+import { envelopeOf, isTrue, type Part, type Setting, unreadableOvf } from './part.ts';
+import { type Drive, drivesIn, type OvfDisk, type Resources } from './storage.ts';
+import { virtualBoxOf } from './virtualBox.ts';
+
+export interface Ovf {
+  machine: Machine;
+  /** What is in its drives, by their slots. */
+  disks: Map<string, OvfDisk>;
+  /** All files that it refers to, as they are written. */
+  files: string[];
+}
+
+const withCollections = (part: Part): Part[] => [
+  part,
+  ...part.all('VirtualSystemCollection').flatMap(withCollections),
+];
+
+function resourcesOf(envelope: Part, owners: readonly Part[], size: string): Resources {
+  const files = envelope.one('References')?.all('File') ?? [];
+  // The first bytes of a file tell that more reliably.
+  for (const file of files) file.get('compression');
+  const disks = owners.flatMap((one) => one.all('DiskSection')).flatMap((one) => one.offered('Disk'));
+  for (const disk of disks) {
+    disk.label = `the disk ${disk.get('diskId')}`;
+    // It may belong to another size. If it has a file, that is named.
+    if (size !== '' && disk.get('fileRef') === '') disk.settle();
+  }
+  const properties = owners
+    .flatMap((one) => one.all('ProductSection'))
+    .flatMap((section) => section.all('Property'))
+    .map((property): [string, string] => {
+      const ofSize = property
+        .all('Value')
+        .find((one) => one.get('configuration').split(/\s+/).includes(size));
+      return [property.get('key'), (ofSize ?? property).get('value')];
+    });
+  return {
+    files: new Map(files.map((file) => [file.get('id'), file])),
+    disks: new Map(disks.map((disk) => [disk.get('diskId'), disk])),
+    properties: new Map(properties),
+  };
+}
+
+function systemSettings(system: Part, hardware: Part): Setting[] {
+  const os = system.one('OperatingSystemSection');
+  const names = [os?.get('osType'), os?.field('OSType'), os?.field('Description').replace(/^Microsoft /, '')];
+  // These are lines of a .vmx already. Only the items say which drives there are.
+  const extra = hardware.offered('ExtraConfig').flatMap((one): Setting[] => {
+    one.label = one.get('key');
+    return /:\d+\.(?:present|fileName)$/i.test(one.label) ? [] : [[one.label, one.take().get('value')]];
+  });
+  return [
+    ...extra,
+    ...Object.entries({
+      displayName: system.field('Name') || system.get('id'),
+      annotation: system.one('AnnotationSection')?.field('Annotation') ?? '',
+      guestOS: names.find(Boolean) ?? '',
+      firmware: hardware.field('firmware'),
+      'uefi.secureBoot.enabled': hardware.field('bootOptions.efiSecureBootEnabled'),
+      'uuid.bios': hardware.field('uuid'),
+    }),
+  ];
+}
+
+function bootSettings(system: Part, drives: readonly Drive[], cards: readonly Item[]): Setting[] {
+  const disks = drives.flatMap(({ slot, isBootDisk }) => (isBootDisk ? slot : []));
+  const kinds = system.all('BootOrderSection').map((section) => {
+    const [type, id] = [section.get('type'), section.get('instanceId')];
+    const card = cards.findIndex((one) => one.id === id);
+    if (type !== 'disk') return id === '' || card < 0 ? type : `ethernet${card}`;
+    disks.push(drives.find(({ item }) => item.id === id)?.slot ?? '');
+    return 'hdd';
+  });
+  return [
+    ['bios.bootOrder', kinds.join(',')],
+    ['bios.hddOrder', disks.join(',')],
+  ];
+}
+
+/** `sizes`: the chosen one first. */
+function findingsOf(
+  { name, cards, isWindows }: Machine,
+  { keys, sizes, isVirtualBox }: { keys: string[]; sizes: string[]; isVirtualBox: boolean },
+): Finding[] {
+  const all: (Finding | false)[] = [
+    keys.length > 0 && {
+      id: 'vmware-ovf-properties',
+      severity: 'warning',
+      title: `${name} does not get the settings that VMware asks for when it deploys it: ${firstOf(keys, 5)}.`,
+      remedy: 'Make them in the guest, or see what its maker offers for KVM.',
+    },
+    sizes.length > 1 && {
+      id: 'vmware-ovf-size',
+      severity: 'info',
+      title: `${name} gets its default size, ${listOf(sizes.slice(0, 1))}. It also comes as: ${listOf(sizes.slice(1))}.`,
+    },
+    isVirtualBox &&
+      cards.length > 0 &&
+      !isWindows && {
+        id: 'vmware-card-renamed',
+        severity: 'warning',
+        title: `On KVM, ${name} may have other names for its network cards, such as enp0s3.`,
+        cause: 'They are in other PCI slots than on VirtualBox.',
+        remedy: 'Make the network settings of the guest go by the MAC address.',
+      },
+  ];
+  return all.flatMap((finding) => (finding === false ? [] : { ...finding, subject: name }));
+}
+
+/** The one VM in an `.ovf`. Its findings name whatever was not read. Throws `invalid-input`. */
+export function parseOvf(bytes: Uint8Array): Ovf {
+  const envelope = envelopeOf(bytes);
+  const owners = withCollections(envelope);
+  const [system, ...others] = owners.flatMap((one) => one.all('VirtualSystem'));
+  if (system === undefined) throw unreadableOvf('It describes no VM.');
+  if (others.length > 0) throw unreadableOvf('It describes several VMs. Export each by itself.');
+  const hardware = system.one('VirtualHardwareSection');
+  if (hardware === undefined) throw unreadableOvf('It describes no hardware.');
+  const sizes = (envelope.one('DeploymentOptionSection')?.all('Configuration') ?? [])
+    .sort((a, b) => Number(isTrue(b.get('default'))) - Number(isTrue(a.get('default'))))
+    .map((one) => one.get('id'));
+  const [size = ''] = sizes;
+  const items = itemsOf(hardware, size);
+  const cards = ofKind(items, 'card');
+  const resources = resourcesOf(envelope, [...owners, system], size);
+  const drives = drivesIn(items, resources);
+  const section = system.one('Machine');
+  const virtualBox =
+    section &&
+    virtualBoxOf(
+      section,
+      cards.map(({ part }) => part.field('Connection')),
+    );
+  const settings = [
+    ...systemSettings(system, hardware),
+    ...deviceSettings(items),
+    ...drives.flatMap((drive) => drive.settings),
+    ...bootSettings(system, drives, cards),
+    ...(virtualBox?.settings ?? []),
+  ].filter(([, value]) => value !== '');
+  const files =
+    envelope
+      .one('References')
+      ?.all('File')
+      .map((file) => file.get('href')) ?? [];
+  const machine = importedMachineOf(vmxOf(settings), envelope.unread());
+  if (machine.disks.length < ofKind(items, 'disk').length)
+    throw unreadableOvf('A disk is at a place that VMware does not have.');
+  const keys = [...resources.properties.keys()].map((key) => key.slice(0, 100));
+  const findings = findingsOf(machine, { keys, sizes, isVirtualBox: virtualBox !== undefined });
+  return {
+    machine: {
+      ...machine,
+      hasLocalClock: virtualBox?.hasLocalClock,
+      findings: [...machine.findings, ...findings],
+    },
+    disks: new Map(drives.map(({ slot, content }) => [slot, content])),
+    files,
+  };
+}
