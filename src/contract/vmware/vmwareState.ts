@@ -112,7 +112,7 @@ export const vmwareVmSchema = z.object({
   /** Parents before their children. */
   snapshots: z.array(z.object({ id: name, name })).max(500),
   /** In the order of their slots. */
-  disks: z.array(vmwareDiskSchema).max(300),
+  disks: z.array(vmwareDiskSchema).max(1000),
   /** The port groups of its network cards. */
   networks: z.array(name).max(20),
   /** Devices of the host that it uses, in words. Those that it drives directly on that bus say "PCI". */

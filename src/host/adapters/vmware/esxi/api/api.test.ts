@@ -108,6 +108,25 @@ test('reads names, paths, questions and every kind of disk', () => {
   expect(absolutePath([], '[5fa1-c2af] x/x.vmx')).toBe('/vmfs/volumes/5fa1-c2af/x/x.vmx');
 });
 
+test('a VM beyond a limit hides no other, and stays valid if it can', () => {
+  const many = everything.replace(/<choiceInfo>.*<\/choiceInfo>/, (choice) => choice.repeat(21));
+  expect(stateFrom(xml(many)).vms).toMatchObject([
+    { valid: true, power: 'on', question: { choices: { length: 20 } } },
+    { id: '12' },
+  ]);
+  const long = everything.replace('w/2.vmdk', 'w'.repeat(5000));
+  expect(stateFrom(xml(long)).vms).toMatchObject([{ id: '7', valid: false }, { id: '12' }]);
+});
+
+test('a fault does not repeat the password', () => {
+  const body = soap(
+    '<s:Fault><faultstring>Not a&amp;b1.</faultstring><detail><OddFault/></detail></s:Fault>',
+  );
+  expect(() => resultOf(service, 'Login', { status: 500, body }, 'a&b1')).toThrow(
+    expect.objectContaining({ info: expect.objectContaining({ cause: 'Not ***. (Odd)' }) }),
+  );
+});
+
 test('an answer without the host is an error, and not a host without VMs', () => {
   expect(() => stateFrom(xml(''))).toThrow('cannot understand');
 });

@@ -78,7 +78,7 @@ export class Api {
       const mayRepeat = method !== 'Login';
       const answer = await this.#https.post(envelope(method, on, given), { cookie, timeoutMs, mayRepeat });
       cookie = answer.cookie ?? cookie;
-      return resultOf(service, method, answer);
+      return resultOf(service, method, answer, account.password);
     };
     const content = await call('RetrieveServiceContent', serviceInstance);
     if (content === undefined || child(content, 'sessionManager') === undefined)

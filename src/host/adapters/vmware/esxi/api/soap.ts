@@ -106,13 +106,16 @@ export function resultOf(
   service: string,
   method: string,
   { status, body }: { status: number; body: string },
+  password = '',
 ): XmlElement | undefined {
   const all = bodyOf(body);
   const fault = named(all, 'Fault');
   if (fault !== undefined) {
     const [detail] = children(child(fault, 'detail'));
     const type = typeOf(detail) || localName(detail?.tag ?? '').replace(/Fault$/, '');
-    throw new Fault(service, method, type, valueOf(fault, 'faultstring'));
+    // A fault may quote the request.
+    const masked = (said: string): string => (password === '' ? said : said.replaceAll(password, '***'));
+    throw new Fault(service, method, masked(type), masked(valueOf(fault, 'faultstring')));
   }
   const response = named(all, `${method}Response`);
   if (response === undefined || status !== 200)

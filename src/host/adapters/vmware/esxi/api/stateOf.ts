@@ -4,6 +4,7 @@ import {
   type VmwareState,
   type VmwareVm,
   vmwareStateSchema,
+  vmwareVmSchema,
 } from '../../../../../contract/vmware/vmwareState.ts';
 import { child } from '../../../../../util/xml.ts';
 import { guestUuid } from '../../../../../vmware/uuid.ts';
@@ -86,6 +87,34 @@ function vmFrom(
   };
 }
 
+const cut = (text: string): string => text.slice(0, 1000);
+
+/**
+ * One odd VM must not hide the others. What only describes it is shortened, since a running VM that turns invalid counts as
+ * lost. If it still does not fit, it is listed as one that cannot be read.
+ */
+function withinLimits(vm: VmwareVm): VmwareVm {
+  if (vmwareVmSchema.safeParse(vm).success) return vm;
+  const { question } = vm;
+  const choices = question?.choices.slice(0, 20).map(({ id, label }) => ({ id, label: cut(label) })) ?? [];
+  const short: VmwareVm = {
+    ...vm,
+    name: cut(vm.name),
+    question: question && { ...question, text: question.text.slice(0, 4000), choices },
+    // Minime's own are the newest.
+    snapshots: vm.snapshots.slice(-500).map(({ id, name }) => ({ id, name: cut(name) })),
+    networks: [...new Set(vm.networks)].slice(0, 20).map(cut),
+    passedDevices: vm.passedDevices.slice(0, 100).map(cut),
+  };
+  if (vmwareVmSchema.safeParse(short).success) return short;
+  return {
+    ...short,
+    ...{ id: cut(vm.id), vmx: vm.vmx.slice(0, 4096), valid: false, uuid: '', changeVersion: '' },
+    ...{ memory: 0, vcpus: 0, cpuMhz: 0, hardwareVersion: 0 },
+    ...{ question: undefined, autostartEntry: undefined, snapshots: [], disks: [] },
+  };
+}
+
 /** The first release that runs each hardware version, as major, minor and update in two digits each. */
 const hardwareVersions = [
   [9_00_00, 22],
@@ -119,7 +148,7 @@ export function stateOf(
     datastoreFrom(id, datastore, unmeasured.has(id)),
   );
   const vms = [...objects.VirtualMachine].map(([id, vm]) =>
-    vmFrom(id, vm, datastores, host['config.autoStart']),
+    withinLimits(vmFrom(id, vm, datastores, host['config.autoStart'])),
   );
   const vcenter = host['summary.managementServerIp'];
   const about = child(content, 'about');
