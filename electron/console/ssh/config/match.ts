@@ -92,6 +92,12 @@ function holds(
     case 'localnetwork':
       return isInNetworks(value, line);
     case 'exec':
+      // ssh refuses these names too: one would be an option, and the other would join two arguments.
+      if (value.includes('%r') && /^-|\\$/.test(facts.user)) {
+        const cause =
+          'Its command cannot be given a user name that begins with a hyphen or ends with a backslash.';
+        throw undecided(line, facts, 'invalid-input', cause);
+      }
       return succeeds(expandTokens(value, facts, line), line, facts);
     default:
       return null;

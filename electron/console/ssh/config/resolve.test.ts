@@ -126,6 +126,13 @@ describe('a target', () => {
     expect(await resolve('other')).toMatchObject({ user: 'three', port: 22, hostname: 'other' });
   });
 
+  it.each(['-rf', 'u\\'])('gives Match exec no user called %s', async (user) => {
+    config(`Match exec "touch ${home}/ran; true %r"\n Port 1`);
+    await expect(resolve('a', { user })).rejects.toThrow('line 1');
+    expect(readdirSync(home)).not.toContain('ran');
+    expect(await resolve('a', { user: 'corp\\ann' })).toMatchObject({ port: 1 });
+  });
+
   it('runs the command of Match exec only if the conditions before it hold', async () => {
     config(`Match host a exec "touch ${home}/ran-for-%h"\n Port 1`);
     expect(await resolve('a')).toMatchObject({ port: 1 });
