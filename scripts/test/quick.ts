@@ -8,9 +8,17 @@ import type { Counts } from './vitestReport.ts';
 /** `npm test`. Work that needs the processor comes first, and has ended before any test that needs real time begins. */
 
 const steps = [...busySteps, ...timedSteps];
-const { args } = new Command('npm test --')
+/** The step that has taken the place of each group of earlier releases. */
+const formerGroups = new Map(Object.entries({ unit: 'logic', sshd: 'system', e2e: 'browser', lab: 'hosts' }));
+const command = new Command('npm test --')
   .argument('[steps...]', `only these: ${steps.map(({ name }) => name).join(', ')}`)
+  .option(
+    '--only <groups...>',
+    `the same, also by their former names: ${[...formerGroups.keys()].join(', ')}`,
+  )
   .parse();
+const { only = [] } = command.opts<{ only?: string[] }>();
+const args = [...command.args, ...only.map((group) => formerGroups.get(group) ?? group)];
 const { possible, leftOut } = await whatCanRun(named(steps, args));
 const timed = possible.filter((step) => timedSteps.includes(step));
 
