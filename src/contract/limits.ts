@@ -31,7 +31,7 @@ export const limits = {
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
   vmxFile: bytes(1 * MiB, 'The `.vmx` of a VMware VM. A larger one is refused.'),
   ovfFile: bytes(4 * MiB, 'An `.ovf`, or its manifest. A larger one is refused.'),
-  ovfParts: count(100_000, 'Elements and attributes in an `.ovf`. More are refused.'),
+  ovfParts: count(50_000, 'Elements and attributes in an `.ovf`. More are refused.'),
   ovfItems: count(1000, 'Devices in an `.ovf`. More are refused.'),
   importValue: count(
     1000,

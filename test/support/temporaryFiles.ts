@@ -2,8 +2,8 @@ import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
 const inMemory = '/dev/shm';
-/** Far more than all tests together need. */
-const enoughBytes = 2 * 2 ** 30;
+/** Enough for all tests together, and for the 2 GiB that an import leaves free. */
+const enoughBytes = 3 * 2 ** 30;
 
 /** The folder for temporary files of tests. In memory if possible, since they write and flush many files. */
 export function folderForTests(): string {

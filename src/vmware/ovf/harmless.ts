@@ -21,7 +21,9 @@ const vmware = `
   */(IpAssignment|Storage|StorageGroup|TagBasedPlacement|TagBasedPlacementGroup|Availability|LeaseSettings)Section
   VirtualHardwareSection/(tools|powerOpInfo|cpuAllocation|memoryAllocation).* VirtualHardwareSection/*(Enabled|Present)=false
   VirtualHardwareSection/((cpu|memory)Hot(Add|Remove)Enabled|simultaneousThreads=1|sgxInfo.(epcSize=0|flcMode)|pmem.snapshotMode)
-  Item/(slotInfo.pciSlotNumber|connectable.allowGuestControl|backing.(writeThrough|exclusive)|sharesLevel|StorageGroup)
+  Item/(storageIOAllocation.*|virtualDiskFormat|CoresPerSocket) HostResource@(busType|busSubType|capacity)
+  Connection@(primaryNetworkConnection|ipAddressingMode=(DHCP|NONE)) VirtualHardwareSection/motherboardLayout
+  Item/(slotInfo.*|connectable.allowGuestControl|backing.(writeThrough|exclusive)|sharesLevel|StorageGroup)
   Item/(wakeOnLanEnabled|uptCompatibilityEnabled|uptv2Enabled|autoConnectDevices|ehciEnabled|allowUnrestrictedCommunication)
   Item/(videoRamSizeInKB|graphicsMemorySizeInKB|useAutoDetect|use3dRenderer|numDisplays=1)
   Item/(enable3DSupport|enableMPTSupport|guestReadOnly)=false`;
@@ -35,8 +37,8 @@ const virtualBox = `
   ExtraData/GUI/* GuestProperties//VirtualBox/* GuestProperties@notificationPatterns HostPci/Devices=
   CPU@(count|hotplug|executionCap) CPU/(PAE|LongMode|APIC|X2APIC|HardwareVirt*)
   Display@(controller|VRAMSize|monitorCount=1|accelerate*=false) USBController@enabled* USB*/(Controllers|DeviceFilters=)
-  (BIOS|Firmware)/(ACPI|IOAPIC|APIC|Logo|BootMenu|NVRAM|AutoSerialNumGen|TimeOffset=) Hardware/NVRAM TimeOffset@value=0
-  Adapter@(slot|speed) Adapter/DisabledModes NAT@localhost-reachable NAT/(DNS|Alias)
+  (BIOS|Firmware)/(ACPI=|IOAPIC|APIC|Logo|BootMenu|NVRAM|AutoSerialNumGen|TimeOffset=) Hardware/NVRAM TimeOffset@value=0
+  ACPI@enabled=true Adapter@(slot|speed) Adapter/DisabledModes NAT@localhost-reachable NAT/(DNS|Alias)
   StorageControllers/StorageController= StorageController@(name|type|PortCount|useHostIOCache|Bootable|Instance|IDE*)
   StorageController/AttachedDevice= AttachedDevice/Image
   AttachedDevice@(type|port|device|hotpluggable|nonrotational|discard|tempeject|passthrough=false)`;

@@ -26,11 +26,7 @@ function resourcesOf(envelope: Part, owners: readonly Part[], size: string): Res
   // The first bytes of a file tell that more reliably.
   for (const file of files) file.get('compression');
   const disks = owners.flatMap((one) => one.all('DiskSection')).flatMap((one) => one.offered('Disk'));
-  for (const disk of disks) {
-    disk.label = `the disk ${disk.get('diskId')}`;
-    // It may belong to another size. If it has a file, that is named.
-    if (size !== '' && disk.get('fileRef') === '') disk.settle();
-  }
+  for (const disk of disks) disk.label = `the disk ${disk.get('diskId')}`;
   const properties = owners
     .flatMap((one) => one.all('ProductSection'))
     .flatMap((section) => section.all('Property'))

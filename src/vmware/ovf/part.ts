@@ -13,6 +13,9 @@ export const isTrue = (value: string | undefined): boolean => /^(?:true|1)$/i.te
 /** Each writer chooses its own prefixes. */
 const local = (name: string): string => name.slice(name.indexOf(':') + 1).slice(0, 100);
 
+/** With one character too many, by which a finding can tell that it was cut. */
+const limited = (value: string): string => value.trim().slice(0, limits.importValue.value + 1);
+
 const synonyms = new Map([
   ['InstanceId', 'InstanceID'],
   ['StorageItem', 'Item'],
@@ -42,7 +45,7 @@ export class Part {
   constructor(node: XmlElement) {
     const tag = local(node.tag);
     const attributes = Object.entries(node.attributes).filter(([name]) => !name.startsWith('xmlns'));
-    this.#attributes = new Map(attributes.map(([name, value]) => [local(name), value]));
+    this.#attributes = new Map(attributes.map(([name, value]) => [local(name), limited(value)]));
     this.#parts = children(node).map((one) => new Part(one));
     const key = namedBy.get(tag);
     const name = key === undefined ? synonyms.get(tag) : this.get(key).slice(0, 100);
@@ -54,7 +57,7 @@ export class Part {
   /** An attribute. Empty if it is missing. */
   get(name: string): string {
     this.#read.add(name);
-    return this.#attributes.get(name)?.trim() ?? '';
+    return this.#attributes.get(name) ?? '';
   }
 
   /** Its children with this tag. Each stays unread until it is taken. */
@@ -103,8 +106,9 @@ export class Part {
     });
     const parts = this.#parts.flatMap((one) => {
       const path = `${this.tag}/${one.tag}`;
-      if (one.#state === 'settled' || isHarmless(path) || one.#attributes.get('enabled') === 'false')
-        return [];
+      // What is switched off is not missed, but on KVM every VM has ACPI.
+      const isOff = one.#attributes.get('enabled') === 'false' && one.tag !== 'ACPI';
+      if (one.#state === 'settled' || isHarmless(path) || isOff) return [];
       return one.#state === 'read' || isHarmless(`${path}=${one.text}`) ? one.unread() : prefix + one.label;
     });
     return [...attributes, ...parts];

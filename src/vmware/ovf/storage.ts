@@ -34,7 +34,7 @@ export interface Resources {
 }
 
 function capacityOf(disk: Part | undefined, { properties }: Resources): number {
-  const written = disk?.get('capacity').slice(0, limits.importValue.value) ?? '';
+  const written = disk?.get('capacity') ?? '';
   // `${KEY}` stands for the value of a property.
   const amount = written.startsWith('${') ? properties.get(written.slice(2, -1)) : written;
   const units = disk?.get('capacityAllocationUnits') || disk?.get('allocationUnits') || '';
@@ -53,7 +53,7 @@ function contentOf({ part, kind }: Item, resources: Resources): { content: OvfDi
     throw unreadableOvf(`The disk "${part.label}" has neither a file nor a size of up to 64 TiB.`);
   if (disk?.get('parentRef')) throw unreadableOvf(`The disk "${part.label}" builds on another one.`);
   const content = {
-    file: href?.slice(0, limits.importValue.value),
+    file: href,
     fileSize: wholeNumber(file?.get('size')) ?? 0,
     capacity,
     format: disk?.get('format') ?? '',

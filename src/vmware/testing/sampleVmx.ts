@@ -38,11 +38,12 @@ export const disksAt = (...slots: string[]): Changes =>
     ]),
   );
 
-const item = (fields: Changes, more = ''): string =>
+export const item = (fields: Changes, more = ''): string =>
   `<Item>${Object.entries(fields)
     .map(([name, value]) => `<rasd:${name}>${value}</rasd:${name}>`)
     .join('')}${more}</Item>`;
-const config = (key: string, value: string): string => `<vmw:Config vmw:key="${key}" vmw:value="${value}"/>`;
+export const config = (key: string, value: string): string =>
+  `<vmw:Config vmw:key="${key}" vmw:value="${value}"/>`;
 
 /** An export with a disk of 8 MiB and an empty one. `file`: the attributes of the first one's file. */
 export const sampleOvf = (file = 'ovf:href="web-1.vmdk"'): string => `<?xml version="1.0"?>
@@ -61,3 +62,9 @@ ${item({ ResourceType: '17', Parent: '3', AddressOnParent: '0', HostResource: 'o
 ${item({ ResourceType: '10', Connection: 'LAN', ResourceSubType: 'VmxNet3' }, config('slotInfo.pciSlotNumber', '160'))}
 ${config('firmware', 'bios')}
 </VirtualHardwareSection></VirtualSystem></Envelope>`;
+
+/** Adds XML at the end of elements, by their tags. */
+export const ovfWith = (added: Readonly<Record<string, string>>, ovf = sampleOvf()): string =>
+  Object.entries(added).reduce((whole, [tag, xml]) => whole.replace(`</${tag}>`, (end) => xml + end), ovf);
+
+export const withoutFirmware = (ovf = sampleOvf()): string => ovf.replace(config('firmware', 'bios'), '');

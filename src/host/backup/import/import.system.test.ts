@@ -8,7 +8,14 @@ import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { VmImport } from '../../../contract/vmware/vmImport.ts';
-import { disksAt, sampleOvf, sampleVmx } from '../../../vmware/testing/sampleVmx.ts';
+import {
+  disksAt,
+  item,
+  ovfWith,
+  sampleOvf,
+  sampleVmx,
+  withoutFirmware,
+} from '../../../vmware/testing/sampleVmx.ts';
 import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { images, mib, signal } from '../testing/sampleRepository.ts';
@@ -38,6 +45,10 @@ const imported = (wanted: Partial<VmImport> = {}, options: Partial<ImportOptions
   );
 const expectSameAs = (name: string): void =>
   expect(run('qemu-img', 'compare', name, join(into, 'web-sda.qcow2'))).toContain('identical');
+
+const said = async (importing: ReturnType<typeof imported>): Promise<string> =>
+  (await importing).findings.map(({ title }) => title).join('\n');
+const definition = (): string => [...fake.vms.values()][0]?.content.xml ?? '';
 
 async function expectRefusal(text: string, importing: Promise<unknown> = imported()): Promise<void> {
   const error: unknown = await importing.catch((thrown: unknown) => thrown);
@@ -158,6 +169,59 @@ describe('a folder with a .vmx', () => {
     await expectRefusal('symbolic link');
   });
 
+  it('takes only .vmdk files as data, and lists what it reads and what not', async () => {
+    for (const name of ['.private-notes', 'web-flat.vmdk', 'web.nvram', 'vmware.log'])
+      put(name, get('../raw'));
+    put('web.vmdk', descriptor('vmfs', 'FLAT ".private-notes" 0'));
+    await expectRefusal('does not end in .vmdk');
+    put('web.vmdk', descriptor('vmfs', 'FLAT "web-flat.vmdk" 0'));
+    const { disks, findings } = await imported({}, { preview: true });
+    expect(disks[0]?.files).toEqual(['web.vmdk', 'web-flat.vmdk']);
+    expect(findings.at(-1)?.title).toBe('web does not get these files: .private-notes, web.nvram.');
+  });
+
+  it('limits the extents of all disks together', async () => {
+    const slots = Array.from({ length: 17 }, (_, unit) => `scsi0:${unit}`);
+    put('web.vmx', sampleVmx(disksAt(...slots)));
+    for (const slot of slots)
+      put(`${slot.replace(':', '-')}.vmdk`, descriptor('vmfs', 'ZERO') + 'RW 1 ZERO\n'.repeat(4095));
+    await expectRefusal('more than 65536 extents');
+  });
+
+  it('may be a template, with very long notes', async () => {
+    fs.rmSync(join(from, 'web.vmx'));
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    await expectRefusal('It has web.vmdk');
+    await expectRefusal('Its format is VMDK', imported({ path: join(from, 'web.vmdk') }));
+    put('web.vmtx', Buffer.concat([sampleVmx(), Buffer.from(`annotation = "${'|22'.repeat(345_000)}"`)]));
+    expect(await said(imported())).toContain('annotation after 16384 characters');
+    expectSameAs('../raw');
+  });
+
+  it.each(['/iso/elsewhere.iso', 'link.iso', 'notes'])(
+    'names the CD %s, and does without it',
+    async (file) => {
+      makeVmdk('web.vmdk', 'monolithicSparse');
+      put('notes', 'private');
+      fs.symlinkSync('notes', join(from, 'link.iso'));
+      put(
+        'web.vmx',
+        sampleVmx({ ...disksAt('sata0:0'), 'sata0:0.deviceType': 'cdrom-image', 'sata0:0.fileName': file }),
+      );
+      expect(await said(imported())).toContain(`${file} is not in a drive`);
+      expect(fs.readdirSync(into)).toEqual(['web-sda.qcow2']);
+    },
+  );
+
+  it('leaves a card unconnected if the admin says so', async () => {
+    makeVmdk('web.vmdk', 'monolithicSparse');
+    const { cards } = await imported({
+      networks: { 'VM Network': { kind: 'bridge', name: 'br0' } },
+      unconnected: ['VM Network'],
+    });
+    expect(cards).toMatchObject([{ to: undefined }]);
+  });
+
   it('refuses two disks with one name, a chain without an end, and a device', async () => {
     put('web.vmdk', descriptor('vmfs', 'ZERO', 'CID=1\nparentCID=1\nparentFileNameHint="web.vmdk"'));
     await expectRefusal('one file twice');
@@ -194,7 +258,7 @@ describe('a folder with a .vmx', () => {
     await expectRefusal('aborted', imported({}, { signal: stop.signal, onProgress: () => stop.abort() }));
     fake.host.hypervisor.define = () => Promise.reject(new Error('refused'));
     await expectRefusal('refused');
-    run('mount', '-t', 'tmpfs', '-o', 'size=20m', 'tmpfs', into);
+    run('mount', '-t', 'tmpfs', '-o', 'size=2000m', 'tmpfs', into);
     await expectRefusal('too little room').finally(() => run('umount', into));
   });
 
@@ -269,5 +333,139 @@ describe('an export', () => {
     await imported();
     expectSameAs('../raw');
     expect(fs.readdirSync(into)).toEqual(['web-sda.qcow2', 'web-sdb.qcow2']);
+  });
+});
+
+describe('the disk of a package', () => {
+  const convert = (...options: string[]): string => run('qemu-img', 'convert', ...options, '../raw', 'disk');
+  const pack = (...options: string[]): string =>
+    run('tar', '-cf', 'web.tar', '--remove-files', ...options, ...fs.readdirSync(from));
+  const rawOvf = (more = ''): string =>
+    sampleOvf(`ovf:href="disk" ${more}`).replace('ovf:fileRef', 'ovf:format="raw" $&');
+
+  beforeEach(() => put('web.ovf', sampleOvf('ovf:href="disk"')));
+
+  it.each([
+    '-c',
+    '-o compat=0.10',
+    '-c -o cluster_size=512',
+    '-c -o cluster_size=2M',
+    '-o preallocation=metadata',
+  ])('may be a qcow2 image (%s)', async (options) => {
+    convert('-O', 'qcow2', ...options.split(' '));
+    run('qemu-img', 'snapshot', '-c', 'before', 'disk');
+    run('qemu-io', '-c', 'write -P 7 3000k 1200k', '-c', 'write -z 64k 64k', 'disk');
+    put('../expected', get('disk'));
+    pack();
+    expect(await said(imported())).toContain('without its snapshots');
+    expectSameAs('../expected');
+  });
+
+  it.each([
+    ['-f qcow2 -F raw -b ../raw', 'builds on a backing file'],
+    ['-f qcow2 -o data_file=../data', 'takes its data from another file'],
+    ['-f qcow2 -o compression_type=zstd', 'zstd'],
+    ['-f qcow2 -o extended_l2=on', 'subclusters'],
+    ['-f vdi', 'format is VDI'],
+    ['-f vpc', 'format is VHD'],
+  ])('is refused with the reason (%s)', async (options, reason) => {
+    run('qemu-img', 'create', ...options.split(' '), 'disk', '8M');
+    await expectRefusal(reason);
+  });
+
+  it('is refused if it is cut short or damaged', async () => {
+    convert('-O', 'qcow2', '-c', '-o', 'cluster_size=1k');
+    put('disk', get('disk').subarray(0, -70_000));
+    await expectRefusal('damaged or incomplete');
+    await fuzz('disk', 6000);
+    put('web.ovf', rawOvf(`ovf:size="${8 * mib}"`));
+    put('disk', get('../raw').subarray(0, mib));
+    pack();
+    await expectRefusal('damaged or incomplete');
+  });
+
+  it('may be raw, whatever its guest has written into it, but not any file of a folder', async () => {
+    run('qemu-img', 'create', '-f', 'qcow2', '-F', 'raw', '-b', '../raw', 'disk');
+    fs.truncateSync(join(from, 'disk'), 8 * mib);
+    put('../expected', get('disk'));
+    put('web.ovf', rawOvf());
+    await expectRefusal('does not end in .raw or .img');
+    pack();
+    await imported();
+    expect(run('qemu-img', 'compare', '-f', 'raw', '../expected', '../into/web-sda.qcow2')).toContain(
+      'identical',
+    );
+  });
+
+  it.each(['gnu', 'posix'])('is refused as a sparse member of a %s archive', async (format) => {
+    convert('-O', 'raw');
+    put('web.ovf', rawOvf());
+    pack('--sparse', `--format=${format}`);
+    await expectRefusal('has sparse files');
+  });
+
+  it('is never that of another VM', async () => {
+    convert('-O', 'qcow2');
+    await imported();
+    for (const vm of fake.vms.values()) vm.spec = { ...vm.spec, disks: parseDomain(definition()).disks };
+    put('../into/other.ovf', sampleOvf('ovf:href="web-sda.qcow2"'));
+    await expect(imported({ path: into, name: 'other' })).rejects.toThrow('which is a disk of');
+  });
+
+  it('is unpacked only if its header fits, and its zeros take no room', async () => {
+    put('disk', gzipSync(Buffer.alloc(64 * mib)));
+    await expectRefusal('begins neither like', imported({}, { preview: true }));
+    put('web.ovf', rawOvf());
+    pack();
+    run('mount', '-t', 'tmpfs', '-o', 'size=2060m', 'tmpfs', into);
+    expect((await imported().finally(() => run('umount', into))).disks).toHaveLength(2);
+  });
+
+  it('boots before the CD, which comes along; other files are named', async () => {
+    const iso = randomBytes(20_480);
+    const References = '<File ovf:id="cd" ovf:href="setup.iso"/><File ovf:id="x" ovf:href="absent.flp"/>';
+    const VirtualHardwareSection = item({ ResourceType: '15', HostResource: 'ovf:/file/cd' });
+    put('web.ovf', ovfWith({ References, VirtualHardwareSection }, get('web.ovf').toString()));
+    convert('-O', 'qcow2');
+    put('setup.iso', iso);
+    put('README', 'Read me.');
+    pack();
+    expect(await said(imported())).toContain('does not get these files: absent.flp, README.');
+    expect(get('../into/web-sdc.iso').equals(iso)).toBe(true);
+    expect(definition()).toMatch(/web-sda.qcow2.*boot order="1".*"cdrom".*web-sdc.iso.*boot order="2"/s);
+  });
+
+  describe('decides the firmware', () => {
+    beforeEach(() => {
+      makeUefiDisk(
+        join(from, 'd.img'),
+        { mib: 1, bits: 12, label: 'gpt' },
+        { 'debian/grubx64.efi': randomBytes(5000) },
+      );
+      put('web.ovf', withoutFirmware(sampleOvf('ovf:href="d.img"')));
+    });
+
+    it('also if it is packed', async () => {
+      put('d.img', gzipSync(get('d.img')));
+      expect(await said(imported({}, { preview: true }))).toContain('only once the disk is unpacked');
+      expect(await said(imported())).toMatch(/gets UEFI, since.*a copy of GRUBX64/s);
+      expect(definition()).toContain('firmware="efi"');
+    });
+
+    it('for a BIOS only if the code in its first sector has a partition', async () => {
+      put('d.img', get('d.img').fill(0x90, 0, 400));
+      expect((await imported({}, { preview: true })).firmware).toBe('efi');
+      execFileSync('sfdisk', ['-aq', join(from, 'd.img')], {
+        input: 'size=64, type=21686148-6449-6E6F-744E-656564454649',
+      });
+      expect(await said(imported({}, { preview: true }))).toContain('gets a BIOS. Its disk can also');
+    });
+
+    it('unless the files or the admin name one', async () => {
+      put('web.ovf', sampleOvf('ovf:href="d.img"'));
+      expect(await said(imported({}, { preview: true }))).toContain('gets a BIOS, but its disk');
+      await imported({ firmware: 'efi' });
+      expect(definition()).toContain('firmware="efi"');
+    });
   });
 });

@@ -1,28 +1,16 @@
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
-import type { Finding } from '../../../contract/finding.ts';
 import type { ImportedVm, VmImport } from '../../../contract/vmware/vmImport.ts';
 import { domainName, domainOf, targetsOf } from '../../../vmware/domain.ts';
 import type { Machine } from '../../../vmware/machine.ts';
-import type { SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import type { Host } from '../../host.ts';
 import { readdir } from '../../util/files.ts';
 import { networksOf } from '../../vmware/hosts/settings.ts';
 import type { Images } from '../images/images.ts';
-import type { Progress } from '../progress.ts';
-import { fileExists, makeFiles, noFolder } from '../restore/diskFiles.ts';
-import { trialStart } from '../restore/kvm/trialStart.ts';
-import { fallbackLoader } from '../restore/kvm/uefi/fallbackLoader.ts';
-import { type BootDisk, bootsWith } from '../restore/kvm/uefi/partitions.ts';
-import { handOverFor } from '../restore/kvm/useRestored.ts';
-import { type Patches, writePatches } from '../restore/patches.ts';
-import { copyDisk } from './copyDisk.ts';
+import { fileExists, noFolder } from '../restore/diskFiles.ts';
 import { firmwareFor, type Seen } from './firmware.ts';
-import type { FolderFiles } from './folderFiles.ts';
 import type { ForeignDisk, ForeignVm } from './foreignVm.ts';
-import { defineImported, mustBeNew } from './mustBeNew.ts';
-import { withSource } from './openSource.ts';
+import { mustBeNew } from './mustBeNew.ts';
 
 export interface Place {
   host: Host;

@@ -2,8 +2,9 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { listOf } from '../../../vmware/imported.ts';
 import { oneOf } from '../../../vmware/patterns.ts';
-import { openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import { cannotBeRead, openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
 import { nameFor, type SourceFile, type SourceFiles } from '../../adapters/vmware/vmdk/sourceFile.ts';
+import { headOf, markIn } from './formats.ts';
 
 /** What VMware and desktops leave in a folder. */
 const isLitter = oneOf(
@@ -51,13 +52,16 @@ export class UsedFiles {
     });
   }
 
-  vmdk(top: SourceFile): Promise<SourceDisk> {
+  async vmdk(top: SourceFile): Promise<SourceDisk> {
+    const mark = markIn(await headOf(top)) ?? 'VMDK';
+    if (mark !== 'VMDK')
+      throw cannotBeRead(top.name, `Its format is ${mark}, not VMDK.`, 'Unpack it, or convert it to VMDK.');
     const open = async (written: string): Promise<SourceFile> => {
       const file = await this.open(written);
       this.mustEndIn(file.name, '.vmdk');
       return file;
     };
-    return openVmdk(top, open, this.#count);
+    return await openVmdk(top, open, this.#count);
   }
 
   /** Names the files that were not opened. `listed`: those that a package says it has. */

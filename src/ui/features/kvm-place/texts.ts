@@ -3,7 +3,7 @@ export const texts = {
   help: 'Where the cards of each port group are connected.',
   shared: 'This applies to all moves and restores of this cluster.',
   optional: 'Leave a name empty to leave them disconnected.',
-  own: 'Without a name, they are connected as in moves and restores of this cluster, or not at all.',
+  own: 'Leave a name empty to leave its cards unconnected.',
   missing: 'Enter a name such as br0.',
   kinds: { bridge: 'Bridge', network: 'Network of libvirt' },
   kindOf: (group: string) => `Kind of network for ${group}`,

@@ -1,6 +1,7 @@
-import { Checkbox } from '@patternfly/react-core';
+import { Checkbox, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { Fragment, useId, useState } from 'react';
-import { type ImportedVm, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
@@ -29,11 +30,17 @@ interface ImportDialogProps {
 interface Fields {
   node: string;
   path: string;
-  /** These two are absent until the admin changes them. */
+  /** These three are absent until the admin changes them. */
   folder?: string;
   name?: string;
+  firmware?: string;
   asCopy: boolean;
 }
+
+/** An earlier host program ignores the choices that it does not know. */
+const follows = (vm: ImportedVm, { firmware = vm.firmware, unconnected = [] }: VmImport): boolean =>
+  vm.firmware === firmware &&
+  vm.cards.every(({ network, to }) => to === undefined || !unconnected.includes(network));
 
 /** Imports only what the admin has seen in a preview: after any change, the button previews again. */
 export function ImportDialog({ cluster, clusterId, started, close }: ImportDialogProps) {
@@ -43,7 +50,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
   const [fields, setFields] = useState<Fields>({ node: cluster.viewFrom.name, path: '', asCopy: false });
   const [problems, setProblems] = useState<Partial<Record<PropertyKey, string>>>({});
   const [preview, setPreview] = useState<{ of: string; vm: ImportedVm }>();
-  const { node, path, name, asCopy } = fields;
+  const { node, path, name, firmware = '', asCopy } = fields;
   const usualFolder = useVmFolder(cluster, node);
   const folder = fields.folder ?? usualFolder;
   const cards = preview?.vm.cards ?? [];
@@ -56,7 +63,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
     setFields({ ...fields, ...part });
     setProblems({});
   };
-  const entered = JSON.stringify([node, path, folder, name, asCopy, networks.edits]);
+  const entered = JSON.stringify([node, path, folder, name, firmware, asCopy, networks.edits]);
   const isSeen = preview?.of === entered;
   const submit = async (): Promise<boolean> => {
     const changed = networks.read();
@@ -64,6 +71,8 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
     const read = vmImportSchema.safeParse({
       ...{ path, folder, asCopy, name: name?.trim() || undefined },
       networks: Object.fromEntries(connected),
+      unconnected: Object.entries(changed ?? {}).flatMap(([group, to]) => (to === null ? group : [])),
+      firmware: firmware || undefined,
     });
     setProblems(
       Object.fromEntries(read.error?.issues.map((issue) => [issue.path[0] ?? '', issue.message]) ?? []),
@@ -71,7 +80,9 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
     if (!read.success || changed === undefined) return false;
     const from = read.data;
     if (!isSeen) {
-      setPreview({ of: entered, vm: await call('vmware.previewImport', { clusterId, node, from }) });
+      const vm = await call('vmware.previewImport', { clusterId, node, from });
+      if (!follows(vm, from)) throw new MinimeError({ kind: 'unsupported', ...words.tooOld(node) });
+      setPreview({ of: entered, vm });
       return false;
     }
     const { vm } = preview.vm;
@@ -108,6 +119,17 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         {...{ label: words.name, help: words.nameHelp, value: name ?? '', problem: problems['name'] }}
         onChange={(value) => change({ name: value })}
       />
+      <FormGroup label={words.firmware} fieldId={`${id}-firmware`}>
+        <FormSelect
+          id={`${id}-firmware`}
+          value={firmware}
+          onChange={(_event, value) => change({ firmware: value })}
+        >
+          {Object.entries(words.firmwares).map(([value, label]) => (
+            <FormSelectOption key={value} value={value} label={label} />
+          ))}
+        </FormSelect>
+      </FormGroup>
       <Checkbox
         id={id}
         label={words.asCopy}
@@ -121,7 +143,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
   );
 }
 
-function Preview({ vm: { vm, vcpus, memory, firmware, disks, findings } }: { vm: ImportedVm }) {
+function Preview({ vm: { vm, vcpus, memory, firmware, disks, media = [], findings } }: { vm: ImportedVm }) {
   return (
     <div role="status" ref={showIt}>
       <dl className="mm-pairs">
@@ -129,10 +151,10 @@ function Preview({ vm: { vm, vcpus, memory, firmware, disks, findings } }: { vm:
         <dd>
           {vm.name}: {words.machineOf(vcpus, formatBytes(memory), firmware)}
         </dd>
-        {disks.map(({ slot, size, path, snapshots }) => (
+        {[...disks, ...media].map(({ slot, size, path, snapshots, files = [] }) => (
           <Fragment key={slot}>
             <dt>{slot}</dt>
-            <dd className="mm-esxi-plan">{words.disk(formatBytes(size), path, snapshots)}</dd>
+            <dd className="mm-esxi-plan">{words.disk(formatBytes(size), files, path, snapshots)}</dd>
           </Fragment>
         ))}
       </dl>

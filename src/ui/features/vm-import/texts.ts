@@ -4,7 +4,7 @@ export const texts = {
   open: 'Import a VM…',
   title: 'Import a VM',
   intro:
-    'Makes a VM on KVM from files of VMware that a host can read. The VM must be off. Its files are only read.',
+    'Makes a VM on KVM from files of VMware, or an OVF package, that a host can read. The VM must be off. Its files are only read.',
   preview: 'Preview',
   action: 'Import',
   host: 'Host',
@@ -14,13 +14,19 @@ export const texts = {
   folderHelp: 'An existing folder of that host. On shared storage, it can fail over.',
   name: 'Name',
   nameHelp: 'Leave empty to keep its name in VMware.',
+  firmware: 'Firmware',
+  firmwares: { '': 'As its files say, or as its disk needs', bios: 'BIOS', efi: 'UEFI' },
+  tooOld: (host: string) => ({
+    message: `The host program on ${host} is too old to change the firmware or disconnect a card in an import.`,
+    remedy: 'Update it first.',
+  }),
   asCopy: 'Import it as a copy',
   asCopyMeaning: 'It gets a new UUID and new MAC addresses, so that it can run beside the original.',
   machine: 'Machine',
   machineOf: (vcpus: number, memory: string, firmware: 'bios' | 'efi') =>
     `${count(vcpus, 'vCPU')}, ${memory}, ${firmware === 'efi' ? 'UEFI' : 'BIOS'}`,
-  disk: (size: string, path: string, snapshots: number) =>
-    `${size}, to ${path}${snapshots === 0 ? '' : `, with ${count(snapshots, 'snapshot')} merged`}`,
+  disk: (size: string, files: readonly string[], path: string, snapshots: number) =>
+    `${size}, ${files.length === 0 ? '' : `from ${files.join(', ')} `}to ${path}${snapshots === 0 ? '' : `, with ${count(snapshots, 'snapshot')} merged`}`,
   running: (vm: string) => `Import of ${vm}`,
   goesOn: 'It goes on if you close this, and Backups lists it. The VM is left off.',
 };

@@ -230,3 +230,18 @@ it('imports only what was previewed', async () => {
   expect(orders().at(-1)?.input).toMatchObject({ request: { kind: 'import', vm: { name: 'shop' }, from } });
   expect(screen.getByText('Import of shop')).toBeTruthy();
 });
+
+it('imports with the chosen firmware, and not on a host that ignores the choice', async () => {
+  const { orders } = await show(fixtures.vmware(), (cluster) => <ImportButton cluster={cluster} />);
+  const { firmware } = fixtures.importPreview;
+  await click(screen.getByText('Import a VM…'));
+  type(/^Files of the VM/, '/mnt/shop.ova');
+  type(/^Folder for its disks/, '/srv/vms');
+  type('Firmware', firmware === 'efi' ? 'bios' : 'efi');
+  await confirm('Preview');
+  expect(dialog().getByText(/too old to change the firmware/)).toBeTruthy();
+  type('Firmware', firmware);
+  await confirm('Preview');
+  await confirm('Import');
+  expect(orders().at(-1)?.input).toMatchObject({ request: { from: { firmware } } });
+});

@@ -53,7 +53,7 @@ export function addImportCommand(program: Command, context: BackupContext): void
     )
     .option(
       '--firmware <kind>',
-      'bios or efi; default: what its files name, or else what its disk needs',
+      'either bios or efi; default: what its files name, or else what its disk needs',
       firmwareIn,
     )
     .option('--as-copy', 'give it a new UUID and new MAC addresses')
