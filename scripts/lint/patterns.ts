@@ -51,6 +51,11 @@ const rules: readonly Rule[] = [
     refused: /\bexec\(\s*\[?'test',/g,
     why: 'test says "no" after any error; use testPath of electron/console/deploy/facts/answers.ts',
   },
+  {
+    files: /^src\/(?!ui|embedded)/,
+    refused: /\.(toSorted|toReversed|toSpliced)\(/g,
+    why: 'hosts run this on Node 18, which lacks that method; copy the list first',
+  },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,

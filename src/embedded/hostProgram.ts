@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { MinimeError } from '../contract/errors.ts';
 import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/dispatchProtocol.ts';
 import { type HostConfig, isAlone } from '../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder } from '../contract/hostPaths.ts';
@@ -146,7 +147,12 @@ export function hostProgram(
       startOwnVms: async () => agent()?.startOwnVms(),
       startVmsOf: async (home) => agent()?.startVmsOf(home),
       lookAtBackups: async () => await agent()?.lookAtBackups(),
-      cancelBackupTask: async (id) => agent()?.cancelBackupTask(id),
+      cancelBackupTask: async (id) => {
+        const running = agent();
+        if (running === undefined)
+          throw new MinimeError({ kind: 'unreachable', message: 'The agent does not run.' });
+        running.cancelBackupTask(id);
+      },
     },
     exclusively: (what, work, waitS = lockWaitS) =>
       life.receive(boot.locks.hold(what, life, { clock, waitMs: waitS * 1000 }, work)),

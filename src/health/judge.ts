@@ -67,7 +67,11 @@ export function judge(state: SiteState): SiteHealth {
         : finding,
     );
   return {
-    problems: open.flatMap((problem) => [problem.finding, ...consequencesOf(problem)]),
+    // That a dead host cannot be asked is no news.
+    problems: open.flatMap((problem) => [
+      problem.finding,
+      ...consequencesOf(problem).filter(({ id }) => id !== 'host-unreachable'),
+    ]),
     acknowledged: acknowledged.map(({ problem }) => problem.finding),
     vms: withVmsDown(state),
   };
@@ -88,6 +92,12 @@ function withVmsDown(state: SiteState): SiteVm[] {
         vms.set(uuid, { uuid, name, reporter, isWanted: true, isRunning: false, coverage });
     }
   }
+  for (const { incident } of Object.values(selectConcerns(state).incidents).flat())
+    for (const { uuid, state: fate } of incident.vms) {
+      const vm = vms.get(uuid);
+      if (vm !== undefined && vm.isRunning !== true && ['down', 'waiting', 'starting'].includes(fate))
+        vms.set(uuid, { ...vm, isWanted: true, isRunning: false });
+    }
   return [...vms.values()];
 }
 

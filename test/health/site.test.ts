@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { problemId } from '../../src/contract/cluster/acknowledgement.ts';
+import { setStartFault } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { acceptanceId } from '../../src/health/coverage/risk.ts';
@@ -92,3 +93,63 @@ it('is critical on every host while one is dead, until the admin acknowledges th
     expect(await states()).toEqual(['CRITICAL', 'CRITICAL']);
     expect(metricsOf(await site.health())).toContain('minime_vmware_host_up{host="e1"} 0');
   }));
+
+it('lets no acknowledgement hide the next outage', () =>
+  VmwareSite.run(both, async (site) => {
+    site.esxi.cutPower('e1');
+    await site.wait(60);
+    const silence = await find(site, 'vmware-host-silent');
+    await site.order('n1', 'problems.acknowledge', {
+      problems: [{ ...silence, problem: problemId(silence) }],
+      by: 'admin',
+    });
+    await site.wait(130);
+    expect(verdictOf(await site.health()).state).toBe('WARNING');
+    site.esxi.powerOn('e1', 10_000);
+    await site.wait(180);
+    site.esxi.cutPower('e1');
+    await site.wait(60);
+    expect(await find(site, 'vmware-host-silent')).toEqual(silence);
+  }));
+
+it('only warns of an ESXi host whose stop is planned, but not so of a dead agent', () =>
+  VmwareSite.run(both, async (site) => {
+    await site.order('n1', 'vmware.planStop', { name: 'e1', stopped: true });
+    site.esxi.shutDownVm('web');
+    await site.wait(60);
+    site.esxi.shutDown('e1');
+    await site.wait(90);
+    expect(verdictOf(await site.health()).state).toBe('WARNING');
+    site.cluster.agents.mask(site.cluster.host('n2').boot);
+    expect(await find(site, 'agent-not-running')).toMatchObject({ severity: 'error', host: 'n2' });
+  }));
+
+it('wants a VM that is down with the only host that has its disk', () =>
+  VmwareSite.run(
+    { hosts: [], vms: [], linux: { vms: [{ name: 'db', host: 'n2', local: true }] } },
+    async (site) => {
+      site.cluster.kill('n2');
+      await site.wait(120);
+      expect((await site.health()).vms).toMatchObject([{ name: 'db', isWanted: true, isRunning: false }]);
+    },
+  ));
+
+it('reports a VM that libvirt fails to start when a single host boots', () =>
+  VmwareSite.run(
+    {
+      hosts: [],
+      vms: [],
+      linux: { single: true, hosts: ['n1'], vms: [{ name: 'db', host: 'n1', autostart: true }] },
+    },
+    async (site) => {
+      setStartFault(site.cluster, 'db', 'n1', { kind: 'fails' });
+      site.cluster.reset('n1');
+      await site.wait(400);
+      expect(verdictOf(await site.health()).state).toBe('CRITICAL');
+      expect(site.mails.filter((mail) => mail.includes('db: not started'))).toHaveLength(1);
+      setStartFault(site.cluster, 'db', 'n1', undefined);
+      await site.outcome(site.host().hypervisor.start(uuidOf('db')));
+      await site.wait(15);
+      expect(await find(site, 'vms-not-autostarted')).toBeUndefined();
+    },
+  ));

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Finding, findingSchema, severityRank } from '../finding.ts';
+import { isOfFamily } from '../findingIds.ts';
 
 /** Longer titles are truncated on both sides of the comparison. */
 const maxTitleLength = 200;
@@ -53,7 +54,11 @@ export type NewAcknowledgement = z.infer<typeof newAcknowledgementSchema>;
 export const problemId = ({ id, host, subject }: Pick<Finding, 'id' | 'host' | 'subject'>): string =>
   [id, host ?? '', subject ?? ''].join('|').slice(0, 400);
 
-export const problemTitle = ({ title }: Pick<Finding, 'title'>): string => title.slice(0, maxTitleLength);
+/** With the VMs that are down: "1 VM is down" may be about another one tomorrow. */
+export function problemTitle({ title, down = [] }: Pick<Finding, 'title' | 'down'>): string {
+  const names = down.map(({ name }) => name).sort();
+  return (names.length === 0 ? title : `${title} (${names.join(', ')})`).slice(0, maxTitleLength);
+}
 
 /**
  * True if the acknowledgement applies to the problem in its present form. It never applies to a problem that
@@ -61,6 +66,8 @@ export const problemTitle = ({ title }: Pick<Finding, 'title'>): string => title
  */
 export function covers({ problem, title, severity, until }: Acknowledgement, finding: Finding): boolean {
   if (problem !== problemId(finding) || severityRank[finding.severity] < severityRank[severity]) return false;
-  // An error cannot become more severe: only its title shows that more VMs are down.
-  return (until !== undefined && finding.severity !== 'error') || title === problemTitle(finding);
+  // An error cannot become more severe: only its title shows that more VMs are down, or have no backup.
+  const goesByTitle =
+    finding.severity === 'error' || (finding.severity === 'warning' && isOfFamily(finding.id, 'backup-vms'));
+  return (until !== undefined && !goesByTitle) || title === problemTitle(finding);
 }

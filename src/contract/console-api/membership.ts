@@ -35,7 +35,7 @@ export function memberClaims(hosts: readonly KnownHost[], clusterId: string): Me
       const runs = isReported && host.sections.cluster?.engine === 'running';
       return runs || memberLists.length === 0 || memberLists.some((names) => names.has(nodeName));
     })
-    .toSorted((a, b) => trust(a, clusterId) - trust(b, clusterId));
+    .sort((a, b) => trust(a, clusterId) - trust(b, clusterId));
 }
 
 /**

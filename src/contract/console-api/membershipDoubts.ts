@@ -67,7 +67,7 @@ function claimedTwice(claims: readonly MemberClaim[], cluster: string): Membersh
     }
     for (const [value, all] of byValue) {
       if (new Set(all.map(machineOf)).size < 2) continue;
-      const hostIds = all.map(({ host }) => host.entry.id).toSorted();
+      const hostIds = all.map(({ host }) => host.entry.id).sort();
       const key = hostIds.join();
       if (!doubts.has(key)) doubts.set(key, twice(all, { what, value, cluster, hostIds }));
     }

@@ -7,7 +7,7 @@ import { namesOf, type Risk, type RiskItem, risksOf } from './risk.ts';
 
 /** The machine whose loss takes along what `host` has mounted from `source`: `nas:/export`, `//nas/share`, or a device. */
 function machineOf(source: string, host: string): string {
-  const [, ofNfs, ofSmb] = /^(?:(?:[^/@]+@)?([^/]+):\/|\/\/([^/]+))/.exec(source) ?? [];
+  const [, ofNfs, ofSmb] = /^(?:(?:[^/@]+@)?(\[[^\]]+]|[^/:]+):|\/\/([^/]+))/.exec(source) ?? [];
   return shortName(ofNfs ?? ofSmb ?? host, host);
 }
 

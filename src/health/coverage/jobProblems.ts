@@ -45,15 +45,19 @@ function idle(job: BackupJob, jobs: readonly BackupJob[], vms: readonly SiteVm[]
     subject: job.name,
     remedy: 'Change the job, or delete it.',
   } as const;
+  const chosen = vms.filter((vm) => isChosen(job.vms, vm));
   if (job.vms.kind === 'named') {
     const unmatched = unmatchedPatterns(
       job.vms.pattern,
       vms.map(({ name }) => name),
     );
     if (unmatched.length > 0)
-      return { ...about, title: `The job ${job.name} finds no VM named ${listed(unmatched, 'or')}` };
+      return {
+        ...about,
+        severity: chosen.length === 0 ? 'error' : 'warning',
+        title: `The job ${job.name} finds no VM named ${listed(unmatched, 'or')}`,
+      };
   }
-  const chosen = vms.filter((vm) => isChosen(job.vms, vm));
   const arrives = (vm: SiteVm): boolean =>
     jobs.some((other) => other.repository === job.from && isChosen(other.vms, vm));
   if (job.from === undefined || chosen.length === 0 || chosen.some(arrives)) return undefined;

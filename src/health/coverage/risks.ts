@@ -9,6 +9,7 @@ import { besideRisks, type HostStorage } from './besideVms.ts';
 import { jobProblems } from './jobProblems.ts';
 import { type Risk, risksOf } from './risk.ts';
 import { type SiteVm, selectSiteVms } from './siteVms.ts';
+import { stateProblems } from './stateProblems.ts';
 import { foreignRisks, vmRisks } from './vmRisks.ts';
 
 let last: Record<string, Risk[]> = {};
@@ -35,6 +36,9 @@ export const selectRisks = memoize(
         const words = settings.acknowledged ?? [];
         const live = cluster.hosts.flatMap(({ host }) => (host?.freshness === 'live' ? host : []));
         const hosts = live.map((host) => ({ host: host.name, vms: vms[host.id], backups: backups[host.id] }));
+        const answering = live.flatMap((host) =>
+          system[host.id]?.hypervisor.reachable ? (vms[host.id] ?? []) : [],
+        );
         const site = {
           cluster,
           hosts,
@@ -45,6 +49,7 @@ export const selectRisks = memoize(
         return [
           key,
           [
+            ...stateProblems(site.vms, answering, site.vmware).map((finding) => ({ finding })),
             ...backupRisks(site, words),
             ...foreignRisks(
               live.flatMap((host) => system[host.id] ?? []),

@@ -63,7 +63,7 @@ function silenceOf({ folder, source, silentOn, shared }: VmStorageRow): VmProble
   if (host === undefined) return [];
   const names = silentOn.map(({ name }) => name);
   const finding = {
-    ...({ id: 'vm-storage-silent', severity: 'warning', subject: folder } as const),
+    ...({ id: 'vm-storage-silent', severity: 'error', subject: folder } as const),
     ...(shared ? {} : { host: host.name }),
     title: `${listed(names)} ${names.length === 1 ? 'gets' : 'get'} no answer from ${folder}, which holds disks of VMs`,
     cause: `${source} did not answer in time.`,

@@ -113,8 +113,15 @@ export const selectListedVmRows = memoize(
     const told = new Map<string, [HostIdentity, readonly Vm[]]>();
     for (const host of Object.values(hosts)) told.set(host.id, [host, vmSections[host.id]?.vms ?? []]);
     const members = new Map<string | null, string[]>();
-    for (const { id, name } of Object.values(hosts)) {
+    const heard = new Set(
+      Object.values(hosts).flatMap(({ id, freshness }) =>
+        freshness === 'live' ? [clusterKey(clusters[id])] : [],
+      ),
+    );
+    for (const { id, name, freshness } of Object.values(hosts)) {
       const key = clusterKey(clusters[id]);
+      // What a dead host could have started protects nothing.
+      if (freshness !== 'live' && heard.has(key)) continue;
       members.set(key, [...(members.get(key) ?? []), name]);
     }
     const groups = new Map<string, Parameters<typeof mergeVm>>();
@@ -169,6 +176,10 @@ export const selectListedVmRows = memoize(
 export const selectVmRows = memoize([selectListedVmRows] as const, (rows): VmRow[] =>
   rows.filter(({ shown }) => !isOutdated(shown.vm)),
 );
+
+/** True if nothing speaks against its protection, and nothing proves it yet. */
+export const isUntried = (row: VmRow): boolean =>
+  row.protected && row.tried.length === 0 && row.untried.length > 0;
 
 /** Rows of one cluster. With null: of the hosts without a cluster. */
 export function vmRowsOf(rows: VmRow[], key: string | null): VmRow[] {

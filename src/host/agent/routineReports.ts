@@ -6,6 +6,7 @@ import { notifyInBackground, sendPing } from '../notify/send.ts';
 import { readChannels } from '../notify/settings.ts';
 import { BackupGaps } from './backupGaps.ts';
 import { backupSummary } from './backupSummary.ts';
+import { EndedProblems } from './endedProblems.ts';
 
 const askMs = 45_000;
 /** A date follows. The document says that the summary of that day was sent. */
@@ -19,11 +20,13 @@ export class RoutineReports {
   readonly #host: Host;
   readonly #self: string;
   readonly #gaps: BackupGaps;
+  readonly #ended: EndedProblems;
   #lastTrouble: string | undefined;
 
   constructor(host: Host, self: string) {
     this.#host = host;
     this.#self = self;
+    this.#ended = new EndedProblems(host);
     this.#gaps = new BackupGaps(host);
   }
 
@@ -34,7 +37,8 @@ export class RoutineReports {
     const { ping, summaryAt, editedAt = 0 } = await readChannels(host);
     const summary = summaryAt === undefined ? undefined : await unsentSummary(host, summaryAt, editedAt);
     const isWatchDue = await this.#gaps.isDue();
-    if (ping === undefined && summary === undefined && !isWatchDue) return;
+    const hasWords = await this.#ended.isDue();
+    if (ping === undefined && summary === undefined && !isWatchDue && !hasWords) return;
     const judged = await readHealth(host, {
       read: (sections) =>
         host.peers.call(this.#self, 'host.status', { sections: [...sections] }, { timeoutMs: askMs }),
@@ -43,6 +47,7 @@ export class RoutineReports {
     });
     if (summary !== undefined) await sendSummary(host, summary, judged);
     if (isWatchDue) await this.#gaps.look(judged);
+    await this.#ended.look(judged);
     if (ping === undefined) return;
     const [trouble] = judged.problems.filter(({ severity }) => severity === 'error').map(titleWithHost);
     if (trouble === undefined) await sendPing(host, ping.url);

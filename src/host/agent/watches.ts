@@ -1,9 +1,10 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
-import { type SelfTestSchedule } from '../self-test/schedule.ts';
+import type { SelfTestSchedule } from '../self-test/schedule.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
 import { CopiesWatch } from './copiesWatch.ts';
+import { reportFailedAutostarts } from './failedAutostarts.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
@@ -70,6 +71,9 @@ export function beginWatches(
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
+    every(10_000, 'check that libvirt has started its VMs', () =>
+      reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),
+    ),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
     ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),

@@ -63,7 +63,7 @@ export async function acknowledge(
     }),
   );
   const about = new Set(made.map(({ problem }) => problem));
-  await change(host, (before) =>
+  await changeAcknowledged(host, (before) =>
     [...made.map((one) => withEarlier(one, before)), ...before.filter(({ problem }) => !about.has(problem))]
       // The last ones may be dropped.
       .sort((a, b) => Number(b.accepted !== undefined) - Number(a.accepted !== undefined)),
@@ -90,10 +90,11 @@ function withEarlier(word: Acknowledgement, before: readonly Acknowledgement[]):
 
 /** Shows the problems again. Ignores those that are not acknowledged. */
 export async function withdrawAcknowledgement(host: Host, problems: readonly string[]): Promise<void> {
-  await change(host, (before) => before.filter(({ problem }) => !problems.includes(problem)));
+  await changeAcknowledged(host, (before) => before.filter(({ problem }) => !problems.includes(problem)));
 }
 
-async function change(
+/** `edit` may be called again, if another admin was quicker. */
+export async function changeAcknowledged(
   host: Host,
   edit: (before: readonly Acknowledgement[]) => Acknowledgement[],
 ): Promise<void> {

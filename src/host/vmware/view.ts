@@ -157,9 +157,8 @@ function hostProblems(
   if (silent !== undefined) {
     const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
     const { message: title, cause, remedy = checkHost } = silent.error;
-    return isPassing
-      ? []
-      : [{ id: 'vmware-host-silent', severity: 'error', host: known.name, title, cause, remedy }];
+    const severity = known.stopped !== undefined || state?.maintenance === true ? 'warning' : 'error';
+    return isPassing ? [] : [{ id: 'vmware-host-silent', severity, host: known.name, title, cause, remedy }];
   }
   const found = leftovers.map(
     ({ what, error }): Finding => ({

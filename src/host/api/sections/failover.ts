@@ -6,6 +6,7 @@ import { configIfGood, type Host } from '../../host.ts';
 import { ownOnly, readMoved } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { readActivity } from '../../run-files/activity.ts';
+import { readAutostarts } from '../../run-files/autostarts.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
 import { findingOf } from '../../util/findingOf.ts';
@@ -13,7 +14,7 @@ import { findingOf } from '../../util/findingOf.ts';
 const answerMs = 5000;
 
 export async function readFailoverSection(host: Host): Promise<FailoverSection> {
-  const [away, own, twice, copies, rejoined, moved, moves] = await Promise.all([
+  const [away, own, twice, copies, rejoined, moved, moves, autostarts] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
     readActivity(host, 'runs-twice'),
@@ -21,10 +22,18 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
     hasFlag(host, 'rejoined'),
     readMovedAway(host),
     readMoves(host),
+    readAutostarts(host),
   ]);
   return {
     rejoined,
-    problems: [...twice.problems, ...copies.problems, ...away.problems, ...own.problems, ...moved.problems],
+    problems: [
+      ...twice.problems,
+      ...copies.problems,
+      ...away.problems,
+      ...own.problems,
+      ...moved.problems,
+      ...(autostarts?.problems ?? []),
+    ],
     movedAway: moved.vms,
     moves,
   };

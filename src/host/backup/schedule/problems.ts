@@ -82,7 +82,7 @@ function notCopied(host: string, vms: readonly VmBackup[]): Finding[] {
   return [
     {
       id: 'restore-points-not-copied',
-      severity: 'warning',
+      severity: 'error',
       host,
       title: `${namesOf(vms)}: restore points are not copied to ${first.repository}`,
       cause: error?.message ?? 'Copies take longer than their schedule allows.',

@@ -3,7 +3,7 @@ import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type LinkSummary, linkSummaries } from '../../../health/site/heartbeat.ts';
 import { isMissed, isWaiting } from '../../../health/site/leftVms.ts';
-import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
+import { isUntried, selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Fact, FactDetail } from '../../components/layout/Fact.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
@@ -123,9 +123,7 @@ function VmCount({ cluster }: { cluster: Cluster }) {
   const paused = active.filter(({ state, shown }) => state === 'paused' && shown.vm.pause?.reason !== 'busy');
   const stuck = paused.some(({ shown }) => shown.vm.pause !== undefined && isStuck(shown.vm.pause));
   const unprotected = active.filter((row) => !row.protected).length;
-  const untried = active.filter(
-    (row) => row.protected && row.tried.length === 0 && row.untried.length > 0,
-  ).length;
+  const untried = active.filter(isUntried).length;
   const unseen = rows.filter((row) => !row.live).length;
   const down = rows.filter((row) => isMissed(row.left)).length;
   const waiting = rows.filter((row) => isWaiting(row.left)).length;
