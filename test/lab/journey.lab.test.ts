@@ -77,6 +77,13 @@ describe.sequential('three stock hosts', () => {
     expect((await points()).map(({ disks }) => disks[0]?.readAll)).toEqual([expect.any(String), undefined]);
   });
 
+  test('each tell a monitor of all VMs that the job leaves out', async () => {
+    const { stdout } = await site.lab.run('n3', ['vmcl', 'check', '-v']);
+    expect(stdout).toMatch(/^MINIME WARNING/);
+    expect(stdout).toMatch(/^warning: files, .*web, wiki: in no backup job/m);
+    expect(stdout).not.toContain('qemu:///system');
+  });
+
   test('restart the VMs of a host that loses its power, each exactly once', async () => {
     site.begin();
     await site.lab.kill('n1');

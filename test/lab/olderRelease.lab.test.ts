@@ -25,3 +25,9 @@ test('hosts with Debian 12 form a verified cluster', async () => {
   expectProven(report, three);
   expect(await lab.exec('n1', ['cat', '/etc/debian_version'])).toMatch(/^12\./);
 });
+
+test('they judge their cluster on Node 18', async () => {
+  const status = await site?.lab.exec('n1', ['vmcl', 'status']);
+  expect(status).toContain('warning: Nobody would be notified');
+  expect(status).not.toContain('unreachable');
+});
