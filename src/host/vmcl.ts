@@ -9,6 +9,7 @@ import { backupCommand, emptyProgram, importCommand, runProgram } from './api/cl
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
 import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
+import { followTimeZone } from './linux/machine/followTimeZone.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
 import { linuxHost, linuxVmware } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
@@ -105,6 +106,7 @@ if (isAgent || isShutdown) {
   );
 }
 if (isAgent) feedWatchdog(runner);
+followTimeZone();
 const nvram = isAgent ? useNvramProcesses(startDiskProcess) : undefined;
 const known = new KnownDefinitions();
 // An ESXi host that is slow or talks garbage must never delay a failover.

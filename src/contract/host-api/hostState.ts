@@ -45,6 +45,8 @@ export const systemSectionSchema = z.object({
   distribution: z.object({ id: z.string(), version: z.string(), prettyName: z.string() }),
   /** Release of the running kernel. */
   kernel: z.string(),
+  /** The time zone of its schedules and its retention. Absent up to 0.3.0. */
+  timeZone: z.string().optional(),
   /** When the host booted. */
   bootedAt: epochMs,
   /** Version of the host program. */

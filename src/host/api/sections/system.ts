@@ -17,6 +17,7 @@ import { readSelfTest } from '../../self-test/calls.ts';
 import { newerLateMoves } from '../../sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { hostTimeZone } from '../../util/timeZone.ts';
 
 export async function readSystem(
   host: Host,
@@ -56,6 +57,7 @@ export async function readSystem(
     machineId: identity.machineId,
     distribution: identity.distribution,
     kernel: identity.kernel,
+    timeZone: hostTimeZone(),
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },

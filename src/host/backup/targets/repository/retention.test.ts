@@ -25,8 +25,8 @@ const points = (times: readonly number[], parent = false, kept: readonly number[
     } as Manifest,
   }));
 
-const staying = (all: readonly Fake[], retention: Partial<Retention>): string[] => {
-  const old = new Set(expired(all, { ...none, ...retention }));
+const staying = (all: readonly Fake[], retention: Partial<Retention>, zone = 'UTC'): string[] => {
+  const old = new Set(expired(all, { ...none, ...retention }, zone));
   return all.filter((point) => !old.has(point)).map(({ manifest }) => manifest.name);
 };
 
@@ -79,5 +79,37 @@ describe('retention', () => {
         }
       }),
     );
+  });
+});
+
+describe('retention in a time zone', () => {
+  const chicago = 'America/Chicago';
+  /** At 22:00 in Chicago, from 29 December to Tuesday, 5 January. */
+  const madeIn = (timeZone: string | undefined): Fake[] =>
+    points(Array.from({ length: 8 }, (_, day) => Date.parse('2026-12-29T22:00-06:00') + day * 24 * hour)).map(
+      (point) => ({
+        ...point,
+        manifest: { ...point.manifest, timeZone },
+      }),
+    );
+  const [december30, december31, sunday, latest] = [
+    '2026-12-31',
+    '2027-01-01',
+    '2027-01-04',
+    '2027-01-06',
+  ].map((date) => `${date}T04-00-00Z`);
+
+  it('counts the weeks, months and years of the host', () => {
+    expect(staying(madeIn(chicago), { weeks: 2 }, chicago)).toEqual([sunday, latest]);
+    expect(staying(madeIn(chicago), { months: 12, years: 7 }, chicago)).toEqual([december31, latest]);
+  });
+
+  it.each([
+    ['an update', undefined, chicago],
+    ['a change of the zone', chicago, 'Australia/Sydney'],
+    ['a move from a zone that is not known', 'Mars/Olympus', chicago],
+  ])('keeps what either calendar keeps after %s', (_case, before, now) => {
+    expect(staying(madeIn(before), { months: 12 }, now)).toEqual([december30, december31, latest]);
+    expect(staying(madeIn(before), { months: 1 }, now)).toEqual([latest]);
   });
 });

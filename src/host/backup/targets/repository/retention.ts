@@ -1,5 +1,6 @@
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { keptBy } from '../../../../contract/backups/retention.ts';
+import { hostTimeZone } from '../../../util/timeZone.ts';
 import type { Manifest } from './points/manifest.ts';
 
 /**
@@ -11,13 +12,19 @@ import type { Manifest } from './points/manifest.ts';
 export function expired<T extends { manifest: Manifest; kept: boolean; damaged?: boolean }>(
   points: readonly T[],
   retention: Retention,
+  timeZone = hostTimeZone(),
 ): T[] {
+  const zones = new Map(points.map(({ manifest }) => [manifest.name, timeZonesOf(manifest, timeZone)]));
+  const wantedOf = (names: readonly string[]): string[] => [
+    ...names.slice(0, 1),
+    ...keptBy(names, retention, zones).keys(),
+  ];
   const latestFirst = [...points].sort((one, other) => other.manifest.number - one.manifest.number);
   const good = latestFirst.filter(({ damaged }) => damaged !== true);
   const wanted = new Set([
     ...latestFirst.filter(({ kept }) => kept).map(nameOf),
-    ...wantedOf(latestFirst.map(nameOf), retention),
-    ...wantedOf(good.map(nameOf), retention),
+    ...wantedOf(latestFirst.map(nameOf)),
+    ...wantedOf(good.map(nameOf)),
   ]);
   // A point has a higher number than those it builds on, so they come later in this loop.
   for (const { manifest } of latestFirst) {
@@ -27,10 +34,9 @@ export function expired<T extends { manifest: Manifest; kept: boolean; damaged?:
   return latestFirst.filter((point) => !wanted.has(nameOf(point)));
 }
 
-/** What the rules keep of these points, latest first. The first one always stays. */
-const wantedOf = (names: readonly string[], retention: Retention): string[] => [
-  ...names.slice(0, 1),
-  ...keptBy(names, retention).keys(),
+/** The calendars that may keep a point. That of its making is one, so a change of the zone deletes nothing. */
+const timeZonesOf = ({ timeZone = 'UTC' }: Manifest, present = hostTimeZone()): string[] => [
+  ...new Set([present, timeZone]),
 ];
 
 const nameOf = ({ manifest }: { manifest: Manifest }): string => manifest.name;

@@ -105,6 +105,8 @@ export const manifestSchema = z.object({
   vm: z.object({ uuid: vmUuidSchema, name: z.string().regex(/^[^/\0\n]+$/) }),
   /** The host that made the backup. */
   host: z.string(),
+  /** The time zone of the host that wrote the point. Absent up to 0.3.0, whose retention counts in UTC. */
+  timeZone: z.string().max(100).optional(),
   /**
    * `clean`: the guest agent froze the file systems, or the VM was shut down. `crash`: the disks are as after
    * a power cut.

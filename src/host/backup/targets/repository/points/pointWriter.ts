@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
+import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { pieceBytes } from '../../../images/blocks.ts';
 import type { SigningKeys } from '../key.ts';
 import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
@@ -129,7 +130,16 @@ export class PointWriter {
       ...disks.map(({ takes, stored }) => takes ?? stored),
       ...files.map(({ bytes }) => inPieces(bytes.length)),
     ];
-    const content: Manifest = { format: 1, name, number, ...rest, disks, needs, files: sums };
+    const content: Manifest = {
+      format: 1,
+      name,
+      number,
+      ...rest,
+      timeZone: hostTimeZone(),
+      disks,
+      needs,
+      files: sums,
+    };
     // With the manifest itself and its signature.
     const takes = sizes.reduce(
       (sum, size) => sum + size,
