@@ -69,6 +69,57 @@ test('what is left out is named, costs the other disks nothing, and is not given
   for (const path of [lun, vm.pathOf('vda'), vm.pathOf('vdd')]) expect(copy).not.toContain(path);
 });
 
+const rawFile = (path: string, more: string) =>
+  `<disk type='file' device='disk'><driver name='qemu' type='raw'/><source file='${path}'/><target dev='vdz' bus='virtio'/>${more}</disk>`;
+
+test('a shared disk is backed up while both VMs run, and the other disks stay incremental', async () => {
+  const vm = await PausedVm.define(site, 'pair-a', ['qcow2', 'shareable']);
+  const partner = await PausedVm.define(site, 'pair-b', [], {
+    devices: rawFile(vm.pathOf('vdb'), '<shareable/>'),
+  });
+  await vm.start();
+  await partner.start();
+  expect((await expectTruePoint(vm)).warnings).toEqual([expect.stringContaining('vdb is shared')]);
+  for (const target of ['vda', 'vdb']) await vm.write(target, mib, 4096, 7);
+  expect((await expectTruePoint(vm)).disks[0]?.read).toEqual({ what: 'changes' });
+  partner.sees.set('vdz', vm.sees.get('vdb') ?? Buffer.alloc(0));
+  await expectTruePoint(partner);
+  await vm.stop();
+  await expectTruePoint(vm);
+  const rollback = await restore(vm.name, '--replace', '--yes');
+  expect(rollback).toMatchObject(done('vdb is not shared any more'));
+  await vm.remove();
+  await partner.remove();
+});
+
+test('a shared disk that another VM has locked, and writes to, costs only itself', async () => {
+  const writer = await PausedVm.define(site, 'writer', ['raw']);
+  const vm = await PausedVm.define(site, 'standby', ['raw'], { devices: rawFile(writer.pathOf('vda'), '') });
+  await site.shell(`head -c 64M /dev/urandom >${vm.pathOf('vda')}`);
+  await writer.start();
+  const slow = run(vm.name, '--limit', '6');
+  await untilReading();
+  await writer.write('vda', mib, 4096, 7);
+  expect(await slow).toMatchObject({ ...done('vdz is left out'), exitCode: 6 });
+  await vm.remove();
+  await writer.remove();
+});
+
+test('a transient disk is backed up as each start finds it, and a shared folder is named', async () => {
+  const base = await PausedVm.define(site, 'base', ['raw']);
+  const folder = `<filesystem type='mount'><source dir='${into}'/><target dir='files'/></filesystem>`;
+  const vm = await PausedVm.define(site, 'kiosk', ['qcow2'], {
+    devices: rawFile(base.pathOf('vda'), '<transient/>') + folder,
+  });
+  vm.sees.set('vdz', base.sees.get('vda') ?? Buffer.alloc(0));
+  expect((await expectTruePoint(vm)).leftOut).toMatchObject([{ target: 'filesystem0' }]);
+  await vm.start();
+  expect((await expectTruePoint(vm)).leftOut).toMatchObject([{ target: 'filesystem0' }]);
+  expect((await expectTruePoint(vm)).disks[0]?.read).toEqual({ what: 'changes' });
+  await vm.remove();
+  await base.remove();
+});
+
 test('a disk that only the running VM has comes back, and one that only its definition has is named', async () => {
   const vm = await PausedVm.define(site, 'plugged', ['qcow2']);
   await vm.start();

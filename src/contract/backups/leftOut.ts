@@ -1,12 +1,12 @@
 import { z } from 'zod';
 
-/** A disk or medium of the VM that a restore point does not hold. */
+/** A disk, medium or other storage of the VM that a restore point does not hold. */
 export const leftOutSchema = z.object({
-  /** Its name in the VM: vdb, sda, … */
+  /** Its name in the VM: vdb, sda, … Other devices are numbered: filesystem0, memory0, hostdev0. */
   target: z.string().max(100),
   /**
    * `excluded`: an admin chose that. `medium`: a CD or a floppy. `unsupported`: no backup can hold such a disk.
-   * `unreadable`: this backup could not read it.
+   * `unreadable`: this backup could not read it. `device`: one that may or may not hold data.
    */
   kind: z.string().max(100),
   /** The reason, to follow "because". */
@@ -15,7 +15,11 @@ export const leftOutSchema = z.object({
 export type LeftOut = z.infer<typeof leftOutSchema>;
 
 /** True if data of the VM is missing that the admin may expect in its backups. */
-export const isGap = ({ kind }: LeftOut): boolean => kind !== 'excluded' && kind !== 'medium';
+export const isGap = ({ kind }: LeftOut): boolean => !['excluded', 'medium', 'device'].includes(kind);
+
+/** True for the name of storage that is no disk in libvirt's sense. */
+export const isOtherStorage = (target: string): boolean =>
+  /^(?:filesystem|memory|hostdev|pstore)\d+$/.test(target);
 
 export const leftOutText = ({ target, why }: LeftOut): string =>
   `${target} is left out, because ${why.replace(/\.$/, '')}.`;

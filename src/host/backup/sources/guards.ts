@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../contract/errors.ts';
-import type { Host } from '../../host.ts';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
+import { configIfGood, type Host } from '../../host.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { startingVms } from '../../run-files/starting.ts';
 
@@ -11,14 +12,20 @@ export function mustProgress(clock: Clock, last: number): void {
   if (clock.elapsed() - last > stalledMs) throw stalled();
 }
 
-/** Rejects with `busy` while this host starts the VMs of a failed host. */
+/** Rejects with `busy` while this host starts VMs, such as those of a failed host. */
 export async function mustNotDelayFailover(host: Host): Promise<void> {
   const [vm] = await startingVms(host);
   if (vm === undefined) return;
+  if (isAlone(await configIfGood(host)))
+    throw new MinimeError({
+      kind: 'busy',
+      message: `No backup runs now: this host is starting a VM (${vm.name}).`,
+      remedy: 'Run it again in a minute.',
+    });
   throw new MinimeError({
     kind: 'busy',
-    message: `No backup runs now: this host is starting VMs of a failed host (${vm.name}).`,
-    remedy: 'Run it again after the failover.',
+    message: `No backup runs now: this host is starting VMs of a failed host, or its own (${vm.name}).`,
+    remedy: 'Run it again when they have started.',
   });
 }
 

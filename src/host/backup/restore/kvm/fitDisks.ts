@@ -1,4 +1,4 @@
-import { type LeftOut, leftOutText } from '../../../../contract/backups/leftOut.ts';
+import { isOtherStorage, type LeftOut, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { change, children, element, withAttributes, without, type XmlElement } from '../../../../util/xml.ts';
 import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 
@@ -50,7 +50,8 @@ export function fitDisks(
     });
   const isThere = (target: string): boolean => defined.some((disk) => disk.target === target);
   for (const each of situation.leftOut)
-    if (!isThere(each.target) && each.kind !== 'medium')
+    if (isOtherStorage(each.target)) note(leftOutText(each));
+    else if (!isThere(each.target) && each.kind !== 'medium')
       note(`${leftOutText(each)} The restored VM does not have it.`);
   const devices = (all: XmlElement): XmlElement =>
     element('devices', {}, [...kept, ...added, ...children(all).filter(({ tag }) => tag !== 'disk')]);

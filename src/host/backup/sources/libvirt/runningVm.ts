@@ -3,10 +3,10 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { element, writeXml } from '../../../../util/xml.ts';
+import { child, element, writeXml } from '../../../../util/xml.ts';
 import type { Host } from '../../../host.ts';
 import { backupMark, endBackupJob, endJobWith, notEnded } from '../../../linux/libvirt/backupJob.ts';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
@@ -18,6 +18,7 @@ import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
+import { directDisks } from './directDisks.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
 import {
@@ -30,6 +31,7 @@ import {
   withSameImage,
 } from './jobXml.ts';
 import { nbdView } from './nbdView.ts';
+import { otherStorage } from './otherStorage.ts';
 import { removeScratchFiles, scratchName, socketName } from './scratchFiles.ts';
 import { whileFrozen } from './whileFrozen.ts';
 
@@ -63,7 +65,11 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   const definition = await virsh.run(['dumpxml', uuid]);
   const all = disksIn(definition);
   const chosen = chooseDisks(all, options.excluded);
-  const disks = chosen.disks.map(jobDiskOf);
+  const transient = await belowTransient(virsh, uuid, chosen.disks);
+  const inJob = chosen.disks.filter((disk) => !isTransient(disk));
+  const disks = inJob.map(jobDiskOf);
+  const shared = inJob.filter(({ isShareable }) => isShareable).map(({ target }) => target);
+  const direct = directDisks(deps);
   // Also of disks that are left out now: they may have the bitmap of the last point.
   const checkpoints = new Checkpoints(virsh, {
     uuid,
@@ -97,9 +103,15 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   };
   const checkpoint = hasSnapshots || !disks.some(({ canTrack }) => canTrack) ? null : checkpoints.newName();
   const begin = async (): Promise<Begun> => {
+    if (disks.length === 0) return withoutJob;
     isAsked = true;
     try {
-      const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, { checkpoint, last: wanted });
+      const begun = await beginBest(
+        virsh,
+        uuid,
+        { socket, scratch, disks },
+        { checkpoint, last: wanted, shared },
+      );
       isAsked = false;
       return begun;
     } catch (error) {
@@ -122,7 +134,8 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     const { result, ...freezing } = options.freeze
       ? await whileFrozen({ virsh, hypervisor: host.hypervisor }, uuid, begin)
       : { result: await begin(), ...notFrozen };
-    const { refused, incremental } = result;
+    const { refused, incremental, locked } = result;
+    const readDirectly = [...transient, ...inJob.filter(({ target }) => locked.includes(target))];
     const begun = chosen.disks.filter(({ target }) => !refused.some((other) => other.target === target));
     const attached = writeXml(
       element('domain', {}, [
@@ -135,7 +148,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     );
     return {
       disks: begun.map(sourceDiskOf),
-      leftOut: [...chosen.leftOut, ...refused],
+      leftOut: [...chosen.leftOut, ...refused, ...otherStorage(definition, options.excluded)],
       files: [{ path: libvirtFiles.attached, bytes: Buffer.from(attached) }],
       incremental,
       doubt: result.doubt ?? (hasSnapshots ? untrackedForSnapshots : undefined),
@@ -145,9 +158,11 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
           .filter(({ canTrack }) => canTrack && result.checkpoint !== null)
           .map(({ target, image }) => [target, image]),
       ),
-      consistent: freezing.frozen,
+      consistent: freezing.frozen && locked.length === 0,
       whyCrash: freezing.whyNot,
       open: async (target, what) => {
+        const disk = readDirectly.find((each) => each.target === target);
+        if (disk !== undefined) return await direct.open(disk);
         const context = what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`;
         return nbdView(
           await NbdClient.open({ socket, name: target, what: `the disk ${target}`, context }),
@@ -156,9 +171,14 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       },
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),
-      explain: (error) => explainLoss({ virsh, clock }, uuid, error),
+      explain: (error) =>
+        readDirectly.length === begun.length
+          ? Promise.reject(error as Error)
+          : explainLoss({ virsh, clock }, uuid, error),
       confirm: async () => undefined,
-      end,
+      end: async () => {
+        await Promise.all([end(), direct.close()]);
+      },
       release: (hasPoint) =>
         hasPoint
           ? release(result.checkpoint, last, incremental.size === 0)
@@ -172,6 +192,16 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   }
 }
 
+const isTransient = (disk: Disk): boolean => child(disk.element, 'transient') !== undefined;
+
+/** The guest's writes to a transient disk go to an overlay that ends with it. What lasts is the unchanging image below. */
+async function belowTransient(virsh: Virsh, uuid: string, disks: readonly Disk[]): Promise<Disk[]> {
+  const transient = disks.filter(isTransient);
+  if (transient.length === 0) return [];
+  const defined = disksIn(await virsh.run(['dumpxml', uuid, '--inactive']));
+  return transient.map((disk) => defined.find(({ target }) => target === disk.target) ?? disk);
+}
+
 /** Reverting to an internal snapshot ends the VM and fails while a disk has a bitmap (QEMU's block/snapshot.c). */
 const untrackedForSnapshots =
   'the VM has snapshots, and could not be reverted to them if its changes were tracked';
@@ -180,7 +210,26 @@ const notFrozen = { frozen: false, whyNot: undefined, warnings: () => [] };
 const isRefusal = (error: unknown): error is MinimeError =>
   error instanceof MinimeError && error.kind === 'tool-failed';
 
-type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & { refused: LeftOut[] };
+type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & {
+  refused: LeftOut[];
+  /** Shared disks that are not in the job: it would lock them against the other VMs that have them open. */
+  locked: readonly string[];
+};
+
+const withoutJob: Begun = {
+  incremental: new Set(),
+  doubt: undefined,
+  checkpoint: null,
+  refused: [],
+  locked: [],
+};
+
+interface Wishes {
+  checkpoint: string | null;
+  last: { name: string; disks: readonly VmDisk[] } | undefined;
+  /** Targets of the disks that other VMs may write to. They are raw, so no checkpoint has them. */
+  shared?: readonly string[];
+}
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose
@@ -190,10 +239,7 @@ export async function beginBest(
   virsh: Virsh,
   uuid: string,
   plan: Omit<JobPlan, 'since'>,
-  {
-    checkpoint,
-    last,
-  }: { checkpoint: string | null; last: { name: string; disks: readonly VmDisk[] } | undefined },
+  { checkpoint, last, shared = [] }: Wishes,
 ): Promise<Begun> {
   const targets = new Set(last?.disks.map(({ target }) => target));
   const attempts: { since?: JobPlan['since']; checkpoint: string | null }[] = [
@@ -210,11 +256,19 @@ export async function beginBest(
     try {
       await withDocuments(virsh, ['backup-begin', uuid], [job, ...marks]);
       const incremental = since?.targets ?? new Set<string>();
-      return { refused: [], incremental, checkpoint: attempt.checkpoint, doubt };
+      return { refused: [], locked: [], incremental, checkpoint: attempt.checkpoint, doubt };
     } catch (error) {
       // Only a refusal by libvirt is a reason to try another way.
       if (!isRefusal(error)) throw error;
       await mustRun(virsh, uuid);
+      if (shared.length > 0 && /Failed to (?:get .*lock|lock byte)/.test(error.message)) {
+        const disks = plan.disks.filter(({ target }) => !shared.includes(target));
+        const rest =
+          disks.length === 0
+            ? withoutJob
+            : await beginBest(virsh, uuid, { ...plan, disks }, { checkpoint, last });
+        return { ...rest, locked: shared };
+      }
       doubt ??= `libvirt says: ${error.info.message.replace(/^.*?error: /, '')}`;
       refusal = error;
     }
@@ -230,6 +284,7 @@ export async function beginBest(
     { ...plan, disks: others(plan.disks) },
     {
       checkpoint: others(plan.disks).some(({ canTrack }) => canTrack) ? checkpoint : null,
+      shared: shared.filter((target) => target !== named[0]?.target),
       last: last && others(last.disks).length > 0 ? { ...last, disks: others(last.disks) } : undefined,
     },
   );

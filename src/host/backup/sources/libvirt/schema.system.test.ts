@@ -3,6 +3,7 @@ import { diskOptions } from '../../../linux/libvirt/definitions/disk.ts';
 import { Schema } from '../../../linux/libvirt/needs/testing/schema.ts';
 import { isKnownDevice } from '../../restore/kvm/separateCopy.ts';
 import { sourceTypes } from './chooseDisks.ts';
+import { storageDevices } from './otherStorage.ts';
 
 const schema = new Schema('/usr/share/libvirt/schemas');
 const devices = schema.named(schema.domain, 'element', 'devices');
@@ -28,4 +29,12 @@ it('every type and device of a disk is backed up, or left out for a reason', () 
 it('for every device it is known whether a copy of the VM may have it', () => {
   expect(schema.names(devices, 'element')).toContain('hostdev');
   expect(schema.names(devices, 'element').filter((name) => !isKnownDevice(name))).toEqual([]);
+});
+
+it('every device is backed up, named as left out, or keeps no data', () => {
+  const withoutData =
+    `emulator controller lease interface input sound audio graphics video console parallel serial channel smartcard
+    hub redirdev redirfilter rng shmem watchdog memballoon nvram panic iommu vsock crypto`.split(/\s+/);
+  const known = ['disk', 'tpm', ...Object.keys(storageDevices), ...withoutData];
+  expect(schema.names(devices, 'element').filter((name) => !known.includes(name))).toEqual([]);
 });

@@ -1,25 +1,20 @@
 import { open as openFile, readFile, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { settle } from '../../../../util/time.ts';
 import { mustBeOff } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
 import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
 import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
-import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { HandedFiles } from '../../images/checkedFiles.ts';
-import { type Served, serve } from '../../images/qemuImage.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import type { DiskSnapshot } from '../source.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
-import { diskGraph, type Lookups } from './diskGraph.ts';
-import { nbdView } from './nbdView.ts';
+import { directDisks } from './directDisks.ts';
+import { otherStorage } from './otherStorage.ts';
 
 /** Other hosts are asked only every so many looks. No VM boots, writes and stops in less time. */
 const looksPerQuestion = 8;
-const endMs = 10_000;
 
 interface Deps {
   host: Host;
@@ -38,15 +33,20 @@ export async function readStopped(
   excluded: readonly string[] = [],
 ): Promise<DiskSnapshot> {
   const { uuid } = vm;
-  const { disks, leftOut } = chooseDisks(disksIn(await virsh.run(['dumpxml', uuid, '--inactive'])), excluded);
+  const definition = await virsh.run(['dumpxml', uuid, '--inactive']);
+  const { disks, leftOut } = chooseDisks(disksIn(definition), excluded);
   const own = disks.filter(({ isShareable }) => !isShareable);
   const sources = await Promise.all(
     own.map(async ({ source }) => (source?.kind === 'volume' ? await findVolume(virsh, source) : source)),
   );
-  const files = sources.flatMap((source) => (source?.kind === 'file' ? source.path : []));
-  const devices = sources.flatMap((source) => (source?.kind === 'block' ? source.path : []));
-  const stamps = async (): Promise<string> =>
-    (await Promise.all([...files.map(stampOf), ...devices.map(writtenTo)])).join();
+  const files = sources.filter((source) => source?.kind === 'file');
+  const stamps = (): Promise<string[]> =>
+    Promise.all(
+      sources.map(async (source) => {
+        if (source?.kind === 'file') return await stampOf(source.path);
+        return source?.kind === 'block' ? await writtenTo(source.path) : '';
+      }),
+    );
   // Only a file shows whether another host has written to it.
   const mustBeOffElsewhere = async (): Promise<void> => {
     if (files.length < own.length) await mustBeOff(host, vm, 'there is no new restore point');
@@ -56,10 +56,12 @@ export async function readStopped(
   const state = await virsh.run(['domstate', uuid, '--reason']);
   const mark = new ColdBackupMark(host.paths.run, uuid);
   await mark.set();
-  const open: Served[] = [];
+  const direct = directDisks({ runner, virsh });
+  /** Another VM may have locked these, and write to them. That does not spoil the others. */
+  const unread = new Set<Disk>();
   return {
     disks: disks.map(sourceDiskOf),
-    leftOut,
+    leftOut: [...leftOut, ...otherStorage(definition, excluded)],
     incremental: new Set(),
     doubt: 'the VM is off',
     checkpoint: null,
@@ -68,9 +70,10 @@ export async function readStopped(
     open: async (target) => {
       const disk = disks.find((each) => each.target === target);
       if (disk === undefined) throw new Error(`the VM has no disk ${target}`);
-      const served = await serveStopped({ runner, virsh }, disk);
-      open.push(served);
-      return nbdView(served.client, 'all');
+      return await direct.open(disk).catch((error: unknown) => {
+        unread.add(disk);
+        throw error;
+      });
     },
     watch: async (lastProgress, signal) => {
       for (let look = 1; ; look++) {
@@ -87,7 +90,8 @@ export async function readStopped(
       const stateNow = (await virsh.run(['domstate', uuid])).trim();
       const now = await stamps();
       await mustBeOffElsewhere();
-      if (['shut off', 'crashed'].includes(stateNow) && now === before) return;
+      const isSame = own.every((disk, index) => unread.has(disk) || now[index] === before[index]);
+      if (['shut off', 'crashed'].includes(stateNow) && isSame) return;
       throw new MinimeError({
         kind: 'conflict',
         message:
@@ -96,26 +100,11 @@ export async function readStopped(
       });
     },
     end: async () => {
-      // If the VM's storage hangs, so does the end of the program that reads it.
-      await settle(Promise.all(open.map((served) => served.close())), endMs);
+      await direct.close();
       await mark.remove();
     },
     warnings: () => sharedWarnings(disks),
   };
-}
-
-async function serveStopped({ runner, virsh }: Omit<Deps, 'host'>, disk: Disk): Promise<Served> {
-  const handed = new HandedFiles();
-  const lookups: Lookups = {
-    volume: (source) => findVolume(virsh, source),
-    secret: async (secret) => await handed.addSecret(await secretValue(virsh, secret)),
-  };
-  try {
-    const opening = { graph: await diskGraph(disk, lookups), handed, options: ['--read-only'] };
-    return await serve(runner, opening, { what: `the disk ${disk.target}`, context: 'base:allocation' });
-  } finally {
-    await handed.close();
-  }
 }
 
 /** Opens the file first: only then does NFS ask its server for changes by other hosts. Its reader reports why it cannot. */

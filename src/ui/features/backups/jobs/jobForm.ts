@@ -1,5 +1,6 @@
 import { type BackupJob, backupJobSchema, type ChosenVms } from '../../../../contract/backups/backup.ts';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
+import { isOtherStorage } from '../../../../contract/backups/leftOut.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.jobProblems;
@@ -130,7 +131,9 @@ function readExclusions(text: string, vms: readonly VmWithDisks[]): BackupJob['e
     .filter(Boolean)) {
     const [, name, disk = ''] = /^(?:(.*?)\s*:\s*)?([^:]*)$/.exec(part) ?? [];
     const owners = vms.filter(
-      (vm) => vm.name === (name ?? vm.name) && vm.disks.some(({ target }) => target === disk),
+      (vm) =>
+        vm.name === (name ?? vm.name) &&
+        (isOtherStorage(disk) || vm.disks.some(({ target }) => target === disk)),
     );
     if (owners.length === 0) return part;
     exclude.push(...(name === undefined ? [{ disk }] : owners.map(({ uuid }) => ({ vm: uuid, disk }))));

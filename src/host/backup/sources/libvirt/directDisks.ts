@@ -1,0 +1,46 @@
+import { settle } from '../../../../util/time.ts';
+import type { Disk } from '../../../linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
+import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
+import type { Virsh } from '../../../linux/libvirt/virsh.ts';
+import type { Runner } from '../../../ports/runner.ts';
+import { HandedFiles } from '../../images/checkedFiles.ts';
+import { type Served, serve } from '../../images/qemuImage.ts';
+import type { DiskView } from '../source.ts';
+import { diskGraph, type Lookups } from './diskGraph.ts';
+import { nbdView } from './nbdView.ts';
+
+const endMs = 10_000;
+
+interface Deps {
+  runner: Runner;
+  virsh: Virsh;
+}
+
+/** Reads disks from their storage, without the QEMU of their VM. */
+export function directDisks(deps: Deps): { open(disk: Disk): Promise<DiskView>; close(): Promise<unknown> } {
+  const opened: Served[] = [];
+  return {
+    async open(disk) {
+      const served = await serveDisk(deps, disk);
+      opened.push(served);
+      return nbdView(served.client, 'all');
+    },
+    // If the VM's storage hangs, so does the end of the program that reads it.
+    close: () => settle(Promise.all(opened.map((served) => served.close())), endMs),
+  };
+}
+
+async function serveDisk({ runner, virsh }: Deps, disk: Disk): Promise<Served> {
+  const handed = new HandedFiles();
+  const lookups: Lookups = {
+    volume: (source) => findVolume(virsh, source),
+    secret: async (secret) => await handed.addSecret(await secretValue(virsh, secret)),
+  };
+  try {
+    const opening = { graph: await diskGraph(disk, lookups), handed, options: ['--read-only'] };
+    return await serve(runner, opening, { what: `the disk ${disk.target}`, context: 'base:allocation' });
+  } finally {
+    await handed.close();
+  }
+}
