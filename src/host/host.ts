@@ -46,6 +46,8 @@ export type ExclusiveWork =
   | 'requests'
   | 'autostart'
   | 'events'
+  | 'outbox'
+  | `sending-${string}`
   | 'history'
   | 'trial'
   | 'copies'

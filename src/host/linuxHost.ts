@@ -75,7 +75,7 @@ export function linuxHost(
     clusterKey: () => readClusterKey(),
     peers: peersOf(() => host),
     heartbeats: linuxHeartbeats(runFolder),
-    messenger: linuxMessenger(runner),
+    messenger: linuxMessenger(runner, version),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
     vmware: vmware ?? linuxVmware(runner),
     selfTests: linuxSelfTests(runner, hypervisor),

@@ -1,7 +1,8 @@
+import { needsUpdatedHosts } from '../../../src/contract/cluster/notifications.ts';
 import type { TestDelivery } from '../../../src/contract/console-api/calls/clusterCalls.ts';
-import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
 import { ask, onlineMembers, quorateMember } from '../clusters/ask.ts';
-import { findCluster } from '../clusters/clusterRef.ts';
+import { findCluster, type KnownCluster } from '../clusters/clusterRef.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 
@@ -21,6 +22,7 @@ export function createNotificationCalls({
     async 'notifications.set'({ clusterId, settings, revision }) {
       const cluster = findCluster(sessions.views(), clusterId);
       const { session } = quorateMember(sessions, cluster);
+      if (needsUpdatedHosts(settings)) mustBeUpdated(sessions, cluster);
       return await ask(session, 'notifications.set', { settings, revision, editedBy: editor });
     },
     async 'notifications.test'({ clusterId }) {
@@ -39,4 +41,19 @@ export function createNotificationCalls({
       return { hosts };
     },
   };
+}
+
+function mustBeUpdated(sessions: Sessions, cluster: KnownCluster): void {
+  const earlier = cluster.ref.members.find(({ hostId }) => {
+    const policy = sessions.views().find(({ entry }) => entry.id === hostId)?.sections.policy;
+    return policy !== undefined && policy.notifications?.certificates === undefined;
+  });
+  if (earlier === undefined) return;
+  throw new MinimeError({
+    kind: 'unsupported',
+    message: `${earlier.nodeName} could not send notifications with these settings.`,
+    cause:
+      "Its host program knows no certificate for webhook or ping, and no characters such as ' or & in addresses.",
+    remedy: 'Update the host program on the Hosts page, then save again.',
+  });
 }

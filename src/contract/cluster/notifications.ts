@@ -7,12 +7,28 @@ import { failoverSummarySchema } from './failover.ts';
  * stored in the CIB encrypted with the cluster key. So are the ping URL and the password of the mail server.
  */
 
+/** What RFC 5322 allows without quotes, except what `sendmail` may take for a program or a file. */
 const mailAddress = z
   .string()
   .trim()
   .max(254)
-  .regex(/^[A-Za-z0-9._%+=-]+@[A-Za-z0-9.-]+$/, 'This is not an e-mail address.')
+  .regex(/^(?!\/)[\w.%+=!#$&'*/?^{}~-]+@[A-Za-z0-9.-]+$/, 'This is not an e-mail address.')
   .refine((value) => !value.startsWith('-'), 'An address cannot begin with a hyphen.');
+
+/** Node and browsers both have it. */
+declare const URL: new (url: string) => { port: string };
+
+function isUsableUrl(url: string): boolean {
+  try {
+    return new URL(url).port !== '0';
+  } catch {
+    return false;
+  }
+}
+
+/** False for a name or address that no server can have, such as 192.168.1.300. */
+export const isServerName = (host: string): boolean =>
+  !host.includes('..') && isUsableUrl(`http://${host.includes(':') ? `[${host}]` : host}`);
 
 /** Accepts only http and https, without a user or password before the server name. */
 export const webhookUrlSchema = z
@@ -22,7 +38,8 @@ export const webhookUrlSchema = z
   .regex(
     /^https?:\/\/(?:[A-Za-z0-9.-]+|\[[0-9A-Fa-f:.]+\])(?::\d{1,5})?(?:[/?#]\S*)?$/,
     'Enter an address that begins with https:// or http://, without user and password.',
-  );
+  )
+  .refine(isUsableUrl, 'The server or the port in this address is not valid.');
 
 export const emailSettingsSchema = z.object({
   /** Addresses of the recipients. */
@@ -36,6 +53,22 @@ const oneLine = /^\P{Cc}*$/u;
 
 export const smtpSecurities = ['starttls', 'tls', 'none'] as const;
 export type SmtpSecurity = (typeof smtpSecurities)[number];
+
+export const certificateSchema = z
+  .string()
+  .trim()
+  .max(8000, 'Enter at most 8000 characters.')
+  .regex(
+    /^(?:-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+$/,
+    'Enter only the lines from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----.',
+  );
+
+export const certificatesSchema = z.object({
+  /** In PEM: the certificate of the webhook's server, or that of its CA. */
+  webhook: certificateSchema.optional(),
+  /** The same for the ping. */
+  ping: certificateSchema.optional(),
+});
 
 const smtpServerSchema = z.object({
   /** Name or IP address of the mail server. */
@@ -54,15 +87,7 @@ const smtpServerSchema = z.object({
   /** The user to log in as. Absent if the server takes mail without a login. */
   user: z.string().trim().min(1).max(254).regex(oneLine, 'Enter the user in one line.').optional(),
   /** In PEM: the server's own certificate or that of its CA, trusted in place of the public CAs. */
-  certificate: z
-    .string()
-    .trim()
-    .max(8000, 'Enter at most 8000 characters.')
-    .regex(
-      /^(?:-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+$/,
-      'Enter only the lines from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----.',
-    )
-    .optional(),
+  certificate: certificateSchema.optional(),
 });
 type SmtpServer = z.infer<typeof smtpServerSchema>;
 
@@ -99,9 +124,15 @@ export const notificationSettingsSchema = z.object({
   webhook: secretUrlSchema,
   webhookForm: z.enum(webhookForms).optional(),
   ping: secretUrlSchema.optional(),
+  certificates: certificatesSchema.optional(),
   summaryAt: summaryTimeSchema.nullable().optional(),
 });
 export type NotificationSettings = z.infer<typeof notificationSettingsSchema>;
+
+/** True if hosts up to 0.3.0 would send nothing with these settings: they know fewer characters, and no such certificates. */
+export const needsUpdatedHosts = ({ email, certificates }: NotificationSettings): boolean =>
+  (certificates?.webhook ?? certificates?.ping) !== undefined ||
+  [...(email?.to ?? []), email?.from ?? ''].some((address) => /[^\w.%+=@-]/.test(address));
 
 /** The settings as hosts report them. */
 export const notificationViewSchema = z.object({
@@ -117,6 +148,8 @@ export const notificationViewSchema = z.object({
   webhookForm: z.enum(webhookForms).optional(),
   /** `server`: scheme and host name of the address that is called while all is well. Null if there is none. */
   ping: z.object({ server: z.string() }).nullable().optional(),
+  /** Trusted in place of the public CAs. Absent from hosts up to 0.3.0. */
+  certificates: certificatesSchema.optional(),
   /** Time of day, on the hosts, of the summary of backups. Null if none is sent. */
   summaryAt: summaryTimeSchema.nullable().optional(),
   /** When the settings were last edited. */

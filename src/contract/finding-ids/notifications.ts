@@ -1,2 +1,7 @@
 /** Findings about notifications. */
-export type NotificationFindingId = 'notifications-unreadable';
+export type NotificationFindingId =
+  | 'notifications-invalid'
+  | 'notifications-ping-failing'
+  | 'notifications-refused'
+  | 'notifications-undelivered'
+  | 'notifications-unreadable';

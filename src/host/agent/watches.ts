@@ -1,5 +1,6 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
+import { deliverWaiting } from '../notify/deliver.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { type SelfTestSchedule } from '../self-test/schedule.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
@@ -70,6 +71,7 @@ export function beginWatches(
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
+    every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
     ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),

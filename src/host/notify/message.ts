@@ -6,6 +6,7 @@ import {
 } from '../../contract/cluster/failover.ts';
 import type { NotificationKind, WebhookBody } from '../../contract/cluster/notifications.ts';
 import { printable } from '../../contract/printable.ts';
+import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
 
 /** A notification, independent of the channel that it is sent on. */
@@ -15,6 +16,8 @@ export interface Message {
   title: string;
   lines: string[];
   record?: FailoverRecord;
+  /** What the outbox keeps of `record`. */
+  failover?: WebhookBody['failover'];
 }
 
 const listed = (hosts: readonly string[]): string =>
@@ -178,6 +181,15 @@ export const testMessage = (host: string): Message => ({
   lines: ['Nothing has happened. An admin requested this message.'],
 });
 
+/** A message that has waited must not pass for news. */
+export function withDelay(message: Message, at: number, now: number): Message {
+  const minutes = Math.floor((now - at) / minuteMs);
+  if (minutes < 2) return message;
+  const ago = minutes < 120 ? `${minutes} minutes` : `${Math.floor(minutes / 60)} hours`;
+  const time = new Date(at).toISOString().slice(0, 16).replace('T', ' ');
+  return { ...message, lines: [`Delayed: this happened ${ago} ago, at ${time} UTC.`, ...message.lines] };
+}
+
 export interface Sender {
   host: string;
   cluster: { id: string; name: string };
@@ -204,7 +216,7 @@ export const chatLine = (line: string): string =>
     .replace(/(?<![a-z\d])@|@(?=channel|all|here|everyone)|\](?=[(:])/gi, '$&\u200b');
 
 export const webhookOf = (
-  { kind, title, lines, record }: Message,
+  { kind, title, lines, record, failover = record && summaryOf(record) }: Message,
   { host, cluster, at }: Sender,
 ): WebhookBody => ({
   format: 1,
@@ -213,7 +225,7 @@ export const webhookOf = (
   cluster,
   host,
   at: Math.floor(at),
-  ...(record === undefined ? {} : { failover: summaryOf(record) }),
+  ...(failover === undefined ? {} : { failover }),
 });
 
 /** Adds the VMs that are missing to a message about their hosts. */

@@ -1,22 +1,70 @@
+import { randomUUID } from 'node:crypto';
+import { summaryOf } from '../../contract/cluster/failover.ts';
 import type { Deliveries, Delivery } from '../../contract/cluster/notifications.ts';
-import { type ErrorKind, toErrorInfo } from '../../contract/errors.ts';
-import { noteEvent, noteOutage } from '../history/note.ts';
-import { configOf, type Host, nodeNameOf } from '../host.ts';
-import { type Message, mailOf, type Sender, testMessage } from './message.ts';
-import { type Channels, readChannels } from './settings.ts';
-import { postOf } from './webhookForms.ts';
+import { oneAtATime } from '../../util/queue.ts';
+import { noteEvent } from '../history/note.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { tryPinging, trySending } from './attempt.ts';
+import { afterFailure, isDue, type Letter, released, withLetter } from './backlog.ts';
+import { type Channel, messageChannels } from './channels.ts';
+import { changeBacklog, deliverWaiting, fingerprintOf } from './deliver.ts';
+import { type Message, testMessage } from './message.ts';
+import { changeOutbox, type Outbox, readOutbox } from './outbox.ts';
+import { perHost } from './perHost.ts';
+import { noteGivenUp, noteTrouble } from './problems.ts';
+import { readChannels } from './settings.ts';
 
-/** Pauses between attempts. A server that restarts is back by then. We do not wait for longer outages. */
-const retryMs = [2000, 10_000, 30_000];
-
-/** Sends a message on all configured channels. Never rejects: a failure becomes an event. */
+/** Puts a message into the outbox, and tries all configured channels once. The agent does the rest. Never rejects. */
 export async function notify(host: Host, message: Message): Promise<void> {
   try {
-    const [deliveries] = await Promise.all([deliver(host, message, retryMs), noteAlarm(host, message)]);
-    await noteDelivery(host, 'e-mail', deliveries.email);
-    await noteDelivery(host, 'webhook', deliveries.webhook);
+    await Promise.all([send(host, letterOf(message, host.clock.now())), noteAlarm(host, message)]);
   } catch (error) {
     host.log.error({ error, message: message.title }, 'cannot notify an admin');
+  }
+}
+
+const mostCharacters = 64_000;
+
+function letterOf({ kind, title, lines, record }: Message, at: number): Letter {
+  const text = lines.join('\n');
+  const kept =
+    text.length <= mostCharacters ? lines : `${text.slice(0, mostCharacters)}… (shortened)`.split('\n');
+  return {
+    id: randomUUID(),
+    at,
+    message: { kind, title, lines: kept, failover: record && summaryOf(record) },
+  };
+}
+
+/** Keeps the order of messages while each waits for the settings. */
+const queueOf = perHost(oneAtATime);
+
+async function send(host: Host, letter: Letter): Promise<void> {
+  // A host that has never seen the settings needs the cluster engine, which may not answer yet.
+  const wanted = readChannels(host).then(
+    (channels) => messageChannels.filter((channel) => channels[channel] !== null),
+    () => messageChannels,
+  );
+  try {
+    await queueOf(host)(async () => await enqueue(host, letter, await wanted));
+  } catch (error) {
+    host.log.error({ error }, 'cannot keep a notification; trying it once');
+    const channels = await readChannels(host);
+    await Promise.all(messageChannels.map((channel) => trySending(host, channels, channel, letter)));
+  }
+  await deliverWaiting(host);
+}
+
+async function enqueue(host: Host, letter: Letter, channels: readonly Channel[]): Promise<void> {
+  if (channels.length === 0) return;
+  let before: Outbox | undefined;
+  const after = await changeOutbox(host, (outbox) => {
+    before = outbox;
+    return Object.fromEntries(channels.map((channel) => [channel, withLetter(outbox[channel], letter)]));
+  });
+  for (const channel of channels) {
+    const dropped = before?.[channel].letters.filter((one) => !after[channel].letters.includes(one)) ?? [];
+    if (dropped.length > 0) await noteGivenUp(host, channel, dropped);
   }
 }
 
@@ -37,104 +85,54 @@ export function notifyInBackground(host: Host, message: Message): void {
   underWay.add(sending);
 }
 
-/** Resolves when every message that this process sends in the background was sent or given up. */
+/** Resolves when every message that this process sends in the background was sent, or waits in the outbox. */
 export async function allSent(): Promise<void> {
   await Promise.all(underWay);
 }
 
-/** Tries only once, because the caller waits for the answer. */
+/** Tries only once, because the caller waits for the answer. A channel that passes has no problem any more. */
 export async function sendTest(host: Host): Promise<Deliveries> {
   // The settings may have been changed on another host a moment ago.
   await host.engine.state({ fresh: true }).catch(() => undefined);
-  const { ping } = await readChannels(host);
-  const [deliveries, pinged] = await Promise.all([
-    deliver(host, testMessage(await nodeNameOf(host)), []),
-    ping === undefined ? undefined : tried(host, [], () => host.messenger.ping(ping.url)),
-  ]);
-  return pinged === undefined ? deliveries : { ...deliveries, ping: pinged };
-}
-
-/** Tells a monitor that all is well. A failure becomes an event, which the next success ends. */
-export async function sendPing(host: Host, url: string): Promise<void> {
-  await noteDelivery(host, 'ping', await tried(host, retryMs, () => host.messenger.ping(url)));
-}
-
-async function deliver(host: Host, message: Message, pauses: readonly number[]): Promise<Deliveries> {
-  const [{ email, smtp, webhook, webhookForm = 'json' }, { clusterId, clusterName, nodeName }] =
-    await Promise.all([channelsOf(host, pauses), configOf(host)]);
-  const sender: Sender = {
-    host: nodeName,
-    cluster: { id: clusterId, name: clusterName },
-    at: host.clock.now(),
+  const channels = await readChannels(host);
+  const letter = { message: testMessage(await nodeNameOf(host)), at: host.clock.now() };
+  const test = async (channel: Channel): Promise<Delivery> => {
+    if (!channels[channel]) return { state: 'off' };
+    const failure = await (channel === 'ping'
+      ? tryPinging(host, channels)
+      : trySending(host, channels, channel, letter));
+    if (failure !== undefined) return { state: 'failed', reason: failure.reason };
+    await noteMended(host, channel).catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot note that a test has passed'),
+    );
+    return { state: 'sent' };
   };
-  const post = webhook === null ? null : postOf(webhookForm, webhook.url, message, sender);
-  const [mailed, posted] = await Promise.all([
-    email === null
-      ? off
-      : tried(host, pauses, () => host.messenger.mail({ ...email, ...mailOf(message, sender) }, smtp)),
-    post === null ? off : tried(host, pauses, () => host.messenger.post(post.url, post.body)),
-  ]);
-  return { email: mailed, webhook: posted };
+  const [email, webhook, ping] = await Promise.all([test('email'), test('webhook'), test('ping')]);
+  return ping.state === 'off' ? { email, webhook } : { email, webhook, ping };
 }
 
-/** A host that has never seen the settings needs the cluster engine, which may not answer for a moment. */
-async function channelsOf(host: Host, pauses: readonly number[]): Promise<Channels> {
-  for (const pause of pauses) {
-    try {
-      return await readChannels(host);
-    } catch (error) {
-      host.log.warn({ error }, 'cannot read the notification settings yet');
-      await host.clock.sleep(pause);
-    }
+async function noteMended(host: Host, channel: Channel): Promise<void> {
+  const backlog = (await readOutbox(host))[channel];
+  if (backlog.trouble !== undefined || backlog.letters.length > 0)
+    await changeBacklog(host, channel, released);
+  // An earlier release may have begun the event.
+  else await noteTrouble(host, channel, backlog);
+}
+
+const pingPausesMs = [2000, 10_000, 30_000];
+
+/** Tells a monitor that all is well. A ping never waits in the outbox: later it may be untrue. */
+export async function sendPing(host: Host, url: string): Promise<void> {
+  const { ping } = await readOutbox(host);
+  if (ping.trouble?.isAsked === true && !isDue(ping, host.clock.now())) return;
+  const channels = { ...(await readChannels(host)), ping: { url } };
+  let failure = await tryPinging(host, channels);
+  for (const pause of pingPausesMs) {
+    if (failure === undefined || failure.isFinal || failure.retryAfterMs !== undefined) break;
+    await host.clock.sleep(pause);
+    failure = await tryPinging(host, channels);
   }
-  return await readChannels(host);
-}
-
-const off: Delivery = { state: 'off' };
-
-/** A missing program or a refused address is the same in a minute, and more wrong logins may lock the account. */
-const finalKinds: ReadonlySet<ErrorKind> = new Set(['unsupported', 'auth-failed', 'invalid-input']);
-
-async function tried(host: Host, pauses: readonly number[], send: () => Promise<void>): Promise<Delivery> {
-  for (const pause of [...pauses, undefined]) {
-    try {
-      await send();
-      return { state: 'sent' };
-    } catch (error) {
-      const { kind, message, cause, remedy } = toErrorInfo(error);
-      host.log.warn({ error }, 'cannot deliver a notification');
-      if (pause === undefined || finalKinds.has(kind)) {
-        // A server's words seldom end with a full stop.
-        const why = remedy === undefined ? cause : cause?.replace(/(?<![.!?…])$/, '.');
-        return { state: 'failed', reason: [message, why, remedy].filter(Boolean).join(' ') };
-      }
-      await host.clock.sleep(pause);
-    }
-  }
-  return off;
-}
-
-async function noteDelivery(
-  host: Host,
-  way: 'e-mail' | 'webhook' | 'ping',
-  delivery: Delivery,
-): Promise<void> {
-  if (delivery.state === 'off') return;
-  const self = await nodeNameOf(host);
-  const { told } = await noteOutage(
-    host,
-    {
-      kind: 'notification-failed',
-      severity: 'warning',
-      host: self,
-      subject: way,
-      text:
-        way === 'ping'
-          ? `${self} could not ping the monitor.`
-          : `${self} could not notify the admins by ${way}.`,
-      ...(delivery.state === 'failed' ? { details: [delivery.reason] } : {}),
-    },
-    { over: delivery.state === 'sent' },
-  );
-  await told;
+  if (failure === undefined) return await noteMended(host, 'ping');
+  const attempt = { settings: await fingerprintOf(host, channels, 'ping'), now: host.clock.now() };
+  await changeBacklog(host, 'ping', (before) => afterFailure(before, failure, attempt));
 }

@@ -1,14 +1,10 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import {
-  emailSettingsSchema,
   isSameLogin,
   type NotificationSettings,
   type NotificationView,
   type SmtpSettings,
-  smtpSettingsSchema,
-  summaryTimeSchema,
-  webhookForms,
   webhookUrlSchema,
 } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
@@ -18,29 +14,20 @@ import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
+import { findingOf } from '../util/findingOf.ts';
 import { parseJson } from '../util/json.ts';
 import { type Revision, Revisions } from '../util/revisions.ts';
 import { newerText, nextText } from '../util/storedFile.ts';
+import { allChannels, type Channels, channelNames, channelsSchema, faultOf, settingsOf } from './channels.ts';
 import { seal, unseal } from './seal.ts';
 
 const revisions = new Revisions('notifications');
 
 const what = 'The document with the notification settings';
 
-const keptSchema = z.object({
-  email: emailSettingsSchema.nullable(),
-  webhook: z.object({ url: webhookUrlSchema }).nullable(),
-  // Earlier releases ignore these four: they use sendmail, and post JSON.
-  smtp: smtpSettingsSchema.optional(),
-  webhookForm: z.enum(webhookForms).optional(),
-  ping: z.object({ url: webhookUrlSchema }).optional(),
-  summaryAt: summaryTimeSchema.optional(),
-  editedAt: z.number(),
-  editedBy: z.string(),
-});
+const keptSchema = channelsSchema.extend({ editedAt: z.number(), editedBy: z.string() });
 type Kept = z.infer<typeof keptSchema>;
 
-export type Channels = Omit<Kept, 'editedAt' | 'editedBy'> & { editedAt?: number };
 const noChannels = { email: null, webhook: null } satisfies Channels;
 
 interface InForce {
@@ -95,7 +82,13 @@ export async function viewNotifications(
     return { view: { revision, ...shown(noChannels) }, problems: revision === 0 ? [] : [problem] };
   }
   const { editedAt, editedBy } = kept;
-  return { view: { revision, ...shown(kept), editedAt, editedBy }, problems: [] };
+  const problems = allChannels.flatMap((channel) => {
+    const fault = faultOf(kept, channel);
+    return fault === undefined
+      ? []
+      : findingOf(fault, { id: 'notifications-invalid', severity: 'error', subject: channelNames[channel] });
+  });
+  return { view: { revision, ...shown(kept), editedAt, editedBy }, problems };
 }
 
 function shown({
@@ -104,6 +97,7 @@ function shown({
   webhook,
   webhookForm,
   ping,
+  certificates = {},
   summaryAt,
 }: Channels): Omit<NotificationView, 'revision'> {
   return {
@@ -112,6 +106,7 @@ function shown({
     webhook: webhook === null ? null : { server: serverOf(webhook.url) },
     webhookForm: webhookForm ?? 'json',
     ping: ping === undefined ? null : { server: serverOf(ping.url) },
+    certificates,
     summaryAt: summaryAt ?? null,
   };
 }
@@ -122,7 +117,10 @@ function withoutPassword(smtp: SmtpSettings): Omit<SmtpSettings, 'password'> {
 }
 
 /** The part of a URL that is not secret. */
-export const serverOf = (url: string): string => new URL(url).origin;
+export const serverOf = (url: string): string =>
+  webhookUrlSchema.safeParse(url).success
+    ? new URL(url).origin
+    : (/^https?:\/\/[\w.:[\]-]*/.exec(url)?.[0] ?? '');
 
 /** Rejects with `conflict` if another edit came first. */
 export async function setNotifications(
@@ -137,6 +135,12 @@ export async function setNotifications(
     editedAt: host.clock.now(),
     editedBy: by,
   };
+  for (const channel of allChannels) {
+    const fault = faultOf(kept, channel);
+    // A fault that is stored already must not block the edit of another channel.
+    if (fault !== undefined && settingsOf(kept, channel) !== settingsOf(before.kept ?? noChannels, channel))
+      throw fault;
+  }
   const text = seal(nextText(before.text, keptSchema, kept, what), await host.clusterKey());
   const next = await revisions.replace(host.engine, revision, text);
   if (next === undefined) throw overtaken(undefined);
@@ -157,6 +161,12 @@ function edited(before: Channels, settings: NotificationSettings): Channels {
     webhook: webhook === 'keep' ? before.webhook : webhook,
     webhookForm: settings.webhookForm ?? (webhook === 'keep' ? before.webhookForm : undefined),
     ping: ping === 'keep' ? before.ping : (ping ?? undefined),
+    certificates:
+      settings.certificates ??
+      (before.certificates && {
+        webhook: webhook === 'keep' ? before.certificates.webhook : undefined,
+        ping: ping === 'keep' ? before.certificates.ping : undefined,
+      }),
     summaryAt: summaryAt ?? undefined,
   };
 }

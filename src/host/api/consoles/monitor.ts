@@ -5,6 +5,7 @@ import { pause } from '../../../util/time.ts';
 import { revisionPath } from '../../copies/store.ts';
 import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
+import { outboxFile } from '../../notify/outbox.ts';
 import type { Watch } from '../../ports/watch.ts';
 import { folderLocksFile } from '../../run-files/folderLocks.ts';
 import { selfTestFile } from '../../run-files/selfTest.ts';
@@ -62,7 +63,7 @@ const collectAfterMs = settleMs + 1000;
 export function sectionsOfRunFile(file: string | undefined): readonly SectionName[] {
   if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
   if (file === vmwareStatusName || file === standbyStatusName) return ['vmware'];
-  if (file === selfTestFile) return ['system'];
+  if (file === selfTestFile || file === outboxFile) return ['system'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];

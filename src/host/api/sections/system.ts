@@ -7,6 +7,7 @@ import { newerBackupMemory } from '../../backup/schedule/memory.ts';
 import { newerJournal } from '../../history/journal.ts';
 import { newerRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
+import { deliveryProblems } from '../../notify/problems.ts';
 import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { folderProblems } from '../../protection/portability/sharedFolders.ts';
@@ -50,6 +51,7 @@ export async function readSystem(
     });
     return undefined;
   });
+  problems.push(...(await deliveryProblems(host, nodeName)));
   const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,

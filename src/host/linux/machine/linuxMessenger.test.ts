@@ -13,7 +13,7 @@ const runner = {
     return '';
   },
 } as Partial<Runner> as Runner;
-const messenger = linuxMessenger(runner);
+const messenger = linuxMessenger(runner, '1.2.3');
 
 const body: WebhookBody = {
   format: 1,
@@ -26,9 +26,11 @@ const body: WebhookBody = {
 
 let server: Server;
 let base: string;
+const calls: string[] = [];
 const got: { path: string | undefined; type: string | undefined; body: unknown }[] = [];
 beforeEach(async () => {
   got.length = 0;
+  calls.length = 0;
   server = createServer((request, response) => {
     let text = '';
     request.on('data', (chunk: Buffer) => {
@@ -37,7 +39,12 @@ beforeEach(async () => {
     request.on('end', () => {
       const type = request.headers['content-type'];
       got.push({ path: request.url, type, body: type === 'application/json' ? JSON.parse(text) : text });
-      if (request.url === '/moved') response.writeHead(302, { location: '/taken' }).end();
+      const { status, ...headers } = Object.fromEntries(new URL(request.url ?? '', base).searchParams);
+      calls.push(`${request.method} ${request.headers['user-agent']}`);
+      if (status !== undefined) response.writeHead(Number(status), headers).end();
+      else if (request.url === '/ping/get-only')
+        response.writeHead(request.method === 'GET' ? 200 : 405).end();
+      else if (request.url === '/moved') response.writeHead(302, { location: '/taken' }).end();
       else if (request.url === '/taken') response.writeHead(204).end();
       else if (request.url === '/check') response.end(request.method === 'GET' ? 'OK' : 'OK (not found)');
       else if (request.url === '/deleted-check') response.end('OK (not found)');
@@ -87,6 +94,36 @@ describe('a webhook', () => {
     });
   });
 
+  it.each([
+    ['429&retry-after=65', 'tool-failed', 65_000],
+    [
+      '503&date=Fri, 01 Jan 2027 10:00:00 GMT&retry-after=Fri, 01 Jan 2027 10:02:00 GMT',
+      'tool-failed',
+      120_000,
+    ],
+    ['502&retry-after=soon', 'tool-failed', undefined],
+    ['408', 'tool-failed', undefined],
+    ['400', 'invalid-input', undefined],
+    ['401', 'auth-failed', undefined],
+    ['404', 'not-found', undefined],
+  ])('understands the answer %s', async (answer, kind, retryAfterMs) => {
+    await expect(messenger.post(`${base}/?status=${answer}`, body)).rejects.toMatchObject({
+      kind,
+      hints: { retryAfterMs },
+    });
+  });
+
+  it('names the server that a redirect leads to', async () => {
+    await expect(messenger.post(`${base}/?status=308&location=${base}/token`, body)).rejects.toMatchObject({
+      info: { remedy: `It redirects to ${base}, and Minime follows no redirect. Enter the final address.` },
+    });
+  });
+
+  it('names its sender as Discord asks', async () => {
+    await messenger.post(`${base}/api/webhooks/1/token?status=200`, body);
+    expect(calls).toEqual(['POST DiscordBot (Minime, 1.2.3)']);
+  });
+
   it('is reported as unreachable if its server does not answer', async () => {
     await new Promise((resolve) => server.close(resolve));
     await expect(messenger.post(`${base}/secret-token`, body)).rejects.toMatchObject({
@@ -97,6 +134,15 @@ describe('a webhook', () => {
 });
 
 describe('a ping', () => {
+  it.each([
+    ['/ping/key/slug?status=200', ['POST']],
+    ['/ping/get-only', ['POST', 'GET']],
+    ['/api/push/token?status=200', ['GET']],
+  ])('to %s uses %s', async (path, methods) => {
+    await messenger.ping(base + path);
+    expect(calls).toEqual(methods.map((method) => `${method} Minime/1.2.3`));
+  });
+
   it('is a GET', async () => {
     await messenger.ping(`${base}/check`);
     expect(got).toEqual([{ path: '/check', type: undefined, body: '' }]);

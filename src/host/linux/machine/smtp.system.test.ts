@@ -8,7 +8,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import type { SmtpSecurity, SmtpSettings } from '../../../contract/cluster/notifications.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Mail } from '../../ports/messenger.ts';
-import { sendBySmtp } from './smtp.ts';
+import { greetingName, sendBySmtp } from './smtp.ts';
 
 /** Debian's aiosmtpd, on one port for each kind of encryption. Prints the ports, then each mail as Python decodes it. */
 const serverProgram = `
@@ -24,12 +24,13 @@ class Handler:
     async def handle_DATA(self, server, session, envelope):
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         print(json.dumps({
-            'from': envelope.mail_from, 'to': envelope.rcpt_tos, 'subject': mail['subject'], 'text': mail.get_content(),
+            'greeting': session.host_name, 'from': envelope.mail_from, 'to': envelope.rcpt_tos, 'subject': mail['subject'], 'text': mail.get_content(),
             'headers': mail.keys(), 'raw': envelope.content.decode('ascii'), 'loggedIn': bool(session.authenticated),
             'encrypted': server.transport.get_extra_info('ssl_object') is not None}), flush=True)
         return '250 OK'
 
 def login(server, session, envelope, mechanism, data):
+    if data.login.startswith(b'5'): return AuthResult(success=False, handled=False, message=data.login.decode())
     if (data.login, data.password.decode()) == (b'anna', 'pä ss'): return AuthResult(success=True)
     return AuthResult(success=False, handled=False, message='535 5.7.8 Wrong password ' + data.password.decode())
 
@@ -60,7 +61,12 @@ beforeAll(async () => {
   const request =
     'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem';
   const names = ['-subj', '/CN=test', '-addext', 'subjectAltName=IP:127.0.0.1'];
-  execFileSync('openssl', [...request.split(' '), ...names], { cwd: folder, stdio: 'ignore' });
+  const ofCa = request.replace('key.pem', 'ca.key').replace('cert.pem', 'ca.pem -subj /CN=Office');
+  execFileSync('openssl', ofCa.split(' '), { cwd: folder, stdio: 'ignore' });
+  execFileSync('openssl', [...request.split(' '), ...names, '-CA', 'ca.pem', '-CAkey', 'ca.key'], {
+    cwd: folder,
+    stdio: 'ignore',
+  });
   certificate = await readFile(join(folder, 'cert.pem'), 'utf8');
   const child = spawn('/usr/bin/python3', ['-c', serverProgram], {
     cwd: folder,
@@ -103,6 +109,7 @@ it.each(['starttls', 'tls', 'none'] as const)('delivers with %s', async (securit
     ...mail,
     text: 'Hello\r\n',
     headers: expect.arrayContaining(['Date', 'Message-ID', 'From', 'To']),
+    greeting: expect.stringMatching(/^[\w-]+\.[\w.-]+$/),
     encrypted: security !== 'none',
     loggedIn: security !== 'none',
   });
@@ -160,3 +167,43 @@ it('names a refused recipient, and delivers to the others', async () => {
   expect(error?.message).toMatch(/but not for gone@example.net/);
   expect(await arrived()).toMatchObject({ to: mail.to });
 });
+
+it('says who has the mail if a recipient is deferred', async () => {
+  await expect(send(serverWith('none'), { to: ['later@example.net', ...mail.to] })).rejects.toMatchObject({
+    kind: 'tool-failed',
+    hints: { reached: mail.to },
+  });
+  expect(await arrived()).toMatchObject({ to: mail.to });
+});
+
+it.each(['starttls', 'tls'] as const)(
+  "takes the CA's certificate in place of the server's with %s",
+  async (security) => {
+    await send({ ...serverWith(security), certificate: await readFile(join(folder, 'ca.pem'), 'utf8') });
+    expect(await arrived()).toMatchObject({ loggedIn: true });
+  },
+);
+
+it.each([
+  ['550 5.7.30 Basic authentication is not supported for Client Submission.', /connector/],
+  [
+    '535 5.7.139 Authentication unsuccessful, SmtpClientAuthentication is disabled for the Tenant.',
+    /connector/,
+  ],
+  [
+    '535 5.7.139 Authentication unsuccessful, the user credentials were incorrect.',
+    /Check user and password/,
+  ],
+])('knows the way out of %s', async (user, remedy) => {
+  expect(await failure(send({ ...serverWith('starttls'), user }))).toMatchObject({
+    kind: 'auth-failed',
+    remedy: expect.stringMatching(remedy),
+  });
+});
+
+it.each([
+  ['kvm1', 'a@example.org', 'kvm1.example.org'],
+  ['kvm1.example.net', 'a@example.org', 'kvm1.example.net'],
+  ['kvm_1.localdomain', 'a@example.org', 'kvm-1.example.org'],
+  ['localhost.localdomain', 'a@example.org', 'minime.example.org'],
+])('%s, sending as %s, greets as %s', (host, sender, name) => expect(greetingName(host, sender)).toBe(name));

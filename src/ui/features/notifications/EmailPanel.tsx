@@ -1,15 +1,8 @@
-import {
-  Checkbox,
-  FormGroup,
-  FormHelperText,
-  Grid,
-  HelperText,
-  HelperTextItem,
-  TextArea,
-} from '@patternfly/react-core';
+import { Checkbox, Grid } from '@patternfly/react-core';
 import { smtpSecurities } from '../../../contract/cluster/notifications.ts';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
+import { CertificateField } from './CertificateField.tsx';
 import { Choice } from './Choice.tsx';
 import { type FieldsProps, isBasic } from './form.ts';
 import { type SmtpForm, tidied, usualPorts } from './smtpForm.ts';
@@ -89,6 +82,7 @@ function ServerFields({ form: { smtp }, view, problems: { smtp: problems = {} },
           problem={problems.port}
           help={words.portHelp(usualPorts[smtp.security])}
           onChange={(port) => change({ port })}
+          onBlur={() => change(tidied(smtp))}
         />
         <TextField
           label={words.user}
@@ -107,25 +101,12 @@ function ServerFields({ form: { smtp }, view, problems: { smtp: problems = {} },
         />
       </Grid>
       {smtp.security === 'none' ? null : (
-        <FormGroup label={words.certificate} fieldId="notify-certificate">
-          <TextArea
-            id="notify-certificate"
-            aria-describedby="notify-certificate-help"
-            value={smtp.certificate}
-            rows={2}
-            resizeOrientation="vertical"
-            spellCheck="false"
-            validated={problems.certificate === undefined ? 'default' : 'error'}
-            onChange={(_event, certificate) => change({ certificate })}
-          />
-          <FormHelperText>
-            <HelperText id="notify-certificate-help">
-              <HelperTextItem variant={problems.certificate === undefined ? 'default' : 'error'}>
-                {problems.certificate ?? words.certificateHelp}
-              </HelperTextItem>
-            </HelperText>
-          </FormHelperText>
-        </FormGroup>
+        <CertificateField
+          label={words.certificate}
+          value={smtp.certificate}
+          problem={problems.certificate}
+          onChange={(certificate) => change({ certificate })}
+        />
       )}
     </>
   );

@@ -1,7 +1,8 @@
 import { Checkbox } from '@patternfly/react-core';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import type { FieldsProps } from './form.ts';
+import { CertificateField } from './CertificateField.tsx';
+import { type FieldsProps, takesCertificate } from './form.ts';
 import { texts } from './texts.ts';
 
 const { ping, summary } = texts;
@@ -27,6 +28,14 @@ export function RoutinePanel({ form, view, problems, live, set }: FieldsProps) {
             help={`${ping.period} ${view.ping ? ping.keep : texts.form.urlHelp}`}
             isRequired={!view.ping}
             onChange={(pingUrl) => set({ pingUrl })}
+          />
+        ) : null}
+        {takesCertificate(form, view, 'ping') ? (
+          <CertificateField
+            label={ping.certificate}
+            value={form.pingCertificate}
+            problem={problems.pingCertificate}
+            onChange={(pingCertificate) => set({ pingCertificate })}
           />
         ) : null}
         <Checkbox

@@ -2,8 +2,9 @@ import { Alert, Checkbox } from '@patternfly/react-core';
 import { webhookForms } from '../../../contract/cluster/notifications.ts';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
+import { CertificateField } from './CertificateField.tsx';
 import { Choice } from './Choice.tsx';
-import { type FieldsProps, isBasic, isUnencrypted, serviceAt } from './form.ts';
+import { type FieldsProps, isBasic, isUnencrypted, serviceAt, takesCertificate } from './form.ts';
 import { texts } from './texts.ts';
 
 const words = texts.form;
@@ -40,6 +41,14 @@ export function WebhookPanel({ form, view, problems, live, set }: FieldsProps) {
               onChange={setUrl}
             />
           </>
+        ) : null}
+        {takesCertificate(form, view, 'webhook') ? (
+          <CertificateField
+            label={words.certificate}
+            value={form.webhookCertificate}
+            problem={problems.webhookCertificate}
+            onChange={(webhookCertificate) => set({ webhookCertificate })}
+          />
         ) : null}
         {isUnencrypted(form, view) ? (
           <Alert variant="warning" isInline component="p" title={words.unencrypted}>

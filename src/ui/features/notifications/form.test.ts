@@ -116,3 +116,56 @@ it.each([
 ])('knows the service at %s', (url, service) => {
   expect(serviceAt(url)).toBe(service);
 });
+
+describe('what the admin pastes', () => {
+  it.each([
+    'Ops Team <a@b.net>; Night Shift <c@d.net>',
+    '"Doe, Jo; <IT>" <a@b.net>, Roe, Al (IT) <c@d.net>',
+    "a@b.net, 'c@d.net' <c@d.net>;",
+    'To: a@b.net (Ops)\r\nCc: mailto:c@d.net',
+    'Admins: a@b.net, c@d.net;',
+    'Jo [mailto:a@b.net]; Al (c@d.net)',
+    '\uFEFF"a@b.net"\t\u202Ac@d.net\u202C\u00A0',
+  ])('is understood: %j', (to) => {
+    expect(typed({ emailOn: true, to, from: 'Minime <m@b.net>' })).toMatchObject({
+      settings: { email: { to: ['a@b.net', 'c@d.net'], from: 'm@b.net' } },
+    });
+  });
+
+  it('may have rare characters, but no name without an address', () => {
+    expect(typed({ emailOn: true, to: "it.o'clock@example.org r&d@bücher.example" })).toMatchObject({
+      settings: { email: { to: ["it.o'clock@example.org", 'r&d@xn--bcher-kva.example'] } },
+    });
+    expect(typed({ emailOn: true, to: 'Anna; Ben <b@b.net>' })).toEqual({
+      problems: { to: 'Anna is not an e-mail address.' },
+    });
+  });
+
+  const current = { ...set, smtp: null, certificates: {} };
+  const server = (part: Partial<SmtpForm>) =>
+    typed({ smtpOn: true, smtp: { ...formOf(current).smtp, ...part } }, current);
+
+  it('selects TLS by port 465 in its own field', () => {
+    expect(server({ host: 'b.net', port: ' 465' })).toMatchObject({
+      settings: { smtp: { port: 465, security: 'tls' } },
+    });
+  });
+
+  it.each(['192.168.1.300', '1.2.3.4.5', '[1:2:3]', 'b.net:80800', 'b.net:0'])(
+    'is refused as a server: %s',
+    (host) => {
+      expect(server({ host })).toHaveProperty('problems.smtp');
+      expect(typed({ url: `https://${host}/x` }, current)).toEqual({
+        problems: { url: 'The server or the port in this address is not valid.' },
+      });
+    },
+  );
+
+  it('may be a certificate for the webhook that is kept', () => {
+    const webhook = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----';
+    expect(typed({ webhookCertificate: webhook }, current)).toMatchObject({
+      settings: { webhook: 'keep', certificates: { webhook } },
+    });
+    expect(typed({ webhookCertificate: 'MIIB' }, current)).toHaveProperty('problems.webhookCertificate');
+  });
+});

@@ -1,4 +1,5 @@
 import {
+  certificateSchema,
   emailSettingsSchema,
   type NotificationSettings,
   type NotificationView,
@@ -6,6 +7,7 @@ import {
   type WebhookForm,
   webhookUrlSchema,
 } from '../../../contract/cluster/notifications.ts';
+import { mailAddressesIn } from './mailAddresses.ts';
 import { parseSmtp, type SmtpForm, type SmtpProblems, smtpFormOf } from './smtpForm.ts';
 import { texts } from './texts.ts';
 
@@ -25,6 +27,8 @@ export interface NotificationForm {
   pingOn: boolean;
   /** Like `url`. */
   pingUrl: string;
+  webhookCertificate: string;
+  pingCertificate: string;
   summaryOn: boolean;
   summaryAt: string;
 }
@@ -35,6 +39,8 @@ export interface FormProblems {
   smtp?: SmtpProblems;
   url?: string;
   pingUrl?: string;
+  webhookCertificate?: string;
+  pingCertificate?: string;
   summaryAt?: string;
 }
 
@@ -56,6 +62,7 @@ export const formOf = ({
   webhook,
   webhookForm,
   ping,
+  certificates,
   summaryAt,
 }: NotificationView): NotificationForm => ({
   emailOn: email !== null,
@@ -69,6 +76,8 @@ export const formOf = ({
   webhookForm: webhookForm ?? 'json',
   pingOn: Boolean(ping),
   pingUrl: '',
+  webhookCertificate: certificates?.webhook ?? '',
+  pingCertificate: certificates?.ping ?? '',
   summaryOn: Boolean(summaryAt),
   summaryAt: summaryAt ?? '08:00',
 });
@@ -79,8 +88,8 @@ export function parseForm(
   view: NotificationView,
 ): { settings: NotificationSettings } | { problems: FormProblems } {
   const problems: FormProblems = {};
-  const to = form.to.split(/[\s,;]+/).filter((address) => address !== '');
-  const from = form.from.trim();
+  const to = mailAddressesIn(form.to);
+  const from = mailAddressesIn(form.from).join(' ');
   const email = emailSettingsSchema.safeParse({ to, ...(from === '' ? {} : { from }) });
   if (form.emailOn && !email.success) {
     for (const { path, message } of email.error.issues) {
@@ -95,6 +104,7 @@ export function parseForm(
   if ('problem' in webhook) problems.url = webhook.problem;
   const ping = parseAddress(form.pingOn, form.pingUrl, Boolean(view.ping));
   if ('problem' in ping) problems.pingUrl = ping.problem;
+  const certificates = parseCertificates(form, view, problems);
   const time = summaryTimeSchema.safeParse(form.summaryAt.trim().replace(/^\d:/, '0$&'));
   if (form.summaryOn && !time.success) problems.summaryAt = time.error.issues[0]?.message ?? '';
   else if (form.summaryOn && !form.emailOn && !form.webhookOn) problems.summaryAt = texts.summary.noChannel;
@@ -104,8 +114,42 @@ export function parseForm(
   if (isBasic(view)) return { settings: basic };
   const summaryAt = form.summaryOn && time.success ? time.data : null;
   return {
-    settings: { ...basic, smtp: server.smtp, webhookForm: form.webhookForm, ping: ping.address, summaryAt },
+    settings: {
+      ...basic,
+      smtp: server.smtp,
+      webhookForm: form.webhookForm,
+      ping: ping.address,
+      ...certificates,
+      summaryAt,
+    },
   };
+}
+
+/** True if the address uses TLS, and the hosts can be given a certificate for it. */
+export function takesCertificate(
+  form: NotificationForm,
+  view: NotificationView,
+  channel: 'webhook' | 'ping',
+): boolean {
+  const address = (channel === 'ping' ? form.pingUrl : form.url).trim() || (view[channel]?.server ?? '');
+  return form[`${channel}On`] && view.certificates !== undefined && !address.startsWith('http://');
+}
+
+/** Adds to `problems`. */
+function parseCertificates(
+  form: NotificationForm,
+  view: NotificationView,
+  problems: FormProblems,
+): Pick<NotificationSettings, 'certificates'> {
+  const certificates: NotificationSettings['certificates'] = {};
+  for (const channel of ['webhook', 'ping'] as const) {
+    const field = `${channel}Certificate` as const;
+    if (!takesCertificate(form, view, channel) || form[field].trim() === '') continue;
+    const parsed = certificateSchema.safeParse(form[field]);
+    if (parsed.success) certificates[channel] = parsed.data;
+    else problems[field] = parsed.error.issues[0]?.message ?? '';
+  }
+  return view.certificates === undefined ? {} : { certificates };
 }
 
 function parseAddress(

@@ -1,5 +1,6 @@
 import {
   isSameLogin,
+  isServerName,
   type NotificationView,
   type SmtpSecurity,
   type SmtpSettings,
@@ -35,16 +36,15 @@ export const smtpFormOf = (smtp: NotificationView['smtp']): SmtpForm => ({
   certificate: smtp?.certificate ?? '',
 });
 
-/** Moves scheme and port from the server's name to their own fields. */
+/** Moves scheme and port from the server's name to their own fields. Port 465 speaks only TLS. */
 export function tidied(form: SmtpForm): SmtpForm {
   const parts = /^(?:(smtps?|ssl):\/\/)?(?:\[([^\]]+)\]|([^:/]+))(?::(\d+))?\/?$/i.exec(form.host.trim());
-  if (parts === null) return form;
-  const [, scheme = '', address, name, port] = parts;
-  const isTls = /^(?:smtps|ssl)$/i.test(scheme) || port === String(usualPorts.tls);
+  const [, scheme = '', address, name = form.host, port = form.port] = parts ?? [];
+  const isTls = /^(?:smtps|ssl)$/i.test(scheme) || Number(port) === usualPorts.tls;
   return {
     ...form,
-    host: address ?? name ?? '',
-    port: port ?? form.port,
+    host: address ?? name,
+    port,
     security: isTls ? 'tls' : form.security,
   };
 }
@@ -54,7 +54,9 @@ export function parseSmtp(
   typed: SmtpForm,
   current: NotificationView['smtp'],
 ): { smtp: SmtpSettings } | { problems: SmtpProblems } {
-  const { host, port, security, user, password, certificate } = tidied(typed);
+  // A saved server stays as it is, even one with STARTTLS on port 465.
+  const isSaved = typed.host === current?.host && typed.port === String(current.port);
+  const { host, port, security, user, password, certificate } = isSaved ? typed : tidied(typed);
   const hasUser = user.trim() !== '';
   const parsed = smtpSettingsSchema.safeParse({
     host,
@@ -68,6 +70,7 @@ export function parseSmtp(
     return {
       problems: Object.fromEntries(parsed.error.issues.map(({ path, message }) => [path[0], message])),
     };
+  if (!isServerName(parsed.data.host)) return { problems: { host: words.wrongHost } };
   if (!hasUser && password !== '') return { problems: { user: words.noUser } };
   if (hasUser && password === '' && !isSameLogin(parsed.data, current))
     return { problems: { password: current?.user === undefined ? words.noPassword : words.passwordAgain } };

@@ -5,6 +5,8 @@ import { texts } from './texts/screen.ts';
 export function readOnlyReason({ live, from, section }: PolicyInForce): string | null {
   if (!live) return texts.readOnly.notConnected;
   if (from.connection.privilege === 'none') return texts.readOnly.noRoot(from.name);
-  const broken = section.problems.find(({ severity }) => severity === 'error');
+  const broken = section.problems.find(
+    ({ id, severity }) => severity === 'error' && !id.startsWith('notifications-'),
+  );
   return broken === undefined ? null : `${broken.title.replace(/\.$/, '')}. ${broken.remedy ?? ''}`;
 }
