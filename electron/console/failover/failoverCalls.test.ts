@@ -11,6 +11,7 @@ import { manualClock } from '../testing/manualClock.ts';
 import { type ScriptedLink, scriptedLink } from '../testing/scriptedLink.ts';
 import { scriptedVmcl } from '../testing/scriptedVmcl.ts';
 import { createFailoverCalls } from './failoverCalls.ts';
+import { createNotificationCalls } from './notificationCalls.ts';
 import { followRecords } from './records.ts';
 
 const ID = '11111111-1111-4111-8111-111111111111';
@@ -90,7 +91,7 @@ async function setUp(scripts: Record<string, HostScript>) {
     await vi.waitFor(() => expect(sessions.get(entry.id).view().connection.state).toBe('reconnecting'));
   }
   const calls = createFailoverCalls({ sessions, records, editor: 'ann@desk' });
-  return { calls, asked, records };
+  return { calls, asked, records, sessions };
 }
 
 const noQuorum = clusterSection({ n1: true, n2: false, n3: false }, { quorate: false });
@@ -330,4 +331,26 @@ describe('with ESXi hosts', () => {
     expect(() => forecast('e1')).toThrow('What runs on the VMware hosts is not known');
     expect(() => forecast('e1', 'n1')).toThrow('fail over apart from each other');
   });
+});
+
+test('notification settings that would silence a host of an earlier release are refused', async () => {
+  const policy = {
+    policy: null,
+    maintenance: {},
+    problems: [],
+    notifications: { revision: 0, email: null, webhook: null },
+  };
+  const { sessions } = await setUp({
+    n1: { answers: { 'notifications.set': { revision: 1 } } },
+    n2: { sections: { policy } },
+  });
+  const calls = createNotificationCalls({ sessions, editor: 'ann@desk' });
+  const set = (to: string) =>
+    calls['notifications.set']({
+      clusterId: CLUSTER,
+      revision: 0,
+      settings: { email: { to: [to] }, webhook: null },
+    });
+  await expect(set('r&d@example.net')).rejects.toThrow('could not send notifications');
+  expect(await set('ops@example.net')).toEqual({ revision: 1 });
 });

@@ -92,7 +92,7 @@ export const texts = {
     call: 'Ping a monitor while all is well',
     callHint:
       'A dead host sends nothing. Healthchecks or Uptime Kuma alerts you when the pings stop: if a host is gone, VMs stay down or backups are missing.',
-    certificate: 'Certificate of the monitor',
+    certificate: 'Certificate of the ping',
     url: 'Ping address',
     newUrl: (server: string) => `New ping address, in place of the one at ${server}`,
     period: 'Called every 2 minutes: have the monitor expect it every 5, with a grace time of 5.',
