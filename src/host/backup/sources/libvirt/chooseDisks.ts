@@ -52,11 +52,11 @@ export const sourceDiskOf = ({ target, encryption, sectorBytes }: Disk): SourceD
   sectorBytes: sectorBytes === 512 ? undefined : sectorBytes,
 });
 
-/** No backup can hold back the writes of other VMs. */
-export const sharedWarnings = (disks: readonly Disk[]): string[] =>
+/** No backup can hold back the writes of other VMs. `changing`: nor those of this one. */
+export const sharedWarnings = (disks: readonly Disk[], changing: readonly Disk[] = []): string[] =>
   disks
     .filter(({ isShareable, isReadOnly }) => isShareable && !isReadOnly)
     .map(
-      ({ target }) =>
-        `${target} is shared with other VMs. If one wrote to it during the backup, the point has only a part of that.`,
+      (disk) =>
+        `${disk.target} is shared with other VMs. If ${changing.includes(disk) ? 'this or another VM' : 'one'} wrote to it during the backup, the point has only a part of that.`,
     );

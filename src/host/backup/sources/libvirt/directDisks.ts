@@ -1,3 +1,4 @@
+import { toErrorInfo } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
 import type { Disk } from '../../../linux/libvirt/definitions/disk.ts';
 import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
@@ -29,6 +30,24 @@ export function directDisks(deps: Deps): { open(disk: Disk): Promise<DiskView>; 
     // If the VM's storage hangs, so does the end of the program that reads it.
     close: () => settle(Promise.all(opened.map((served) => served.close())), endMs),
   };
+}
+
+/**
+ * The shared disks of a running VM whose locks reach other programs. A backup job would lock the other VMs out, or fail
+ * if one runs. We must not just try: libvirt can crash at the next job after such a failure.
+ */
+export async function sharedUnderLocks(deps: Deps, disks: readonly Disk[]): Promise<Disk[]> {
+  const locked: Disk[] = [];
+  for (const disk of disks.filter(
+    ({ isShareable, isReadOnly, type }) => isShareable && !isReadOnly && type !== 'network',
+  )) {
+    try {
+      await (await serveDisk(deps, { ...disk, isShareable: false })).close();
+    } catch (error) {
+      if (toErrorInfo(error).kind === 'conflict') locked.push(disk);
+    }
+  }
+  return locked;
 }
 
 async function serveDisk({ runner, virsh }: Deps, disk: Disk): Promise<Served> {

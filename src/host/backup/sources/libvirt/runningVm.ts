@@ -18,7 +18,7 @@ import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
-import { directDisks } from './directDisks.ts';
+import { directDisks, sharedUnderLocks } from './directDisks.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
 import {
@@ -65,10 +65,9 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   const definition = await virsh.run(['dumpxml', uuid]);
   const all = disksIn(definition);
   const chosen = chooseDisks(all, options.excluded);
-  const transient = await belowTransient(virsh, uuid, chosen.disks);
-  const inJob = chosen.disks.filter((disk) => !isTransient(disk));
-  const disks = inJob.map(jobDiskOf);
-  const shared = inJob.filter(({ isShareable }) => isShareable).map(({ target }) => target);
+  const shared = await sharedUnderLocks(deps, chosen.disks);
+  const readDirectly = [...(await belowTransient(virsh, uuid, chosen.disks)), ...shared];
+  const disks = chosen.disks.filter((disk) => !isTransient(disk) && !shared.includes(disk)).map(jobDiskOf);
   const direct = directDisks(deps);
   // Also of disks that are left out now: they may have the bitmap of the last point.
   const checkpoints = new Checkpoints(virsh, {
@@ -106,12 +105,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     if (disks.length === 0) return withoutJob;
     isAsked = true;
     try {
-      const begun = await beginBest(
-        virsh,
-        uuid,
-        { socket, scratch, disks },
-        { checkpoint, last: wanted, shared },
-      );
+      const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, { checkpoint, last: wanted });
       isAsked = false;
       return begun;
     } catch (error) {
@@ -134,8 +128,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     const { result, ...freezing } = options.freeze
       ? await whileFrozen({ virsh, hypervisor: host.hypervisor }, uuid, begin)
       : { result: await begin(), ...notFrozen };
-    const { refused, incremental, locked } = result;
-    const readDirectly = [...transient, ...inJob.filter(({ target }) => locked.includes(target))];
+    const { refused, incremental } = result;
     const begun = chosen.disks.filter(({ target }) => !refused.some((other) => other.target === target));
     const attached = writeXml(
       element('domain', {}, [
@@ -158,7 +151,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
           .filter(({ canTrack }) => canTrack && result.checkpoint !== null)
           .map(({ target, image }) => [target, image]),
       ),
-      consistent: freezing.frozen && locked.length === 0,
+      consistent: freezing.frozen && shared.length === 0,
       whyCrash: freezing.whyNot,
       open: async (target, what) => {
         const disk = readDirectly.find((each) => each.target === target);
@@ -183,7 +176,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
         hasPoint
           ? release(result.checkpoint, last, incremental.size === 0)
           : release(last, result.checkpoint),
-      warnings: () => [...freezing.warnings(), ...sharedWarnings(begun)],
+      warnings: () => [...freezing.warnings(), ...sharedWarnings(begun, shared)],
     };
   } catch (error) {
     await end();
@@ -210,26 +203,9 @@ const notFrozen = { frozen: false, whyNot: undefined, warnings: () => [] };
 const isRefusal = (error: unknown): error is MinimeError =>
   error instanceof MinimeError && error.kind === 'tool-failed';
 
-type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & {
-  refused: LeftOut[];
-  /** Shared disks that are not in the job: it would lock them against the other VMs that have them open. */
-  locked: readonly string[];
-};
+type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & { refused: LeftOut[] };
 
-const withoutJob: Begun = {
-  incremental: new Set(),
-  doubt: undefined,
-  checkpoint: null,
-  refused: [],
-  locked: [],
-};
-
-interface Wishes {
-  checkpoint: string | null;
-  last: { name: string; disks: readonly VmDisk[] } | undefined;
-  /** Targets of the disks that other VMs may write to. They are raw, so no checkpoint has them. */
-  shared?: readonly string[];
-}
+const withoutJob: Begun = { incremental: new Set(), doubt: undefined, checkpoint: null, refused: [] };
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose
@@ -239,7 +215,10 @@ export async function beginBest(
   virsh: Virsh,
   uuid: string,
   plan: Omit<JobPlan, 'since'>,
-  { checkpoint, last, shared = [] }: Wishes,
+  {
+    checkpoint,
+    last,
+  }: { checkpoint: string | null; last: { name: string; disks: readonly VmDisk[] } | undefined },
 ): Promise<Begun> {
   const targets = new Set(last?.disks.map(({ target }) => target));
   const attempts: { since?: JobPlan['since']; checkpoint: string | null }[] = [
@@ -256,19 +235,11 @@ export async function beginBest(
     try {
       await withDocuments(virsh, ['backup-begin', uuid], [job, ...marks]);
       const incremental = since?.targets ?? new Set<string>();
-      return { refused: [], locked: [], incremental, checkpoint: attempt.checkpoint, doubt };
+      return { refused: [], incremental, checkpoint: attempt.checkpoint, doubt };
     } catch (error) {
       // Only a refusal by libvirt is a reason to try another way.
       if (!isRefusal(error)) throw error;
       await mustRun(virsh, uuid);
-      if (shared.length > 0 && /Failed to (?:get .*lock|lock byte)/.test(error.message)) {
-        const disks = plan.disks.filter(({ target }) => !shared.includes(target));
-        const rest =
-          disks.length === 0
-            ? withoutJob
-            : await beginBest(virsh, uuid, { ...plan, disks }, { checkpoint, last });
-        return { ...rest, locked: shared };
-      }
       doubt ??= `libvirt says: ${error.info.message.replace(/^.*?error: /, '')}`;
       refusal = error;
     }
@@ -284,7 +255,6 @@ export async function beginBest(
     { ...plan, disks: others(plan.disks) },
     {
       checkpoint: others(plan.disks).some(({ canTrack }) => canTrack) ? checkpoint : null,
-      shared: shared.filter((target) => target !== named[0]?.target),
       last: last && others(last.disks).length > 0 ? { ...last, disks: others(last.disks) } : undefined,
     },
   );

@@ -1,9 +1,10 @@
 import { open as openFile, readFile, stat } from 'node:fs/promises';
-import { MinimeError } from '../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { isActive } from '../../../../contract/vm/vm.ts';
 import { mustBeOff } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
 import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
-import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
@@ -70,8 +71,9 @@ export async function readStopped(
     open: async (target) => {
       const disk = disks.find((each) => each.target === target);
       if (disk === undefined) throw new Error(`the VM has no disk ${target}`);
-      return await direct.open(disk).catch((error: unknown) => {
+      return await direct.open(disk).catch(async (error: unknown) => {
         unread.add(disk);
+        if (toErrorInfo(error).kind === 'conflict') await mustBeUnshared(host, uuid, disk);
         throw error;
       });
     },
@@ -105,6 +107,21 @@ export async function readStopped(
     },
     warnings: () => sharedWarnings(disks),
   };
+}
+
+/** A lock usually means that this VM runs somewhere, which ends the backup. That of another VM costs only this disk. */
+async function mustBeUnshared({ hypervisor }: Host, uuid: string, disk: Disk): Promise<void> {
+  const path = pathOf(disk.source);
+  const other = (await hypervisor.vms()).find(
+    (vm) =>
+      vm.uuid !== uuid && isActive(vm.state) && vm.spec.disks.some(({ source }) => pathOf(source) === path),
+  );
+  if (path === undefined || other === undefined) return;
+  throw new MinimeError({
+    kind: 'storage',
+    message: `${other.name} is using it.`,
+    remedy: 'Back it up with that VM.',
+  });
 }
 
 /** Opens the file first: only then does NFS ask its server for changes by other hosts. Its reader reports why it cannot. */
