@@ -1,5 +1,6 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
+import { deliverWaiting } from '../notify/deliver.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import type { SelfTestSchedule } from '../self-test/schedule.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
@@ -74,6 +75,7 @@ export function beginWatches(
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),
     ),
+    every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
     ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),

@@ -7,6 +7,7 @@ import { newerBackupMemory } from '../../backup/schedule/memory.ts';
 import { newerJournal } from '../../history/journal.ts';
 import { newerRecords } from '../../history/store.ts';
 import type { Host } from '../../host.ts';
+import { deliveryProblems } from '../../notify/problems.ts';
 import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { folderProblems } from '../../protection/portability/sharedFolders.ts';
@@ -17,6 +18,7 @@ import { readSelfTest } from '../../self-test/calls.ts';
 import { newerLateMoves } from '../../sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { hostTimeZone } from '../../util/timeZone.ts';
 
 export async function readSystem(
   host: Host,
@@ -49,6 +51,7 @@ export async function readSystem(
     });
     return undefined;
   });
+  problems.push(...(await deliveryProblems(host, nodeName)));
   const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,
@@ -56,6 +59,7 @@ export async function readSystem(
     machineId: identity.machineId,
     distribution: identity.distribution,
     kernel: identity.kernel,
+    timeZone: hostTimeZone(),
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },

@@ -3,10 +3,10 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { element, writeXml } from '../../../../util/xml.ts';
+import { child, element, writeXml } from '../../../../util/xml.ts';
 import type { Host } from '../../../host.ts';
 import { backupMark, endBackupJob, endJobWith, notEnded } from '../../../linux/libvirt/backupJob.ts';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
@@ -18,6 +18,7 @@ import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
+import { directDisks, sharedUnderLocks } from './directDisks.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
 import {
@@ -30,6 +31,7 @@ import {
   withSameImage,
 } from './jobXml.ts';
 import { nbdView } from './nbdView.ts';
+import { otherStorage } from './otherStorage.ts';
 import { removeScratchFiles, scratchName, socketName } from './scratchFiles.ts';
 import { whileFrozen } from './whileFrozen.ts';
 
@@ -63,7 +65,10 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   const definition = await virsh.run(['dumpxml', uuid]);
   const all = disksIn(definition);
   const chosen = chooseDisks(all, options.excluded);
-  const disks = chosen.disks.map(jobDiskOf);
+  const shared = await sharedUnderLocks(deps, chosen.disks);
+  const readDirectly = [...(await belowTransient(virsh, uuid, chosen.disks)), ...shared];
+  const disks = chosen.disks.filter((disk) => !isTransient(disk) && !shared.includes(disk)).map(jobDiskOf);
+  const direct = directDisks(deps);
   // Also of disks that are left out now: they may have the bitmap of the last point.
   const checkpoints = new Checkpoints(virsh, {
     uuid,
@@ -97,6 +102,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   };
   const checkpoint = hasSnapshots || !disks.some(({ canTrack }) => canTrack) ? null : checkpoints.newName();
   const begin = async (): Promise<Begun> => {
+    if (disks.length === 0) return withoutJob;
     isAsked = true;
     try {
       const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, { checkpoint, last: wanted });
@@ -135,7 +141,7 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     );
     return {
       disks: begun.map(sourceDiskOf),
-      leftOut: [...chosen.leftOut, ...refused],
+      leftOut: [...chosen.leftOut, ...refused, ...otherStorage(definition, options.excluded)],
       files: [{ path: libvirtFiles.attached, bytes: Buffer.from(attached) }],
       incremental,
       doubt: result.doubt ?? (hasSnapshots ? untrackedForSnapshots : undefined),
@@ -145,9 +151,11 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
           .filter(({ canTrack }) => canTrack && result.checkpoint !== null)
           .map(({ target, image }) => [target, image]),
       ),
-      consistent: freezing.frozen,
+      consistent: freezing.frozen && shared.length === 0,
       whyCrash: freezing.whyNot,
       open: async (target, what) => {
+        const disk = readDirectly.find((each) => each.target === target);
+        if (disk !== undefined) return await direct.open(disk);
         const context = what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`;
         return nbdView(
           await NbdClient.open({ socket, name: target, what: `the disk ${target}`, context }),
@@ -156,20 +164,35 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       },
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),
-      explain: (error) => explainLoss({ virsh, clock }, uuid, error),
+      explain: (error) =>
+        readDirectly.length === begun.length
+          ? Promise.reject(error as Error)
+          : explainLoss({ virsh, clock }, uuid, error),
       confirm: async () => undefined,
-      end,
+      end: async () => {
+        await Promise.all([end(), direct.close()]);
+      },
       release: (hasPoint) =>
         hasPoint
           ? release(result.checkpoint, last, incremental.size === 0)
           : release(last, result.checkpoint),
-      warnings: () => [...freezing.warnings(), ...sharedWarnings(begun)],
+      warnings: () => [...freezing.warnings(), ...sharedWarnings(begun, shared)],
     };
   } catch (error) {
     await end();
     if (!isAsked) await release(last, null);
     throw error;
   }
+}
+
+const isTransient = (disk: Disk): boolean => child(disk.element, 'transient') !== undefined;
+
+/** The guest's writes to a transient disk go to an overlay that ends with it. What lasts is the unchanging image below. */
+async function belowTransient(virsh: Virsh, uuid: string, disks: readonly Disk[]): Promise<Disk[]> {
+  const transient = disks.filter(isTransient);
+  if (transient.length === 0) return [];
+  const defined = disksIn(await virsh.run(['dumpxml', uuid, '--inactive']));
+  return transient.map((disk) => defined.find(({ target }) => target === disk.target) ?? disk);
 }
 
 /** Reverting to an internal snapshot ends the VM and fails while a disk has a bitmap (QEMU's block/snapshot.c). */
@@ -181,6 +204,8 @@ const isRefusal = (error: unknown): error is MinimeError =>
   error instanceof MinimeError && error.kind === 'tool-failed';
 
 type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & { refused: LeftOut[] };
+
+const withoutJob: Begun = { incremental: new Set(), doubt: undefined, checkpoint: null, refused: [] };
 
 /**
  * Tries the cheapest way first, and last the one that always works. libvirt itself refuses a checkpoint whose
