@@ -1,4 +1,5 @@
 import type { Finding } from '../contract/finding.ts';
+import { limits } from '../contract/limits.ts';
 import { element, writeXml, type XmlElement } from '../util/xml.ts';
 import { cardsOf, type Networks } from './cards.ts';
 import { bootsFromIde, drivesOf, targetsOf } from './drives.ts';
@@ -66,6 +67,13 @@ const usualDevices = [
   element('video', {}, [element('model', { type: 'vga' })]),
 ];
 
+const notesCut = (name: string): Finding => ({
+  id: 'vmware-settings-left-out',
+  severity: 'info',
+  subject: name,
+  title: `On KVM, the notes of ${name} end after ${limits.importNotes.value} characters.`,
+});
+
 /**
  * libvirt's definition of the machine, with hardware for which its guest has drivers already. `findings`: those of the
  * machine, and what differs on this host.
@@ -79,13 +87,17 @@ export function domainOf(
   const drives = drivesOf(machine, { ...options, has });
   const cards = cardsOf(machine, { networks: options.networks, has });
   const name = domainName(machine.name);
+  // Each step of a restore or a start parses the definition anew, which takes half a second with the longest notes.
+  const notes = machine.annotation.slice(0, limits.importNotes.value);
   const namespace = cards.ofQemu.length === 0 ? undefined : 'http://libvirt.org/schemas/domain/qemu/1.0';
   const domain = element('domain', { type: hasKvm ? 'kvm' : 'qemu', 'xmlns:qemu': namespace }, [
     element('name', {}, name),
     machine.uuid === undefined ? undefined : element('uuid', {}, machine.uuid),
     machine.hasGenerationId ? element('genid') : undefined,
-    name === machine.name ? undefined : element('title', {}, xmlText(machine.name).replaceAll('\n', ' ')),
-    machine.annotation === '' ? undefined : element('description', {}, xmlText(machine.annotation)),
+    name === machine.name
+      ? undefined
+      : element('title', {}, xmlText(machine.name.slice(0, limits.importValue.value)).replaceAll('\n', ' ')),
+    machine.annotation === '' ? undefined : element('description', {}, xmlText(notes)),
     element('memory', { unit: 'KiB' }, String(machine.memory / 1024)),
     element('vcpu', {}, String(machine.vcpus)),
     osOf(machine, name),
@@ -106,6 +118,11 @@ export function domainOf(
   return {
     xml: writeXml(domain, '\n'),
     targets: targetsOf(machine),
-    findings: [...machine.findings, ...drives.findings, ...cards.findings],
+    findings: [
+      ...machine.findings,
+      ...drives.findings,
+      ...cards.findings,
+      ...(notes === machine.annotation ? [] : [notesCut(name)]),
+    ],
   };
 }

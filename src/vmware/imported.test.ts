@@ -37,6 +37,15 @@ it.each([
   ['ethernet10.present', 'TRUE'],
   ['scsi0:0.startConnected', 'FALSE'],
   ['firmware', 'coreboot'],
+  ['bios.hddOrder', 'sata0:1'],
+  ['bios.forceSetupOnce', 'TRUE'],
+  ['snapshot.action', 'autoRevert'],
+  ['scsi0:0.mode', 'undoable'],
+  ['usb_xhci:1.fileName', 'stick.vmdk'],
+  ['svga.present', 'FALSE'],
+  ['svga.numDisplays', '2'],
+  ['guestOS', 'darwin19-64'],
+  ['ethernet0.pvnID', '52 1a'],
   ['bios.bootOrder', 'usb,hdd'],
   ['ethernet0.generatedAddress', '00:50'],
 ])('names %s of a .vmx without its value, but only in an import', (key, value) => {
@@ -47,6 +56,9 @@ it.each([
 it('says nothing about what is harmless or switched off', () => {
   const keys = {
     'sched.cpu.min': '0',
+    'snapshot.action': 'keep',
+    'svga.present': 'TRUE',
+    'bios.forceSetupOnce': 'FALSE',
     'vhv.enable': 'FALSE',
     'ethernet1.present': 'FALSE',
     'ethernet1.address': 'x',
@@ -80,6 +92,15 @@ it.each([
   ['serial numbers', hardware('<vmw:ExtraConfig vmw:key="disk.EnableUUID" vmw:value="true"/>')],
   ['scsi0:1.fileName', hardware('<vmw:ExtraConfig vmw:key="scsi0:1.fileName" vmw:value="x.vmdk"/>')],
   ['web-1.vmdk is not in a drive', hardware(item({ ResourceType: '14', HostResource: 'ovf:/file/f' }))],
+  ['Bootable', virtualBox('<StorageControllers><StorageController Bootable="false"/></StorageControllers>')],
+  ['serial numbers', virtualBox('').replace('windows9', 'sles12')],
+  ['HVM_boot_params', hardware('<x:VirtualSystemOtherConfigurationData x:Name="HVM_boot_params"/>')],
+  [
+    'e, f.',
+    ovfWith({
+      VirtualSystem: `<ProductSection>${'abcdef'.replace(/./g, '<Property key="$&"/>')}</ProductSection>`,
+    }),
+  ],
   ['TPM', virtualBox('<TrustedPlatformModule type="v2_0"/>')],
   ['firmware', virtualBox('<Firmware type="EFI32"/>')],
   ['ACPI', virtualBox('<BIOS><ACPI enabled="false"/></BIOS>')],
@@ -106,6 +127,7 @@ it.each(
     'byte*10^9': 1908,
     GigaBytes: 2048,
     MiB: 2,
+    Megs: 2,
     'kilobyte * 2^20': 2048,
   }),
 )('understands the unit %s', (unit, mib) =>
@@ -129,6 +151,15 @@ it.each([
 it.each([
   ['an empty fileRef', sampleOvf().replace('ovf:diskId="b"', '$& ovf:fileRef=""')],
   ['a list of models', sampleOvf().replace('lsilogicsas', 'other, LsiLogicSAS')],
+  ['logical disks', sampleOvf().replaceAll('Type>17', 'Type>31')],
+  [
+    "XenServer's disks",
+    sampleOvf()
+      .replaceAll('Type>17', 'Type>19')
+      .replaceAll('HostResource', 'InstanceID')
+      .replaceAll('ovf:/disk/', ''),
+  ],
+  ['rules in a licence', ovfWith({ VirtualSystem: `<EulaSection>${'='.repeat(50_001)}</EulaSection>` })],
   ['short references', sampleOvf().replaceAll('ovf:/disk', 'ovf:disk')],
   ['the items of OVF 2', sampleOvf().replaceAll('Item>', 'StorageItem>')],
   [
@@ -202,4 +233,44 @@ it('keeps the boot order', () => {
   expect(ofOvf(ovfWith({ VirtualSystem }, second)).bootDisk).toBe('scsi0:2');
   const order = '<Boot><Order position="2" device="HardDisk"/><Order position="1" device="Network"/></Boot>';
   expect(ofOvf(virtualBox(order)).bootOrder).toEqual(['ethernet0', 'scsi0:0']);
+});
+
+it('starts the CD first if VirtualBox names no order', () => {
+  const VirtualHardwareSection = item({ ResourceType: '15', HostResource: 'ovf:/file/f' });
+  expect(ofOvf(ovfWith({ VirtualHardwareSection }, virtualBox(''))).bootOrder).toEqual([
+    'sata0:0',
+    'scsi0:0',
+  ]);
+});
+
+it("takes oVirt's firmware, UUID, processors and links, and names only what matters", () => {
+  const uuid = '7c1f0a52-3d6e-4b19-9a40-52e8c1d07b33';
+  const VirtualSystem = `<Name>web</Name><Description>Shop</Description><BiosType>3</BiosType><ExportDate>1</ExportDate>
+    <IsStateless>false</IsStateless><CustomCpuName/><kernel_params>quiet</kernel_params>`;
+  const VirtualHardwareSection = [
+    '<System><vssd:VirtualSystemType>ENGINE 4.4.0.0</vssd:VirtualSystemType></System>',
+    item({ ResourceType: '3', num_of_sockets: '3', cpu_per_socket: '2' }),
+    item({ ResourceType: '10', ResourceSubType: '3', Linked: 'false', speed: '10000' }),
+    ...['tpm', 'watchdog', 'balloon'].map((Type) => item({ ResourceType: '0', Type })),
+  ].join('');
+  const base = withoutFirmware()
+    .replace('"web"', `"${uuid}"`)
+    .replace(/<Item>.*/, '');
+  const machine = ofOvf(ovfWith({ VirtualSystem, VirtualHardwareSection }, base));
+  expect(machine).toMatchObject({
+    uuid,
+    annotation: 'Shop',
+    firmware: 'efi',
+    secureBoot: true,
+    vcpus: 6,
+    cards: [{}, { model: 'virtio', isConnected: false }],
+  });
+  expect(said(machine)).toMatch(/^The TPM.*\n.*along: watchdog \(ResourceType 0\), kernel_params\.$/);
+});
+
+it('cuts long notes also for a backup or a move, and says so', () => {
+  const machine = { ...sampleMachine(), annotation: '"'.repeat(345_000), name: '"'.repeat(345_000) };
+  const { xml, findings } = domainOf(machine, { networks: {}, pathOf: () => '/a', format: 'raw' });
+  expect(xml.length).toBeLessThan(110_000);
+  expect(findings.at(-1)?.title).toContain('end after 16384 characters');
 });

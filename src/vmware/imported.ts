@@ -51,8 +51,18 @@ function bootOrderOf(vmx: Vmx, { bootDisk, cards }: Machine, media: MachineDisk[
 }
 
 /** Keys that were read, but whose value the machine has not got. */
-function notUnderstood(vmx: Vmx, { firmware, uuid, cards, vcpus, coresPerSocket }: Machine): string[] {
+function notUnderstood(vmx: Vmx, machine: Machine): string[] {
+  const { firmware, uuid, cards, vcpus, coresPerSocket, disks, bootDisk = '' } = machine;
+  const preferred =
+    vmx
+      .get('bios.hddOrder')
+      ?.toLowerCase()
+      .split(/[\s,]+/) ?? [];
   return [
+    ...(preferred.includes(bootDisk) ? [] : ['bios.hddOrder']),
+    ...disks.map(({ slot }) => `${slot}.mode`).filter((key) => !isHarmless(vmx, key)),
+    // Such a guest gets Apple's hardware from its hypervisor.
+    ...(/^(?:darwin|macos)/i.test(vmx.get('guestOS') ?? '') ? ['guestOS'] : []),
     ...(vmx.get('firmware')?.trim().toLowerCase() === firmware ? [] : ['firmware']),
     ...(uuid === undefined ? ['uuid.bios'] : []),
     ...(vcpus % coresPerSocket === 0 ? [] : ['cpuid.coresPerSocket']),

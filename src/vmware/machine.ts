@@ -61,6 +61,8 @@ export interface Machine {
   bootOrder?: string[];
   /** False if `firmware` is only the default. */
   namesFirmware?: boolean;
+  /** Its maker writes a UUID into every export, also into an appliance that is meant to be imported many times. */
+  mayBeCopied?: boolean;
   /** Default: true for Windows. */
   hasLocalClock?: boolean | undefined;
 }

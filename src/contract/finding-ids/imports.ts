@@ -12,6 +12,8 @@ export type ImportFindingId =
   | 'vmware-firmware-mismatch'
   | 'vmware-ovf-properties'
   | 'vmware-ovf-size'
+  | 'vmware-imported-as-copy'
+  | 'vmware-disk-short'
   | 'vmware-snapshots-merged'
   | 'vmware-boot-loader-copied'
   | 'vmware-boot-loader-missing'

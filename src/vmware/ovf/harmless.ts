@@ -39,12 +39,18 @@ const virtualBox = `
   Display@(controller|VRAMSize|monitorCount=1|accelerate*=false) USBController@enabled* USB*/(Controllers|DeviceFilters=)
   (BIOS|Firmware)/(ACPI=|IOAPIC|APIC|Logo|BootMenu|NVRAM|AutoSerialNumGen|TimeOffset=) Hardware/NVRAM TimeOffset@value=0
   ACPI@enabled=true Adapter@(slot|speed) Adapter/DisabledModes NAT@localhost-reachable NAT/(DNS|Alias)
-  StorageControllers/StorageController= StorageController@(name|type|PortCount|useHostIOCache|Bootable|Instance|IDE*)
+  StorageControllers/StorageController= StorageController@(name|type|PortCount|useHostIOCache|Bootable=true|Instance|IDE*)
   StorageController/AttachedDevice= AttachedDevice/Image
   AttachedDevice@(type|port|device|hotpluggable|nonrotational|discard|tempeject|passthrough=false)`;
 
 const oVirt = `
   Disk@(volume-*|disk-(alias|description)|description|pass-discard|wipe-after-delete|disk_storage_type|cinder_volume_type)
-  Item/(num_of_sockets|max_num_of_vcpus|threads_per_cpu=1|Type|Device|Alias|IsPlugged=true|IsReadOnly=false|BootOrder=0)`;
+  Item/(num_of_sockets|max_num_of_vcpus|threads_per_cpu=1|Type|Device|Alias|IsPlugged=true|IsReadOnly=false|BootOrder=0)
+  Item/(Template|ApplicationList|Storage(|Pool)Id|CreationDate|LastModified|last_modified_date|speed|UsbPolicy=DISABLED)
+  VirtualSystem/(CreationDate|ExportDate|DeleteProtected|SsoMethod|NumOfIoThreads|Generation|*CompatibilityVersion|VmType)
+  VirtualSystem/(ResumeBehavior|MinAllocatedMem|MaxMemorySizeMb|Priority|CreatedByUserId|*Migrat*|IsSpice*|*Template(Id|Name))
+  VirtualSystem/(AllowConsoleReconnect|ConsoleDisconnectAction*|ClusterName|Origin|quota_id|DefaultDisplayType|(Stop|Boot)Time)
+  VirtualSystem/(IsSmartcardEnabled|IsStateless|IsRunAndPause|AutoStartup|IsBootMenuEnabled|TrustedService|UseHostCpu)=false
+  VirtualSystem/((Comment|Custom(EmulatedMachine|CpuName)|*definedProperties)=|TimeZone=Etc/GMT|default_boot_sequence=0)`;
 
 export const isHarmless = oneOf(standard + vmware + virtualBox + oVirt);

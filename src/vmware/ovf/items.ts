@@ -14,6 +14,7 @@ const kinds = {
   15: 'cd',
   16: 'cd',
   17: 'disk',
+  19: 'disk',
   20: 'controller',
   21: 'serial0',
   22: 'parallel0',
@@ -66,6 +67,19 @@ export function modelIn(subType: string): string {
   );
 }
 
+function kindOf(part: Part, type: string, model: string): Kind | undefined {
+  const byType: Partial<Record<number, Kind>> = kinds;
+  // A logical disk may also be what is in a CD drive.
+  if (type === '31' && part.field('HostResource').includes('disk/')) return 'disk';
+  if (type === '0' && part.field('Type') === 'tpm') return 'vtpm';
+  return vmwareKinds.find(([pattern]) => pattern.test(model))?.[1] ?? byType[Number(type)];
+}
+
+/** oVirt also lists what libvirt gives every VM. */
+const isUsual = (part: Part): boolean =>
+  /^(?:balloon|channel|controller|graphics|video)$/.test(part.offered('Type')[0]?.text ?? '') &&
+  part.field('ResourceSubType') === '';
+
 /** The devices of the appliance in this size. Those of an unknown kind stay unread. */
 export function itemsOf(hardware: Part, size: string): Item[] {
   const items: Item[] = [];
@@ -74,15 +88,21 @@ export function itemsOf(hardware: Part, size: string): Item[] {
     throw unreadableOvf(`It describes more than ${limits.ovfItems.value} devices.`);
   for (const part of parts) {
     const sizes = part.get('configuration');
-    if (/^m(?:in|ax)$/.test(part.get('bound')) || (sizes !== '' && !sizes.split(/[\s,]+/).includes(size))) {
+    if (
+      isUsual(part) ||
+      /^m(?:in|ax)$/.test(part.get('bound')) ||
+      (sizes !== '' && !sizes.split(/[\s,]+/).includes(size))
+    ) {
       part.settle();
       continue;
     }
     const [id, type] = [part.field('InstanceID'), part.field('ResourceType')];
     const model = modelIn(part.field('ResourceSubType'));
-    const byType: Partial<Record<number, Kind>> = kinds;
-    const kind = vmwareKinds.find(([pattern]) => pattern.test(model))?.[1] ?? byType[Number(type)];
-    const name = (part.field('ElementName') || part.field('Caption') || model).slice(0, 60);
+    const kind = kindOf(part, type, model);
+    const name = (part.field('ElementName') || part.field('Caption') || model || part.field('Type')).slice(
+      0,
+      60,
+    );
     part.label = kind === undefined ? `${name || 'a device'} (ResourceType ${type})` : name || kind;
     // Without sizes, two devices with one ID are a mistake of the writer, and both count.
     const earlier = items.find(
@@ -108,7 +128,7 @@ function cardSettings({ part, model }: Item, index: number): Setting[] {
     virtualDev: numberedCards[Number(model)] ?? (model || 'e1000'),
     networkName: part.field('Connection'),
     address: withColons(part.field('MACAddress') || part.field('Address')),
-    startConnected: part.field('AutomaticAllocation') || 'true',
+    startConnected: part.field('AutomaticAllocation') || part.field('Linked') || 'true',
     pciSlotNumber: part.field('slotInfo.pciSlotNumber'),
   }).map(([key, value]) => [`ethernet${index}.${key}`, value]);
 }
@@ -122,13 +142,14 @@ export function deviceSettings(items: readonly Item[]): Setting[] {
   const memory = ofKind(items, 'memory').at(-1)?.part;
   if (memory === undefined) throw unreadableOvf('It does not say how much memory the VM has.');
   const units = memory.field('AllocationUnits') || memory.field('VirtualQuantityUnits');
+  const inSockets = Number(cpu?.field('num_of_sockets')) * Number(cpu?.field('cpu_per_socket'));
   const leftOut = ofKind(items, 'serial0', 'parallel0', 'sound', 'vtpm', 'pciPassthru0', 'nvdimm0:0');
   for (const { part } of leftOut) part.settle();
   // VMware writes "false" for these, though every VM has them.
   for (const { part } of ofKind(items, 'usb', 'svga', 'vmci0')) part.one('AutomaticAllocation');
   return [
     ['memSize', String(Math.ceil((Number(memory.field('VirtualQuantity')) * bytesIn(units, MiB)) / MiB))],
-    ['numvcpus', cpu?.field('VirtualQuantity') ?? ''],
+    ['numvcpus', cpu?.field('VirtualQuantity') || String(inSockets || '')],
     ['cpuid.coresPerSocket', cpu?.field('CoresPerSocket') || cpu?.field('cpu_per_socket') || ''],
     ...leftOut.map(({ kind }): Setting => [`${kind}.present`, 'true']),
     ...ofKind(items, 'card').flatMap(cardSettings),

@@ -1,9 +1,9 @@
 import type { Finding } from '../../contract/finding.ts';
-import { firstOf } from '../../util/words.ts';
 import { importedMachineOf, listOf } from '../imported.ts';
 import type { Machine } from '../machine.ts';
 import { vmxOf } from '../vmx.ts';
 import { deviceSettings, type Item, itemsOf, ofKind } from './items.ts';
+import { oVirtSettings } from './oVirt.ts';
 import { envelopeOf, isTrue, type Part, type Setting, unreadableOvf } from './part.ts';
 import { type Drive, drivesIn, type OvfDisk, type Resources } from './storage.ts';
 import { virtualBoxOf } from './virtualBox.ts';
@@ -75,20 +75,20 @@ function bootSettings(system: Part, drives: readonly Drive[], cards: readonly It
   });
   return [
     ['bios.bootOrder', kinds.join(',')],
-    ['bios.hddOrder', disks.join(',')],
+    ['bios.hddOrder', disks.filter(Boolean).join(',')],
   ];
 }
 
-/** `sizes`: the chosen one first. */
+/** `sizes`: the chosen one first. `maker`: undefined for VMware and unknown programs. */
 function findingsOf(
   { name, cards, isWindows }: Machine,
-  { keys, sizes, isVirtualBox }: { keys: string[]; sizes: string[]; isVirtualBox: boolean },
+  { keys, sizes, maker }: { keys: string[]; sizes: string[]; maker: string | undefined },
 ): Finding[] {
   const all: (Finding | false)[] = [
     keys.length > 0 && {
       id: 'vmware-ovf-properties',
       severity: 'warning',
-      title: `${name} does not get the settings that VMware asks for when it deploys it: ${firstOf(keys, 5)}.`,
+      title: `${name} does not get the settings that VMware asks for when it deploys it: ${listOf(keys)}.`,
       remedy: 'Make them in the guest, or see what its maker offers for KVM.',
     },
     sizes.length > 1 && {
@@ -96,13 +96,20 @@ function findingsOf(
       severity: 'info',
       title: `${name} gets its default size, ${listOf(sizes.slice(0, 1))}. It also comes as: ${listOf(sizes.slice(1))}.`,
     },
-    isVirtualBox &&
+    maker !== undefined &&
+      !isWindows && {
+        id: 'vmware-disk-serial',
+        severity: 'info',
+        title: `The disks of ${name} get other serial numbers than on ${maker}.`,
+        remedy: 'If the guest names a disk by /dev/disk/by-id, use the UUID of its file system first.',
+      },
+    maker !== undefined &&
       cards.length > 0 &&
       !isWindows && {
         id: 'vmware-card-renamed',
         severity: 'warning',
         title: `On KVM, ${name} may have other names for its network cards, such as enp0s3.`,
-        cause: 'They are in other PCI slots than on VirtualBox.',
+        cause: `They are in other PCI slots than on ${maker}.`,
         remedy: 'Make the network settings of the guest go by the MAC address.',
       },
   ];
@@ -133,12 +140,13 @@ export function parseOvf(bytes: Uint8Array): Ovf {
       section,
       cards.map(({ part }) => part.field('Connection')),
     );
+  const oVirt = oVirtSettings(system, hardware);
   const settings = [
     ...systemSettings(system, hardware),
     ...deviceSettings(items),
     ...drives.flatMap((drive) => drive.settings),
     ...bootSettings(system, drives, cards),
-    ...(virtualBox?.settings ?? []),
+    ...(virtualBox?.settings ?? oVirt ?? []),
   ].filter(([, value]) => value !== '');
   const files =
     envelope
@@ -149,10 +157,11 @@ export function parseOvf(bytes: Uint8Array): Ovf {
   if (machine.disks.length < ofKind(items, 'disk').length)
     throw unreadableOvf('A disk is at a place that VMware does not have.');
   const keys = [...resources.properties.keys()].map((key) => key.slice(0, 100));
-  const findings = findingsOf(machine, { keys, sizes, isVirtualBox: virtualBox !== undefined });
+  const findings = findingsOf(machine, { keys, sizes, maker: virtualBox ? 'VirtualBox' : oVirt && 'oVirt' });
   return {
     machine: {
       ...machine,
+      mayBeCopied: hardware.field('uuid') === '',
       hasLocalClock: virtualBox?.hasLocalClock,
       findings: [...machine.findings, ...findings],
     },

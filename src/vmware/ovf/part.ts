@@ -27,6 +27,7 @@ const namedBy = new Map([
   ['Config', 'key'],
   ['ExtraDataItem', 'name'],
   ['GuestProperty', 'name'],
+  ['VirtualSystemOtherConfigurationData', 'Name'],
   ['Section', 'type'],
   ['Content', 'type'],
 ]);
@@ -119,7 +120,7 @@ export class Part {
 export function envelopeOf(bytes: Uint8Array): Part {
   const document = textOf(bytes, 'The .ovf file', limits.ovfFile).text;
   const most = limits.ovfParts.value;
-  if (document.split(/<[^/]|=/, most + 2).length > most + 1)
+  if (document.split(/<[^/]|=\s*["']/, most + 2).length > most + 1)
     throw unreadableOvf(`It has more than ${most} elements and attributes.`);
   let envelope: XmlElement | undefined;
   try {

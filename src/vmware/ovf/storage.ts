@@ -12,7 +12,7 @@ export interface OvfDisk {
   fileSize: number;
   /** Bytes. 0 if only its file tells. */
   capacity: number;
-  /** As it is written: usually the address of a specification. */
+  /** As it is written: usually the address of a specification. oVirt's own word precedes it, since that address is wrong. */
   format: string;
   /** The file is cut into `FILE.000000000`, `FILE.000000001` … */
   isChunked: boolean;
@@ -41,9 +41,14 @@ function capacityOf(disk: Part | undefined, { properties }: Resources): number {
   return Math.ceil((Math.max(Number(amount) || 0, 0) * bytesIn(units, 1)) / 512) * 512;
 }
 
-function contentOf({ part, kind }: Item, resources: Resources): { content: OvfDisk; disk: Part | undefined } {
+function contentOf(
+  { part, kind, id: own }: Item,
+  resources: Resources,
+): { content: OvfDisk; disk: Part | undefined } {
   const resource = part.field('HostResource').slice(0, limits.importValue.value);
-  const [, list, id = resource] = /(?:^|[:/])(disk|file)\/(.*)/s.exec(resource) ?? [];
+  // XenServer gives the item the ID of its disk.
+  const [, list, id = resource || (kind === 'disk' ? own : '')] =
+    /(?:^|[:/])(disk|file)\/(.*)/s.exec(resource) ?? [];
   const disk = list === 'file' ? undefined : resources.disks.get(id)?.take();
   const fileId = list === 'file' ? id : (disk?.get('fileRef') ?? '');
   const href = fileId === '' ? undefined : resources.files.get(fileId)?.get('href');
@@ -56,7 +61,7 @@ function contentOf({ part, kind }: Item, resources: Resources): { content: OvfDi
     file: href,
     fileSize: wholeNumber(file?.get('size')) ?? 0,
     capacity,
-    format: disk?.get('format') ?? '',
+    format: [disk?.get('volume-format'), disk?.get('format')].filter(Boolean).join(' '),
     isChunked: Boolean(file?.get('chunkSize')),
   };
   return { content, disk };

@@ -4,7 +4,11 @@ import { unreadableOvf } from './part.ts';
 function factorOf(term: string): number {
   const [, base, power = '1'] = /^\+?(\d+(?:\.\d+)?)(?:\^([+-]?\d+))?$/.exec(term) ?? [];
   if (base !== undefined) return Number(base) ** Number(power);
-  if (!/^(?:(?:kilo|kibi|mega|mebi|giga|gibi|tera|tebi|[kmgt]i?)?(?:bytes?|bits?|b)|[kmgt]i?)$/.test(term))
+  if (
+    !/^(?:(?:kilo|kibi|mega|mebi|giga|gibi|tera|tebi|[kmgt]i?)?(?:bytes?|bits?|b)|[kmgt]i?o?|kilo|(?:meg|gig)[as]?)$/.test(
+      term,
+    )
+  )
     return Number.NaN;
   return 1024 ** ('kmgt'.indexOf(term.charAt(0)) + 1) / (/bits?$/.test(term) ? 8 : 1);
 }

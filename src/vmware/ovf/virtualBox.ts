@@ -82,7 +82,8 @@ export function virtualBoxOf(
           .replace(/^EFI(?:64|DUAL)$/i, 'efi') ?? '',
       ],
       ['uuid.bios', uuidOf(machine, hardware)],
-      ['bios.bootOrder', bootOrder.join(',')],
+      // VirtualBox does not write its default.
+      ['bios.bootOrder', bootOrder.join(',') || 'cdrom,hdd'],
       ['guestOS', /^arm/i.test(platform?.get('architecture') ?? '') ? 'arm-other' : ''],
       ...Object.entries(devices).map(([key, has]): Setting => [`${key}.present`, has ? 'true' : '']),
       ...cardSettings(enabled('Network', 'Adapter'), connections),

@@ -40,9 +40,17 @@ function extendedBy(type: string, content: Buffer): Extended {
   };
 }
 
+/** GNU continues a long list of holes in blocks after the header. */
+async function lastMapBlock(archive: SourceFile, header: number): Promise<number> {
+  for (let at = header + block; at <= header + 16 * block; at += block)
+    if ((await archive.read(at, block))[504] === 0) return at;
+  throw hasHoles(archive.name);
+}
+
 /** The ordinary files in an OVA, which is a tar archive. They are read where they are: nothing is unpacked. */
 export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
-  const members = new Map<string, SourceFile>();
+  // A member that cannot be read matters only if the VM needs it: oVirt puts a file `pad` before each disk.
+  const members = new Map<string, SourceFile | MinimeError>();
   let extended: Extended = {};
   for (let at = 0, count = 0; at === 0 || at < archive.size; count++) {
     if (count > limits.archiveFiles.value)
@@ -55,19 +63,25 @@ export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
         ? noArchive(archive.name, header)
         : damagedFile(archive.name, `No file begins at byte ${at}.`);
     const type = textAt(header, 156, 1);
-    if (type === 'S' || extended.isSparse === true) throw hasHoles(archive.name);
+    const isSparse = type === 'S' || extended.isSparse === true;
+    if (type === 'S' && header[482] === 1) at = await lastMapBlock(archive, at);
     const member = archive.part(lastPart(extended.name ?? textAt(header, 0, 100)), at + block, size);
     extended = type === 'L' || type === 'x' ? extendedBy(type, await member.whole(limits.ovfFile)) : {};
-    if (type === '0' || type === '') {
-      if (members.has(member.name)) throw damagedFile(archive.name, `It has two files ${member.name}.`);
-      members.set(member.name, member);
+    if (isSparse) members.set(member.name, hasHoles(archive.name));
+    else if (type === '0' || type === '') {
+      const { name } = member;
+      members.set(name, members.has(name) ? damagedFile(archive.name, `It has two files ${name}.`) : member);
     }
     at += block + Math.ceil(size / block) * block;
   }
   return {
     place: archive.name,
     names: [...members.keys()],
-    open: async (name) => members.get(name) ?? Promise.reject(damagedFile(archive.name, `It lacks ${name}.`)),
+    open: async (name) => {
+      const member = members.get(name) ?? damagedFile(archive.name, `It lacks ${name}.`);
+      if (member instanceof MinimeError) throw member;
+      return member;
+    },
   };
 }
 

@@ -32,7 +32,7 @@ export async function copyDisk(
   let next = 0;
   const copy = async (): Promise<void> => {
     const buffer = Buffer.alloc(windowBytes);
-    while (next < from.size) {
+    while (next < (from.zerosFrom ?? from.size)) {
       signal.throwIfAborted();
       const offset = next;
       next += windowBytes;
@@ -48,6 +48,7 @@ export async function copyDisk(
   const copies = Array.from({ length: parallel }, copy);
   try {
     await Promise.all(copies);
+    if (next < from.size) onRead(from.size - next);
     await image.flush();
   } finally {
     // After an error, the others must have ended before their files are closed.

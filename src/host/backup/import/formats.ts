@@ -3,7 +3,7 @@ import { cannotBeRead, type SourceDisk } from '../../adapters/vmware/vmdk/openVm
 import type { SourceFile } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { convertIt } from './qcow2.ts';
 
-export const headBytes = 4096;
+const headBytes = 4096;
 
 export const headOf = (file: SourceFile): Promise<Buffer> => file.read(0, Math.min(headBytes, file.size));
 
@@ -46,7 +46,8 @@ export function formatOf(disk: OvfDisk, head: Buffer): 'VMDK' | 'qcow2' | 'raw' 
     throw cannotBeRead(file, `Its format is ${mark}. Minime reads VMDK, qcow2 and raw disks.`, remedy);
   }
   // Zeros: an editor may have saved it as UTF-16.
-  if (/createType|Disk DescriptorFile/i.test(head.toString('latin1').replaceAll('\0', ''))) return 'VMDK';
+  if (/createType|Disk DescriptorFile/i.test(head.toString('latin1', 0, headBytes).replaceAll('\0', '')))
+    return 'VMDK';
   const hasBootSector = head.toString('hex', 510, 512) === '55aa';
   if (isCalledRaw(disk) || (hasBootSector && !/vmdk|qcow/i.test(format))) return 'raw';
   throw cannotBeRead(

@@ -16,7 +16,7 @@ import {
 import { type ForeignDisk, type ForeignVm, type Reading, withDrives } from './foreignVm.ts';
 import { formatOf, headOf, isSurelyRaw, markIn, openRaw } from './formats.ts';
 import { openQcow2 } from './qcow2.ts';
-import { joined, unpacked, unpackedHead } from './unpack.ts';
+import { beginningWith, joined, NotYetUnpacked, packedHeadBytes, unpacked, unpackedHead } from './unpack.ts';
 import { UsedFiles } from './usedFiles.ts';
 
 type Checksums = ReadonlyMap<string, { algorithm: string; digest: string }>;
@@ -61,9 +61,17 @@ async function chunksOf({ files, used }: Package, name: string): Promise<SourceF
   return joined(name, chunks);
 }
 
-type Content = Pick<ForeignDisk, 'content' | 'use'>;
+interface Content extends Pick<ForeignDisk, 'content' | 'use'> {
+  /** Bytes. Undefined if only unpacking it tells. */
+  size: number | undefined;
+  mayBeCut?: boolean;
+}
 
-const ready = (content: SourceDisk): Content => ({ content, use: (_reading, work) => work(content) });
+const ready = (content: SourceDisk): Content => ({
+  content,
+  size: content.size,
+  use: (_reading, work) => work(content),
+});
 
 /** The preview could not list the files that a packed descriptor names. */
 const packedVmdk = (file: SourceFile): Promise<SourceDisk> =>
@@ -73,7 +81,7 @@ const packedVmdk = (file: SourceFile): Promise<SourceDisk> =>
     ),
   );
 
-/** Knows the format before anything is unpacked. */
+/** Checks the format and the header before anything is unpacked. */
 async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boolean): Promise<Content> {
   if (disk?.file === undefined) return ready({ size: 0, snapshots: 0, overlay: async () => false });
   const { files, used, signal } = from;
@@ -93,10 +101,18 @@ async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boo
     if (format === 'qcow2') return await openQcow2(whole);
     return await (isPacked ? packedVmdk(whole) : used.vmdk(whole));
   };
-  if (!isPacked) return ready(await open(file));
-  const most = isMedium ? limits.packedMedium.value : 1.1 * disk.capacity + GiB;
+  const mayBeCut = format === 'raw' && disk.fileSize === 0 && file.size < disk.capacity;
+  if (!isPacked) return { ...ready(await open(file)), mayBeCut };
+  if (format === 'VMDK' && markIn(head) === undefined && head.length < packedHeadBytes)
+    return ready(await used.vmdk(beginningWith(head, file.name, head.length)));
+  const most = isMedium ? limits.packedMedium.value : Math.ceil(1.1 * disk.capacity) + GiB;
+  const begun = await open(beginningWith(head, file.name, most)).catch((error: unknown) => {
+    if (error instanceof NotYetUnpacked) return undefined;
+    throw error;
+  });
   return {
     content: undefined,
+    size: format === 'raw' ? undefined : begun?.size,
     use: (reading, work) => unpacked(file, most, reading, async (whole) => await work(await open(whole))),
   };
 }
@@ -116,22 +132,29 @@ export async function fromOvf(
   const bytes = await ovf.whole(limits.ovfFile);
   await mustMatch(ovf, checksums, { signal, onRead: () => undefined });
   const { machine, disks, files: referred } = parseOvf(bytes);
+  const short: string[] = [];
   const vm = await withDrives(machine, async ({ slot }, isMedium) => {
     const before = used.opened.length;
-    const { content, use } = await contentOf({ files, used, signal }, disks.get(slot), isMedium);
+    const {
+      content,
+      use,
+      size: shipped,
+      mayBeCut,
+    } = await contentOf({ files, used, signal }, disks.get(slot), isMedium);
     const parts = used.opened.slice(before);
+    if (mayBeCut === true) short.push(...parts.slice(-1).map((part) => part.name));
     // An appliance may ask for a larger disk than it ships.
     const grown = (size = 0): number => Math.max(size, disks.get(slot)?.capacity ?? 0);
     return {
       slot,
-      size: grown(content?.size) || parts.reduce((sum, { size }) => sum + size, 0),
+      size: grown(shipped) || parts.reduce((sum, { size }) => sum + size, 0),
       snapshots: content?.snapshots ?? 0,
       files: parts.map((part) => part.name),
       content,
       checkedBytes: parts.reduce((sum, part) => sum + (checksums.has(part.name) ? part.size : 0), 0),
       use: async (reading, work) => {
         for (const part of parts) await mustMatch(part, checksums, reading);
-        return await use(reading, (one) => work({ ...one, size: grown(one.size) }));
+        return await use(reading, (one) => work({ ...one, size: grown(one.size), zerosFrom: one.size }));
       },
     };
   });
@@ -141,6 +164,7 @@ export async function fromOvf(
   const own = [...referred.map((href) => lastPart(written(files, href))), ...checksums.keys()];
   const findings = [
     ...vm.findings,
+    ...short.filter((file) => !checksums.has(file)).map((file) => shortDisk(machine.name, file)),
     ...used.leftOut(machine.name, own),
     ...(unlisted.length === 0 ? [] : [notChecked(machine.name, unlisted)]),
   ];
@@ -152,4 +176,12 @@ const notChecked = (name: string, files: readonly string[]): Finding => ({
   severity: 'info',
   subject: name,
   title: `No manifest has a checksum for ${firstOf(files, 5)}.`,
+});
+
+const shortDisk = (name: string, file: string): Finding => ({
+  id: 'vmware-disk-short',
+  severity: 'warning',
+  subject: name,
+  title: `${file} is smaller than the .ovf says. The rest of that disk is filled with zeros.`,
+  remedy: 'Make sure that the file was copied completely.',
 });

@@ -316,6 +316,9 @@ describe('an export', () => {
     put(disk, Buffer.concat([stream, Buffer.alloc(-stream.length & 511), footer]));
     await imported();
     expectSameAs(disk);
+    put(disk, gzipSync(get(disk)));
+    await imported({ name: 'packed' });
+    expect(run('qemu-img', 'compare', '../raw', '../into/packed-sda.qcow2')).toContain('identical');
   });
 
   it('is refused if a checksum is wrong', async () => {
@@ -351,6 +354,9 @@ describe('the disk of a package', () => {
     '-c -o cluster_size=512',
     '-c -o cluster_size=2M',
     '-o preallocation=metadata',
+    '-o extended_l2=on,cluster_size=16k',
+    '-o extended_l2=on,cluster_size=2M',
+    '-c -o extended_l2=on',
   ])('may be a qcow2 image (%s)', async (options) => {
     convert('-O', 'qcow2', ...options.split(' '));
     run('qemu-img', 'snapshot', '-c', 'before', 'disk');
@@ -365,7 +371,6 @@ describe('the disk of a package', () => {
     ['-f qcow2 -F raw -b ../raw', 'builds on a backing file'],
     ['-f qcow2 -o data_file=../data', 'takes its data from another file'],
     ['-f qcow2 -o compression_type=zstd', 'zstd'],
-    ['-f qcow2 -o extended_l2=on', 'subclusters'],
     ['-f vdi', 'format is VDI'],
     ['-f vpc', 'format is VHD'],
   ])('is refused with the reason (%s)', async (options, reason) => {
@@ -402,6 +407,75 @@ describe('the disk of a package', () => {
     put('web.ovf', rawOvf());
     pack('--sparse', `--format=${format}`);
     await expectRefusal('has sparse files');
+  });
+
+  it('may lie among files that are sparse or have one name, as the padding of oVirt has', async () => {
+    convert('-O', 'qcow2');
+    put('pad', '');
+    run('truncate', '-s', '9M', 'holes');
+    run('qemu-io', '-f', 'raw', ...[1, 2, 3, 4, 5, 6].flatMap((at) => ['-c', `write ${at}M 4k`]), 'holes');
+    const tar = (...names: string[]): Partial<VmImport> => {
+      run('tar', '-cSf', 'web.ova', '--hard-dereference', 'web.ovf', ...names);
+      return { path: join(from, 'web.ova') };
+    };
+    put('disk', get('disk'));
+    await expectRefusal('two files disk', imported(tar('disk', 'disk')));
+    expect(await said(imported(tar('pad', 'holes', 'pad', 'disk')))).toContain('these files: pad, holes.');
+    expectSameAs('../raw');
+  });
+
+  it('is raw if oVirt says so, and may then lack its end', async () => {
+    put('web.ovf', rawOvf().replace('"raw"', '"vmdk.html#sparse" ovf:volume-format="RAW"'));
+    put('disk', get('../raw').subarray(0, mib));
+    pack();
+    expect(await said(imported())).toContain('disk is smaller than the .ovf says');
+    fs.truncateSync(join(from, '../raw'), mib);
+    expectSameAs('../raw');
+  });
+
+  it('shows more of its header than the mark before it is unpacked', async () => {
+    const preview = (content: Buffer): ReturnType<typeof imported> => {
+      put('disk', gzipSync(Buffer.concat([content, Buffer.alloc(3 * mib, 'y')])));
+      return imported({}, { preview: true });
+    };
+    await expectRefusal('damaged', preview(Buffer.from('KDMV')));
+    await expectRefusal('is not a VMDK', preview(Buffer.from('# Disk DescriptorFile')));
+    run('qemu-img', 'create', '-f', 'qcow2', '-F', 'raw', '-b', '../raw', 'disk');
+    await expectRefusal('backing file', preview(get('disk')));
+    run('qemu-img', 'create', '-f', 'qcow2', 'disk', '20M');
+    expect((await preview(get('disk'))).disks[0]?.size).toBe(20 * mib);
+  });
+
+  it('may be a packed descriptor', async () => {
+    makeVmdk('d.vmdk', 'monolithicFlat');
+    put('disk', gzipSync(get('d.vmdk')));
+    expect((await imported()).disks[0]?.files).toEqual(['disk', 'd-flat.vmdk']);
+    expectSameAs('../raw');
+  });
+
+  it('is not read where it only grows', async () => {
+    convert('-O', 'qcow2');
+    put(
+      'web.ovf',
+      get('web.ovf')
+        .toString()
+        .replace('1048576', String(2 ** 36)),
+    );
+    const shares: unknown[] = [];
+    await imported({}, { onProgress: ({ share }) => shares.push(share) });
+    expect(shares.length).toBeLessThan(10);
+    expect(shares.at(-1)).toBe(1);
+  });
+
+  it("makes a copy when VirtualBox's export is imported again", async () => {
+    const VirtualSystem = `<vbox:Machine uuid="{7c1f0a52-3d6e-4b19-9a40-52e8c1d07b33}"><Hardware><Network>
+      <Adapter enabled="true" MACAddress="080027010203"/></Network></Hardware></vbox:Machine>`;
+    put('web.ovf', ovfWith({ VirtualSystem }, get('web.ovf').toString()));
+    makeVmdk('disk', 'streamOptimized');
+    expect((await imported()).cards).toMatchObject([{ mac: '08:00:27:01:02:03' }]);
+    const second = imported({ name: 'two' });
+    expect(await said(second)).toContain('two gets a new UUID and new MAC addresses');
+    expect([fake.vms.size, (await second).cards[0]?.mac]).toEqual([2, undefined]);
   });
 
   it('is never that of another VM', async () => {

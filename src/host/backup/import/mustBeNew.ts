@@ -19,6 +19,14 @@ const sameUuid = (uuid: string, where: string): MinimeError =>
     remedy: 'Import it as a copy, with a new UUID and new MAC addresses (vmcl: --as-copy).',
   });
 
+/** True if a host has a VM with this UUID, or had one when it last answered. */
+export async function isUuidInUse(host: Host, uuid: string): Promise<boolean> {
+  if ((await host.hypervisor.vms()).some((each) => each.uuid === uuid)) return true;
+  const { copies, off, silent } = await locateCopies(host, uuid);
+  const seen = (await lastSeenVms(host)).get(uuid);
+  return copies.length > 0 || [...off, ...silent.map((each) => each.host)].some((one) => one === seen?.host);
+}
+
 /**
  * Rejects with `conflict` if this host has that name or UUID, another Linux host that answers has that UUID, or the VM runs on
  * VMware. Most imports are of VMs that the cluster never had, so a silent host is an obstacle only if it last had the VM. Resolves with what becomes of

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
+import type { Finding } from '../../../contract/finding.ts';
 import type { ImportedVm, VmImport } from '../../../contract/vmware/vmImport.ts';
 import { domainName, domainOf, targetsOf } from '../../../vmware/domain.ts';
 import type { Machine } from '../../../vmware/machine.ts';
@@ -10,7 +11,7 @@ import type { Images } from '../images/images.ts';
 import { fileExists, noFolder } from '../restore/diskFiles.ts';
 import { firmwareFor, type Seen } from './firmware.ts';
 import type { ForeignDisk, ForeignVm } from './foreignVm.ts';
-import { mustBeNew } from './mustBeNew.ts';
+import { isUuidInUse, mustBeNew } from './mustBeNew.ts';
 
 export interface Place {
   host: Host;
@@ -34,8 +35,14 @@ export async function planOf(
   wanted: VmImport,
   newUuid: string,
 ): Promise<Plan> {
-  const { folder, asCopy = false, unconnected = [] } = wanted;
+  const { folder, unconnected = [] } = wanted;
   const original = source.machine;
+  const isRepeated =
+    wanted.asCopy !== true &&
+    original.mayBeCopied === true &&
+    original.uuid !== undefined &&
+    (await isUuidInUse(host, original.uuid));
+  const asCopy = wanted.asCopy === true || isRepeated;
   const vm = {
     uuid: (asCopy ? undefined : original.uuid) ?? newUuid,
     name: domainName(wanted.name ?? original.name),
@@ -50,7 +57,7 @@ export async function planOf(
   if (obstacle !== undefined)
     throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
   mustHavePortGroups(machine, [...Object.keys(wanted.networks ?? {}), ...unconnected]);
-  const ofOtherCopies = await mustBeNew(host, vm);
+  const ofOtherCopies = [...(await mustBeNew(host, vm)), ...(isRepeated ? [becomesCopy(vm.name)] : [])];
   const drives = [...source.disks, ...source.media];
   const [format, targets] = [images.vmFormat, targetsOf({ disks: drives })];
   const isMedium = (slot: string): boolean => source.media.some((one) => one.slot === slot);
@@ -98,6 +105,14 @@ export async function planOf(
     firmware: (seen) => firmwareFor(machine, wanted.firmware, seen).firmware,
   };
 }
+
+const becomesCopy = (name: string): Finding => ({
+  id: 'vmware-imported-as-copy',
+  severity: 'warning',
+  subject: name,
+  title: `${name} gets a new UUID and new MAC addresses.`,
+  cause: 'Another VM has the UUID that its files name. They were probably imported before.',
+});
 
 function mustHavePortGroups({ name, cards }: Machine, chosen: readonly string[]): void {
   const used = [...new Set(cards.map(({ network }) => network))];

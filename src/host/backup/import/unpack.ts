@@ -2,6 +2,7 @@ import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { limits } from '../../../contract/limits.ts';
 import { temporaryFor } from '../../../files/replaceFile.ts';
 import { MiB } from '../../../util/units.ts';
 import { formatBytes } from '../../../util/words.ts';
@@ -9,7 +10,6 @@ import { damagedFile, SourceFile } from '../../adapters/vmware/vmdk/sourceFile.t
 import { writeAll } from '../images/rawImage.ts';
 import { writeData } from './copyDisk.ts';
 import type { Reading } from './foreignVm.ts';
-import { headBytes } from './formats.ts';
 import { mustHaveRoom } from './room.ts';
 
 /** The chunks of a file, read where they are. */
@@ -41,14 +41,28 @@ async function* gunzipped(file: SourceFile, signal: AbortSignal): AsyncGenerator
   }
 }
 
+/** More than any descriptor has. */
+export const packedHeadBytes = limits.diskDescriptor.value + 1;
+
 /** The first bytes within a gzip file. Writes nothing. */
 export async function unpackedHead(file: SourceFile, signal: AbortSignal): Promise<Buffer> {
   let head = Buffer.alloc(0);
   for await (const piece of gunzipped(file, signal)) {
     head = Buffer.concat([head, piece]);
-    if (head.length >= headBytes) break;
+    if (head.length >= packedHeadBytes) break;
   }
-  return head.subarray(0, headBytes);
+  return head.subarray(0, packedHeadBytes);
+}
+
+export class NotYetUnpacked extends Error {}
+
+/** A file of which only the beginning can be read. */
+export function beginningWith(head: Buffer, name: string, size: number): SourceFile {
+  const read = async (into: Buffer, at: number, length: number, position: number) => {
+    if (position + length > head.length) throw new NotYetUnpacked();
+    return { bytesRead: head.copy(into, at, position, position + length) };
+  };
+  return new SourceFile({ read }, name, size);
 }
 
 /** Unpacks up to `most` bytes into a sparse file without a name, which cannot be left behind. */

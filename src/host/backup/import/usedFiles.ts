@@ -77,7 +77,7 @@ export class UsedFiles {
         (own.has(name) || !isLitter(name)),
     );
     if (names.length === 0) return [];
-    const mayMatter = names.some((name) => own.has(name) && !/\.(?:nvram|cert)$/i.test(name));
+    const mayMatter = names.some((name) => own.has(name) && !/\.(?:nvram|cert)$|^pad$/i.test(name));
     const meanings = [
       names.some((name) => /nvram$/i.test(name))
         ? 'The .nvram has the settings, boot entries and keys of the old firmware.'

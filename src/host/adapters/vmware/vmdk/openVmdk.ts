@@ -13,6 +13,8 @@ import { descriptorIn, sector } from './sparseLayout.ts';
 /** A disk as its guest sees it. */
 export interface SourceDisk {
   size: number;
+  /** From here on, it need not be read. */
+  zerosFrom?: number;
   /** How many snapshots lie below its present state. */
   snapshots: number;
   /** Puts the bytes from `offset` on into a buffer of zeros. False if it has touched none. */
