@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { limits } from '../../../contract/limits.ts';
 import { GiB } from '../../../util/units.ts';
@@ -108,7 +109,9 @@ async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boo
   const most = isMedium ? limits.packedMedium.value : Math.ceil(1.1 * disk.capacity) + GiB;
   const begun = await open(beginningWith(head, file.name, most)).catch((error: unknown) => {
     if (error instanceof NotYetUnpacked) return undefined;
-    throw error;
+    if (!(error instanceof MinimeError) || error.kind !== 'invalid-input') throw error;
+    // Its own text may name a size that the file does not have.
+    throw damagedFile(file.name, `What it begins with is not the header of a ${format} disk of this size.`);
   });
   return {
     content: undefined,

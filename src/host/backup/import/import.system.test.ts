@@ -438,8 +438,8 @@ describe('the disk of a package', () => {
       put('disk', gzipSync(Buffer.concat([content, Buffer.alloc(3 * mib, 'y')])));
       return imported({}, { preview: true });
     };
-    await expectRefusal('damaged', preview(Buffer.from('KDMV')));
-    await expectRefusal('is not a VMDK', preview(Buffer.from('# Disk DescriptorFile')));
+    await expectRefusal('not the header of a VMDK', preview(Buffer.from('KDMV')));
+    await expectRefusal('not the header of a VMDK', preview(Buffer.from('# Disk DescriptorFile')));
     run('qemu-img', 'create', '-f', 'qcow2', '-F', 'raw', '-b', '../raw', 'disk');
     await expectRefusal('backing file', preview(get('disk')));
     run('qemu-img', 'create', '-f', 'qcow2', 'disk', '20M');
@@ -483,6 +483,12 @@ describe('the disk of a package', () => {
     await imported();
     for (const vm of fake.vms.values()) vm.spec = { ...vm.spec, disks: parseDomain(definition()).disks };
     put('../into/other.ovf', sampleOvf('ovf:href="web-sda.qcow2"'));
+    await expect(imported({ path: into, name: 'other' })).rejects.toThrow('which is a disk of');
+    const withSnapshot = definition().replace(
+      /<source file="[^>]*>/,
+      '<source file="/top"/><backingStore>$&</backingStore>',
+    );
+    for (const vm of fake.vms.values()) vm.spec = { ...vm.spec, disks: parseDomain(withSnapshot).disks };
     await expect(imported({ path: into, name: 'other' })).rejects.toThrow('which is a disk of');
   });
 

@@ -30,10 +30,12 @@ export interface ImportOptions {
 /** An `.ovf` that was put beside the disks of other VMs could name one of them. */
 async function mustTakeNoDisk({ host, images }: Place, from: FolderFiles): Promise<void> {
   for (const { name, spec } of await host.hypervisor.vms()) {
-    for (const { source, device } of spec.disks) {
-      const file =
-        source?.kind === 'file' && device !== 'cdrom' && (await from.openedAs(images.at(source.path)));
-      if (!file) continue;
+    const paths = spec.disks.flatMap(({ source, device, below = [] }) =>
+      source?.kind === 'file' && device !== 'cdrom' ? [source.path, ...below] : [],
+    );
+    for (const path of paths) {
+      const file = await from.openedAs(images.at(path));
+      if (file === undefined) continue;
       throw new MinimeError({
         kind: 'conflict',
         message: `The VM asks for ${file}, which is a disk of ${name} on this host.`,
