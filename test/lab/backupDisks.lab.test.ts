@@ -78,6 +78,7 @@ test('a shared disk is backed up while both VMs run, and the other disks stay in
     devices: rawFile(vm.pathOf('vdb'), '<shareable/>'),
   });
   await vm.start();
+  expect((await expectTruePoint(vm)).warnings).toEqual([expect.stringContaining('If one wrote')]);
   await partner.start();
   expect((await expectTruePoint(vm)).warnings).toEqual([expect.stringContaining('vdb is shared')]);
   for (const target of ['vda', 'vdb']) await vm.write(target, mib, 4096, 7);

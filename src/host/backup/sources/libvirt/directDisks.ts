@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
-import type { Disk } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
 import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
@@ -9,6 +9,7 @@ import { HandedFiles } from '../../images/checkedFiles.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';
 import type { DiskView } from '../source.ts';
 import { diskGraph, type Lookups } from './diskGraph.ts';
+import { hasOneUser } from './diskUsers.ts';
 import { nbdView } from './nbdView.ts';
 
 const endMs = 10_000;
@@ -33,15 +34,21 @@ export function directDisks(deps: Deps): { open(disk: Disk): Promise<DiskView>; 
 }
 
 /**
- * The shared disks of a running VM whose locks reach other programs. A backup job would lock the other VMs out, or fail
- * if one runs. We must not just try: libvirt can crash at the next job after such a failure.
+ * The shared disks of a running VM that another VM may have open, under locks that reach it. A backup job would
+ * fail then. We must not just try: libvirt can crash at the next job after such a failure.
  */
-export async function sharedUnderLocks(deps: Deps, disks: readonly Disk[]): Promise<Disk[]> {
+export async function sharedUnderLocks(
+  deps: Deps,
+  disks: readonly Disk[],
+  isSingleHost: boolean,
+): Promise<Disk[]> {
   const locked: Disk[] = [];
   for (const disk of disks.filter(
     ({ isShareable, isReadOnly, type }) => isShareable && !isReadOnly && type !== 'network',
   )) {
     try {
+      const path = pathOf(disk.source && (await findVolume(deps.virsh, disk.source)));
+      if (path !== undefined && (await hasOneUser(path, isSingleHost))) continue;
       await (await serveDisk(deps, { ...disk, isShareable: false })).close();
     } catch (error) {
       if (toErrorInfo(error).kind === 'conflict') locked.push(disk);
