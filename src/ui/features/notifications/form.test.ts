@@ -123,12 +123,24 @@ describe('what the admin pastes', () => {
     '"Doe, Jo; <IT>" <a@b.net>, Roe, Al (IT) <c@d.net>',
     "a@b.net, 'c@d.net' <c@d.net>;",
     'To: a@b.net (Ops)\r\nCc: mailto:c@d.net',
+    'a@b.net, c@d.net.',
+    'IT@HQ <a@b.net>, Al @ Home <c@d.net>',
+    'a＠b.net，Al <c@d.net>；',
+    'Jo <a@b.net<mailto:a@b.net>>; Al <c@d.net <mailto:c@d.net> >',
+    'To: Jo <a@b.net>, Al\n <c@d.net>',
+    'mailto:a@b.net?subject=Hello, c@d.net',
     'Admins: a@b.net, c@d.net;',
     'Jo [mailto:a@b.net]; Al (c@d.net)',
     '\uFEFF"a@b.net"\t\u202Ac@d.net\u202C\u00A0',
   ])('is understood: %j', (to) => {
     expect(typed({ emailOn: true, to, from: 'Minime <m@b.net>' })).toMatchObject({
       settings: { email: { to: ['a@b.net', 'c@d.net'], from: 'm@b.net' } },
+    });
+  });
+
+  it.each(['a@b..net', 'a@.b.net', 'ops.b.net'])('is refused as an address: %s', (wrong) => {
+    expect(typed({ emailOn: true, to: `${wrong}, Al <c@d.net>`, from: wrong })).toEqual({
+      problems: { to: `${wrong} is not an e-mail address.`, from: expect.any(String) },
     });
   });
 

@@ -97,6 +97,7 @@ export function parseForm(
       else problems.to = to.length === 0 ? words.noAddress : wrongAddress(to, path[1]);
     }
   }
+  if (form.emailOn) Object.assign(problems, strayDots(to, from));
   const server = form.emailOn && form.smtpOn ? parseSmtp(form.smtp, view.smtp) : { smtp: null };
   if ('problems' in server) problems.smtp = server.problems;
   if (form.emailOn && form.smtpOn && from === '') problems.from = words.noSender;
@@ -174,6 +175,16 @@ const knownAddresses: readonly (readonly [WebhookForm, RegExp])[] = [
 /** The service that an address belongs to, if the address shows that. */
 export const serviceAt = (url: string): WebhookForm | undefined =>
   knownAddresses.find(([, pattern]) => pattern.test(url.trim()))?.[0];
+
+/** Mail servers refuse these. The schema cannot, because it also reads what earlier releases have stored. */
+function strayDots(to: readonly string[], from: string): FormProblems {
+  const stray = /@(?:.*\.)?(?:\.|$)/;
+  const wrong = to.find((address) => stray.test(address));
+  return {
+    ...(wrong === undefined ? {} : { to: words.wrongAddress(wrong) }),
+    ...(stray.test(from) ? { from: words.wrongAddress(from) } : {}),
+  };
+}
 
 function wrongAddress(addresses: readonly string[], index: PropertyKey | undefined): string {
   const address = typeof index === 'number' ? addresses[index] : undefined;
