@@ -7,7 +7,7 @@ import { postOf } from './webhookForms.ts';
 
 export type Failure = DeliveryError['hints'] & {
   reason: string;
-  /** True if another attempt would not help. More wrong logins may even lock the account. */
+  /** True for a refusal, which is not tried again unless it `mayPass`. More wrong logins may even lock the account. */
   isFinal: boolean;
   /** True if any other message would fail too. */
   isOfChannel: boolean;
@@ -69,7 +69,10 @@ async function attempt(
       ...hints,
       reason: [message, why, remedy].filter(Boolean).join(' '),
       isFinal: finalKinds.has(kind),
-      isOfChannel: hints.retryAfterMs !== undefined || (kind !== 'invalid-input' && kind !== 'tool-failed'),
+      isOfChannel:
+        hints.retryAfterMs !== undefined ||
+        hints.mayPass === true ||
+        (kind !== 'invalid-input' && kind !== 'tool-failed'),
     };
   }
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { failoverSummarySchema } from '../../contract/cluster/failover.ts';
 import { notificationKinds } from '../../contract/cluster/notifications.ts';
-import { dayMs, minuteMs } from '../../util/units.ts';
+import { dayMs, hourMs, minuteMs } from '../../util/units.ts';
 import type { Failure } from './attempt.ts';
 
 const letterSchema = z.object({
@@ -16,8 +16,10 @@ const letterSchema = z.object({
   }),
   /** Recipients who have it already. */
   reached: z.array(z.string()).optional(),
-  /** True if it is sent again only after the settings have changed, or a test has passed. */
+  /** True if it is sent again only after the settings have changed, or another message has passed. */
   isRefused: z.boolean().optional(),
+  /** True if another message has passed since it was refused. */
+  isLastTry: z.boolean().optional(),
 });
 export type Letter = z.infer<typeof letterSchema>;
 
@@ -32,6 +34,8 @@ export const backlogSchema = z.object({
       reason: z.string(),
       isFinal: z.boolean(),
       since: z.number(),
+      /** The first attempt after this host was off, or its clock has jumped. */
+      resumedAt: z.number().optional(),
       triedAt: z.number(),
       nextAt: z.number(),
       /** True if the server has asked us to wait until `nextAt`. */
@@ -59,16 +63,32 @@ export function withLetter({ letters, trouble }: Backlog, letter: Letter): Backl
 export const isDue = ({ trouble }: Backlog, now: number): boolean =>
   trouble === undefined || now >= trouble.nextAt || now < trouble.triedAt;
 
-/** After the admin has mended the channel. */
-export const released = ({ letters }: Backlog): Backlog => ({
-  letters: letters.map((letter) => ({ ...letter, isRefused: undefined })),
+export const without = ({ letters, trouble }: Backlog, gone: readonly Letter[]): Backlog => ({
+  letters: letters.filter(({ id }) => !gone.some((letter) => letter.id === id)),
+  trouble,
 });
 
-/** Counts from the first failure, so a host that was off for a day still sends what it has not tried. */
+/** After the admin has changed the channel. */
+export const released = ({ letters }: Backlog): Backlog => ({
+  letters: letters.map((letter) => ({ ...letter, isRefused: undefined, isLastTry: undefined })),
+});
+
+/** After a message or a test has passed. A server also refuses while its directory of users is down. */
+export const proved = ({ letters }: Backlog): Backlog => ({
+  letters: letters.map(({ isRefused, ...letter }) =>
+    isRefused === true ? { ...letter, isLastTry: true } : letter,
+  ),
+});
+
+/** True if the channel works, but not for this message. */
+export const isHopeless = ({ isLastTry }: Letter, { isFinal, isOfChannel }: Failure): boolean =>
+  isLastTry === true && isFinal && !isOfChannel;
+
+/** Counts a day of attempts: a host that was off for long is up before the VM with the mail server. */
 export const isExpired = ({ at, isRefused }: Letter, { trouble }: Backlog, now: number): boolean =>
   isRefused === true
     ? now - at >= dayMs
-    : trouble !== undefined && trouble.triedAt - Math.max(at, trouble.since) >= dayMs;
+    : trouble !== undefined && trouble.triedAt - Math.max(at, trouble.resumedAt ?? trouble.since) >= dayMs;
 
 interface Attempt {
   /** Of the letter. A ping has none. */
@@ -82,14 +102,15 @@ export function afterFailure(
   failure: Failure,
   { id, settings, now }: Attempt,
 ): Backlog {
-  const { reason, isFinal, isOfChannel, reached, retryAfterMs } = failure;
+  const { reason, isFinal, isOfChannel, reached, retryAfterMs, mayPass } = failure;
+  const isRefused = isFinal && mayPass !== true;
   const since = Math.min(trouble?.since ?? now, now);
   const usualMs = now - since < patienceMs ? Math.min(now - since + 2000, minuteMs) : 5 * minuteMs;
-  const pauseMs = retryAfterMs === undefined ? (isFinal ? 0 : usualMs) : Math.min(retryAfterMs, dayMs);
+  const pauseMs = retryAfterMs === undefined ? (isRefused ? 0 : usualMs) : Math.min(retryAfterMs, dayMs);
   return {
     letters: letters.map((letter) => ({
       ...letter,
-      ...(isFinal && (isOfChannel || letter.id === id) ? { isRefused: true } : {}),
+      ...(isRefused && (isOfChannel || letter.id === id) ? { isRefused: true } : {}),
       ...(reached !== undefined && letter.id === id
         ? { reached: [...(letter.reached ?? []), ...reached] }
         : {}),
@@ -99,11 +120,17 @@ export function afterFailure(
       ...(trouble?.isFinal === true && !isFinal ? trouble : { reason, isFinal }),
       settings,
       since,
+      resumedAt: trouble && resumedAt(trouble, now),
       triedAt: now,
       nextAt: now + pauseMs,
       isAsked: retryAfterMs !== undefined,
     },
   };
+}
+
+function resumedAt(trouble: NonNullable<Backlog['trouble']>, now: number): number | undefined {
+  const idleMs = now - (trouble.isAsked ? trouble.nextAt : trouble.triedAt);
+  return idleMs > hourMs || now < trouble.triedAt ? now : trouble.resumedAt;
 }
 
 /** True if later messages wait for this one. They pass one that a single recipient defers, or that a server chokes on. */

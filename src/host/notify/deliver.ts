@@ -4,7 +4,18 @@ import { coalesce } from '../../util/queue.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
 import { trySending } from './attempt.ts';
-import { afterFailure, type Backlog, holdsUp, isDue, isExpired, type Letter, released } from './backlog.ts';
+import {
+  afterFailure,
+  type Backlog,
+  holdsUp,
+  isDue,
+  isExpired,
+  isHopeless,
+  type Letter,
+  proved,
+  released,
+  without,
+} from './backlog.ts';
 import { allChannels, type Channel, type Channels, type MessageChannel, settingsOf } from './channels.ts';
 import { changeOutbox, readOutbox } from './outbox.ts';
 import { perHost } from './perHost.ts';
@@ -95,10 +106,9 @@ async function sendRound(host: Host, channels: Channels, channel: MessageChannel
     const [{ id }, now] = [letter, clock.now()];
     if (failure === undefined) {
       const isMended = !hasFailed;
-      await changeBacklog(host, channel, ({ letters, trouble }) => ({
-        letters: letters.filter((other) => other.id !== id),
-        trouble: isMended ? undefined : trouble,
-      }));
+      await changeBacklog(host, channel, (before) => without(isMended ? proved(before) : before, [letter]));
+    } else if (isHopeless(letter, failure)) {
+      await giveUp(host, channel, [letter]);
     } else {
       hasFailed = true;
       await changeBacklog(host, channel, (before) => afterFailure(before, failure, { id, settings, now }));
@@ -112,10 +122,10 @@ async function sendRound(host: Host, channels: Channels, channel: MessageChannel
 async function dropExpired(host: Host, channel: MessageChannel): Promise<void> {
   const backlog = (await readOutbox(host))[channel];
   const old = backlog.letters.filter((letter) => isExpired(letter, backlog, host.clock.now()));
-  if (old.length === 0) return;
-  await changeBacklog(host, channel, ({ letters, trouble }) => ({
-    letters: letters.filter(({ id }) => !old.some((letter) => letter.id === id)),
-    trouble,
-  }));
-  await noteGivenUp(host, channel, old);
+  if (old.length > 0) await giveUp(host, channel, old);
+}
+
+async function giveUp(host: Host, channel: MessageChannel, letters: readonly Letter[]): Promise<void> {
+  await changeBacklog(host, channel, (before) => without(before, letters));
+  await noteGivenUp(host, channel, letters);
 }

@@ -164,7 +164,7 @@ describe('messages that wait', () => {
   it('are given up after a day, and the problem stays until a test passes', async () => {
     fake.onMail = failing('timeout');
     await tell('one');
-    await after(24 * hourMs);
+    for (let hour = 0; hour < 24; hour++) await after(hourMs);
     expect((await readJournal(fake.host)).events).toContainEqual(
       expect.objectContaining({ text: 'n1 has given up sending 1 message by e-mail.', details: ['one'] }),
     );
@@ -304,4 +304,54 @@ it('a certificate that lacks lines is not stored', async () => {
   await expect(edit({ certificates: { webhook } })).rejects.toThrow(
     'The certificate for the webhook is not valid.',
   );
+});
+
+describe('an alarm', () => {
+  it('outlasts a proxy that refuses while the VM behind it is down', async () => {
+    fake.onPost = failing('not-found', { mayPass: true });
+    await tell('one');
+    await tell('two');
+    await after(1);
+    expect(fake.onPost).toHaveBeenCalledTimes(2);
+    expect(await problems()).toEqual(['error notifications-refused webhook']);
+    fake.onPost = working;
+    await after(minuteMs);
+    expect([fake.posts, await problems()]).toMatchObject([
+      [{ text: '[lab] one' }, { text: '[lab] two' }],
+      [],
+    ]);
+  });
+
+  it.each(['auth-failed', 'invalid-input'] as const)(
+    'that was refused (%s) follows the next that passes',
+    async (kind) => {
+      fake.onMail = failing(kind);
+      await tell('one');
+      fake.onMail = working;
+      await tell('two');
+      await after(10_000);
+      expect([mailed(), await problems()]).toEqual([['two', 'one'], []]);
+    },
+  );
+
+  it('that a working channel refuses again is given up, and ends its problem', async () => {
+    fake.onMail = ({ subject }) => (subject.endsWith('one') ? failing('invalid-input')() : working());
+    await tell('one');
+    await sendTest(fake.host);
+    await after(10_000);
+    expect(await problems()).toEqual([]);
+    expect((await readJournal(fake.host)).events).toContainEqual(
+      expect.objectContaining({ details: ['one'] }),
+    );
+  });
+
+  it('outlasts a weekend without power, although the mail server boots after its host', async () => {
+    fake.onMail = failing('unreachable');
+    await tell('one');
+    await reboot();
+    await after(60 * hourMs);
+    fake.onMail = working;
+    await after(5 * minuteMs);
+    expect(mailed()).toEqual(['one']);
+  });
 });

@@ -5,7 +5,7 @@ import { oneAtATime } from '../../util/queue.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { tryPinging, trySending } from './attempt.ts';
-import { afterFailure, isDue, type Letter, released, withLetter } from './backlog.ts';
+import { afterFailure, isDue, type Letter, proved, withLetter } from './backlog.ts';
 import { type Channel, messageChannels } from './channels.ts';
 import { changeBacklog, deliverWaiting, fingerprintOf } from './deliver.ts';
 import { type Message, testMessage } from './message.ts';
@@ -113,8 +113,7 @@ export async function sendTest(host: Host): Promise<Deliveries> {
 
 async function noteMended(host: Host, channel: Channel): Promise<void> {
   const backlog = (await readOutbox(host))[channel];
-  if (backlog.trouble !== undefined || backlog.letters.length > 0)
-    await changeBacklog(host, channel, released);
+  if (backlog.trouble !== undefined || backlog.letters.length > 0) await changeBacklog(host, channel, proved);
   // An earlier release may have begun the event.
   else await noteTrouble(host, channel, backlog);
 }

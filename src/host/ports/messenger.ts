@@ -14,6 +14,8 @@ export type PostBody = object | string;
 interface Hints {
   /** How long the server asks us to wait. */
   retryAfterMs?: number | undefined;
+  /** True if a refusal may end by itself, and further attempts do no harm. */
+  mayPass?: boolean;
   /** The recipients for whom the server has taken the mail all the same. */
   reached?: readonly string[];
 }

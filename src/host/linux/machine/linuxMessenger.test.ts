@@ -39,9 +39,10 @@ beforeEach(async () => {
     request.on('end', () => {
       const type = request.headers['content-type'];
       got.push({ path: request.url, type, body: type === 'application/json' ? JSON.parse(text) : text });
-      const { status, ...headers } = Object.fromEntries(new URL(request.url ?? '', base).searchParams);
+      const { status, page, ...headers } = Object.fromEntries(new URL(request.url ?? '', base).searchParams);
       calls.push(`${request.method} ${request.headers['user-agent']}`);
-      if (status !== undefined) response.writeHead(Number(status), headers).end();
+      if (status !== undefined)
+        response.writeHead(Number(status), headers).end(Buffer.from(page ?? '', 'hex'));
       else if (request.url === '/ping/get-only')
         response.writeHead(request.method === 'GET' ? 200 : 405).end();
       else if (request.url === '/moved') response.writeHead(302, { location: '/taken' }).end();
@@ -111,6 +112,18 @@ describe('a webhook', () => {
       kind,
       hints: { retryAfterMs },
     });
+  });
+
+  it.each([
+    [404, '404 page not found', true],
+    [405, '<html><title>405 Not Allowed</title></html>', true],
+    [302, '', true],
+    [404, '{"message": "Unknown Webhook", "code": 10015}', false],
+    [404, 'no_service', false],
+    [410, '', false],
+  ])('tells a proxy from the service: %i %s', async (status, page, mayPass) => {
+    const url = `${base}/?status=${status}&page=${Buffer.from(page).toString('hex')}`;
+    await expect(messenger.post(url, body)).rejects.toMatchObject({ hints: { mayPass } });
   });
 
   it('names the server that a redirect leads to', async () => {

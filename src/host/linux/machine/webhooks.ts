@@ -41,8 +41,15 @@ function refused(url: string, what: string, answer: Answer): DeliveryError {
     ...(said === '' ? {} : { cause: `It answered: ${said}` }),
     ...(retryAfterMs !== undefined && status >= 400 ? notNow : meaningOf(answer)),
   };
-  return new DeliveryError(info, { retryAfterMs });
+  return new DeliveryError(info, { retryAfterMs, mayPass: mayBeOfProxy(answer) });
 }
+
+/**
+ * While the service behind it is down, a proxy may have no route, or show a page that takes no POST. The services themselves
+ * refuse in JSON or, like Slack, with a code such as `no_service`, and Discord restricts those who then try again.
+ */
+const mayBeOfProxy = ({ status, said }: Answer): boolean =>
+  [302, 303, 307, 403, 404, 405].includes(status) && !/^(?:\{|[a-z]+_[a-z])/.test(said);
 
 const notNow = { kind: 'tool-failed' } as const;
 
