@@ -14,6 +14,7 @@ import {
 } from './backup.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { sameDiskSchema } from './sameDisk.ts';
+import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl
@@ -59,7 +60,6 @@ export const placeSchema = z.object({
 });
 export type Place = z.infer<typeof placeSchema>;
 
-/** Summary of the restore points of one VM. */
 /** What a new host needs beside the VM. */
 export const recoverySchema = z.object({
   /** The jobs that backed it up. */
@@ -69,7 +69,12 @@ export const recoverySchema = z.object({
 });
 export type Recovery = z.infer<typeof recoverySchema>;
 
+/** Summary of the restore points of one VM. */
 const storedVmSchema = z.object({
+  /** The host that made its latest point, and the ID of that site. Present only with `recent`. */
+  origin: z.object({ host: z.string(), site: z.string().optional() }).optional(),
+  /** The networks, filters and pools in that point. Present only with `recent`. */
+  uses: z.array(offeredObjectSchema).optional(),
   /** From its latest point. Present only with `recent`. */
   recovery: recoverySchema.optional(),
   /** True if its latest point was made on VMware. */
@@ -92,6 +97,8 @@ export const surveySchema = z.object({
   /** Bytes that backups add per day, estimated from up to four of the latest points of each VM. */
   perDay: bytes,
   vms: z.array(storedVmSchema),
+  /** The latest record of each site that has backed up there. Present only with `recent`. */
+  sites: z.array(siteRecordSchema).optional(),
   /** UUIDs of VMs that were started directly from a restore point and may still need it. */
   users: z.array(z.string()),
   /** Why nothing can be written there. It can be read. */
@@ -166,6 +173,13 @@ const wantedDisks = z.array(z.string()).min(1).optional();
 /** True if encrypted disks are to come back without encryption. */
 const decrypt = z.boolean().optional();
 
+const onOtherHost = {
+  /** True if the VM is to keep only what it needs to find its disks and its network. */
+  basicHardware: z.boolean().optional(),
+  /** Networks, filters and pools of the restore point to create and start, unless the host has them. */
+  recreate: z.array(libvirtObjectSchema).max(mostObjects).optional(),
+};
+
 const vmNameSchema = z
   .string()
   .trim()
@@ -184,6 +198,9 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     folder: folderSchema.optional(),
     start: startSchema,
     decrypt,
+    ...onOtherHost,
+    /** True if it is to start with its host. */
+    autostart: z.boolean().optional(),
   }),
   /**
    * Creates a separate VM beside the original. `folder`: for its disks. Default: where those of the original
@@ -195,6 +212,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     folder: folderSchema.optional(),
     start: startSchema,
     decrypt,
+    ...onOtherHost,
   }),
   /** Writes only the disks, as files in a folder of the host. No VM is created or changed. */
   z.object({
@@ -346,7 +364,12 @@ export const backupWork = {
   /** The notes of that restore. Changes nothing. `ofMove`: a move to KVM asks, while the VM still runs on VMware. */
   'preview-restore': {
     params: ofPoint.extend({ to: restoreTargetSchema, ofMove: z.boolean().optional() }),
-    result: z.object({ notes: z.array(z.string()), generation: seenGenerationSchema }),
+    result: z.object({
+      notes: z.array(z.string()),
+      generation: seenGenerationSchema,
+      /** What `recreate` could create or start. */
+      lacking: z.array(offeredObjectSchema).optional(),
+    }),
   },
   /** Makes a VM from files of VMware, and leaves it off. `newUuid`: for one that does not keep its own. */
   import: { params: vmImportSchema.extend({ newUuid: vmUuidSchema.optional() }), result: importedVmSchema },

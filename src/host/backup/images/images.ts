@@ -1,4 +1,7 @@
 import type { XmlElement } from '../../../util/xml.ts';
+import { type FitOptions, type Fitted } from '../../linux/libvirt/fit/fit.ts';
+import { type LibvirtObjects } from '../../linux/libvirt/objects/objects.ts';
+import { type VmContent } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { ownPath } from '../../util/ownPath.ts';
 import type { Extent } from './blocks.ts';
@@ -79,6 +82,11 @@ export const qemuImages = (runner: Runner): Images => ({
  * not. `xml`: the definition of the VM, which may name a user of its own.
  */
 export interface ForVms {
+  readonly objects: Pick<LibvirtObjects, 'usedBy' | 'find' | 'create' | 'start'>;
+  /** Adapts a VM of another host to this one. */
+  fit(content: VmContent, options: FitOptions): Promise<Fitted>;
+  /** Why this host would not define the VM. Undefined if it would. One call at a time on a host. */
+  refusalOf(xml: string): Promise<string | undefined>;
   /** Rejects with `not-permitted` unless the VM could use disks that are created in this folder. */
   mustReach(xml: string, folder: string): Promise<void>;
   /** Gives the VM a disk that was just created, and hides it from other users. */

@@ -21,6 +21,7 @@ import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { Limiter } from './limiter.ts';
 import { DiskReading } from './readDisks.ts';
+import { recordSite } from './recordSite.ts';
 
 /** After an interruption, how long copying may take to close its files. */
 const settleMs = 10_000;
@@ -115,8 +116,7 @@ const oneAtATime = <T>(host: Host, { uuid, name }: SourceVm, work: () => Promise
   return exclusivelyOr(host, `backup-${uuid}`, { waitS: 0, occupied }, work);
 };
 
-interface Context {
-  host: Host;
+interface Context extends Storage {
   source: BackupSource;
   vm: SourceVm;
   writer: PointWriter;
@@ -186,8 +186,11 @@ class Backup {
       recovery: this.#options.recovery,
       madeBy: { cluster: await ownerOf(host), retention: this.#options.retention },
     };
+    const ofVm = [...files, ...(snapshot.files ?? [])];
+    const writtenTo = { id: this.#context.repositoryId, folder: this.#options.repository };
+    const ofSite = await recordSite(this.#context, ofVm, writtenTo);
     await mustBeWorthBackingUp(host, vm);
-    return await writer.publish(facts, [...files, ...(snapshot.files ?? [])]);
+    return await writer.publish(facts, [...ofVm, ...ofSite]);
   }
 
   async #begin(): Promise<DiskSnapshot> {

@@ -111,6 +111,9 @@ export function workers(platform: Platform): Workers {
       : {
           format: images.vmFormat,
           decrypt: to.decrypt,
+          basicHardware: to.basicHardware,
+          recreate: to.recreate,
+          autostart: to.kind === 'in-place' && to.autostart,
           start: to.start !== 'no',
           instant: to.start === 'at-once' && images.layer !== undefined,
         }),
@@ -257,10 +260,14 @@ export function workers(platform: Platform): Workers {
       const source = { ...(await sourceOf(at)), signal: options.signal };
       const generation =
         replacesVm(to) && ofMove !== true ? await seenGeneration(host, source.point.manifest.vm) : undefined;
-      const { notes = [] } = await (to.kind === 'vmware'
+      const planned = await (to.kind === 'vmware'
         ? restoreToVmware(host, source, to, { ...options, preview: true })
         : restore(host, source, to, { ...optionsOf(to), ...options, preview: true, ofMove }));
-      return { notes, generation };
+      return {
+        notes: planned.notes ?? [],
+        generation,
+        lacking: 'lacking' in planned ? planned.lacking : undefined,
+      };
     },
     import: ({ newUuid, ...wanted }, options) => importVm(platform, wanted, { ...options, newUuid }),
     'preview-import': (wanted, options) => importVm(platform, wanted, { ...options, preview: true }),

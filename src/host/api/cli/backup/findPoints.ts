@@ -36,10 +36,16 @@ const isOf = (vm: string, { good, bad }: Points): boolean =>
   good.some(({ manifest }) => manifest.vm.uuid === vm || manifest.vm.name === vm) ||
   bad.some(({ uuid, vmName }) => uuid === vm || vmName === vm);
 
-/** All points of one VM. Rejects with `invalid-input` if several VMs have that name. */
+const uuidOf = ({ good, bad }: Points): string | undefined => good[0]?.manifest.vm.uuid ?? bad[0]?.uuid;
+
+/** All points of one VM. Of several that had this name, the one that has it on this host now; otherwise rejects with `invalid-input`. */
 export async function findVm(storage: Storage, options: FindOptions, vm: string): Promise<Points> {
-  const [found, ...others] = await findPoints(storage, options, vm);
-  if (found === undefined || others.length > 0) throw ambiguous(vm);
+  const all = await findPoints(storage, options, vm);
+  // A repository can be read on a machine without libvirt.
+  const here = all.length === 1 ? [] : await storage.host.hypervisor.vms().catch(() => []);
+  const present = here.find(({ name }) => name === vm);
+  const found = all.find((points) => all.length === 1 || uuidOf(points) === present?.uuid);
+  if (found === undefined) throw ambiguous(vm, all);
   return found;
 }
 
@@ -74,9 +80,9 @@ export async function findPoint(
   throw new MinimeError({ kind: 'not-found', message: `There is no restore point ${name ?? ''} of ${vm}.` });
 }
 
-const ambiguous = (vm: string): MinimeError =>
+const ambiguous = (vm: string, all: readonly Points[]): MinimeError =>
   new MinimeError({
     kind: 'invalid-input',
     message: `Several VMs were called ${vm}.`,
-    remedy: 'Name the one you mean by its uuid: "vmcl backup list" with --json shows them.',
+    remedy: `Name the one you mean by its uuid: ${all.map((points) => `${uuidOf(points)} (last restore point ${points.good.at(-1)?.manifest.name ?? points.bad.at(-1)?.name})`).join(', ')}.`,
   });

@@ -47,7 +47,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
         })),
       );
       const lines = [
-        ...points.map(describe),
+        ...describeAll(points),
         ...damaged.map(({ problem }) => `error: ${problem}`),
         ...new Set(damaged.flatMap(({ remedy }) => remedy ?? [])),
       ];
@@ -152,9 +152,20 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
       const names = old.map(({ manifest }) => ({ vm: manifest.vm, name: manifest.name }));
       const heading = yes === true ? 'Deleted:' : 'Would be deleted (do it with --yes):';
       const text =
-        old.length === 0 ? 'There is nothing to delete.' : [heading, ...old.map(describe)].join('\n');
+        old.length === 0 ? 'There is nothing to delete.' : [heading, ...describeAll(old)].join('\n');
       answer(context, flags, { deleted: yes === true, points: names }, text);
     });
+}
+
+/** VMs that share a name get their UUID at the end of the line, so that the other columns stay where they are. */
+function describeAll(points: readonly Point[]): string[] {
+  const owners = new Map<string, Set<string>>();
+  for (const { uuid, name } of points.map(({ manifest }) => manifest.vm))
+    owners.set(name, (owners.get(name) ?? new Set<string>()).add(uuid));
+  return points.map((point) => {
+    const { uuid, name } = point.manifest.vm;
+    return owners.get(name)?.size === 1 ? describe(point) : `${describe(point)}  uuid ${uuid}`;
+  });
 }
 
 const describe = ({

@@ -32,6 +32,8 @@ interface RestoreFlags extends FindOptions {
   disk?: string[];
   atOnce?: boolean;
   decrypt?: boolean;
+  basicHardware?: boolean;
+  withNetworks?: boolean;
   format: DiskFormat;
   json?: boolean;
 }
@@ -58,6 +60,14 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       'with --as or --replace: the VM can be started now, and reads from the restore point until its disks are copied',
     )
     .option('--decrypt', 'with --as or --replace: disks that were encrypted come back without encryption')
+    .option(
+      '--basic-hardware',
+      'with --as or --replace: if this host refuses the definition, keep only what the guest needs to find its disks and its network',
+    )
+    .option(
+      '--with-networks',
+      "with --as or --replace: create and start the VM's virtual networks, network filters and directory pools, unless this host has them",
+    )
     .addOption(new Option('--format <format>', 'of the disks').choices(diskFormats).default('qcow2'))
     .option(...anyKeyOption)
     .option(...jsonOption)
@@ -73,6 +83,8 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
         format,
         preview,
         decrypt: flags.decrypt,
+        basicHardware: flags.basicHardware,
+        recreate: flags.withNetworks === true ? ('proposed' as const) : undefined,
         onProgress: progressLines(context, flags),
       };
       const outcome = await untilStopped(async (signal): Promise<Outcome> => {

@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import { folderOfPool } from '../../../linux/libvirt/definitions/volumes.ts';
+import { fitToHost } from '../../../linux/libvirt/fit/fit.ts';
+import { LibvirtObjects } from '../../../linux/libvirt/objects/objects.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { giveTo, isDenied, userOf } from '../../../linux/libvirt/qemuUser.ts';
 import { qemuOwner } from '../../../linux/libvirt/state-files/stateFiles.ts';
@@ -14,9 +16,13 @@ import type { VmSpec } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { ForVms } from '../../images/images.ts';
 import { mustReach } from '../../sources/libvirt/mustReach.ts';
+import { refusalOf } from './refusal.ts';
 import { isMissing, startSocket } from './served/socketUnit.ts';
 
 export const linuxForVms = (runner: Runner): ForVms => ({
+  objects: new LibvirtObjects(new Virsh(runner)),
+  fit: (content, options) => fitToHost(runner, content, options),
+  refusalOf: (xml) => refusalOf(new Virsh(runner), xml),
   mustReach: async (xml, folder) => await mustReach(runner, await userOf(runner, xml), folder),
   handOver: async (xml, path) => await giveTo(await userOf(runner, xml), path),
   serve: async (xml, socket) => {

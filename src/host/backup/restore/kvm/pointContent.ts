@@ -6,6 +6,7 @@ import type { VmContent } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 import { libvirtFiles } from '../../sources/libvirt/definition.ts';
 import { damaged, type Point, pointFiles, readPointFile } from '../../targets/repository/points/points.ts';
+import { siteFiles } from '../../targets/repository/points/siteFiles.ts';
 import { isLost } from '../../targets/repository/trouble.ts';
 
 /**
@@ -21,7 +22,11 @@ export async function contentOf(point: Point): Promise<VmContent> {
       remedy: 'Update the host program, or restore only its disks.',
     });
   }
-  const files = await pointFiles(point);
+  // Damage to what it says of the site must not cost the VM.
+  const ofVm = point.manifest.files.filter(
+    ({ path }) => path !== siteFiles.site && path !== siteFiles.objects,
+  );
+  const files = await pointFiles({ ...point, manifest: { ...point.manifest, files: ofVm } });
   const [xml, nvram, devices] = [libvirtFiles.xml, libvirtFiles.nvram, libvirtFiles.devices].map(
     (name) => files.find(({ path }) => path === name)?.bytes,
   );

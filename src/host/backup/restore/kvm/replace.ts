@@ -18,6 +18,7 @@ import { summaryOf } from '../../targets/repository/survey.ts';
 import { type DiskFile, mustHaveRoom } from '../diskFiles.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition } from './planVm.ts';
+import { mustBeAccepted, withoutDevices } from './refusal.ts';
 import {
   describe,
   folderOf,
@@ -28,7 +29,7 @@ import {
   type RestoreOptions,
   wantedDisks,
 } from './restorePlan.ts';
-import { useRestored } from './useRestored.ts';
+import { type Define, useRestored } from './useRestored.ts';
 import { contentHere, isOfVmware } from './vmwareContent.ts';
 import { mustStartAgain, notStarted, startUnlessOn, whileOff } from './whileOff.ts';
 
@@ -45,6 +46,8 @@ export interface ReplacementOptions extends RestoreOptions {
   turnOff?: boolean;
   /** Start it afterwards, also if it was off. */
   start?: boolean;
+  /** Have it start with its host. */
+  autostart?: boolean | undefined;
   /** True if this host did not have the VM when the restore was ordered. One that has come since is not rolled back. */
   wasAbsent?: boolean | undefined;
   /** See `seenGeneration`. */
@@ -86,7 +89,7 @@ export async function planReplacement(
     : await mustBeReplaceable(host, vm, replacing);
   const partly = options.disks !== undefined;
   const isArriving = present === undefined && isOfVmware(source.point);
-  if (isArriving && all.some(({ name }) => name === vm.name)) throw nameInUse(vm.name);
+  if (!partly && all.some(({ uuid, name }) => name === vm.name && uuid !== vm.uuid)) throw nameInUse(vm.name);
   if (partly && present === undefined) throw gone(vm.name);
   const isOutdated = present !== undefined && isOutdatedOnKvm(await knownCopies(host), present);
   if (partly && isOutdated) throw onlyOutdated(vm.name);
@@ -108,13 +111,14 @@ export async function planReplacement(
     );
   const presentContent = async (): Promise<VmContent | undefined> =>
     present && (await host.hypervisor.content(vm.uuid));
-  const here = await contentHere(host, source);
+  const here = await contentHere(host, source, { ...options, keepsTuning: present !== undefined });
   const stored = here.content;
   const { files, notes } = await forVm(
     host,
     source,
     wanted,
-    { here, presentXml: (await presentContent())?.xml },
+    // With single disks, the VM keeps the definition that it has.
+    { here: partly ? { ...here, notes: [] } : here, presentXml: (await presentContent())?.xml },
     options,
   );
   const oldNvram = present?.spec.nvramPath;
@@ -131,6 +135,7 @@ export async function planReplacement(
     };
   };
   const planned = await restored();
+  await mustBeAccepted(host, source.images, { name: vm.name, xml: planned.xml }, options);
   const former =
     partly || present === undefined
       ? undefined
@@ -150,16 +155,17 @@ export async function planReplacement(
   const held =
     isOfVmware(source.point) && cause === 'restore' ? await heldAutostartOf(host, vm.uuid) : undefined;
   const hasAutostart =
-    present === undefined || isOutdated ? held !== undefined || hadAutostart : present.autostart;
+    options.autostart === true ||
+    (present === undefined || isOutdated ? held !== undefined || hadAutostart : present.autostart);
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
-    await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true });
+    await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true }).catch(withoutDevices);
     const made = files.map(({ path }) => path);
     const mustStart = async ({ xml }: VmContent): Promise<void> =>
       turnOff ? await mustStartAgain(host, source.images, { ...vm, xml, made }) : undefined;
     await mustStart(planned);
 
-    const make = async (): Promise<void> => {
+    const make = async (define: Define): Promise<void> => {
       // A silent VMware host takes long to ask, and a running VM is down now: its hosts were asked before its shutdown.
       await mustBeReplaceable(host, vm, {
         ...replacing,
@@ -170,32 +176,34 @@ export async function planReplacement(
       if (former !== undefined)
         await keepFormer(source.images, former, await host.hypervisor.content(vm.uuid));
       const { notes: _, xml, ...content } = await restored();
-      await host.hypervisor.define(
-        vm.uuid,
-        { ...content, xml: withCopyMark(xml, order.mark) },
-        { isRestore: true },
-      );
+      await define({ ...content, xml: withCopyMark(xml, order.mark) });
       // Once the switch is recorded, a failover can no longer use the definition that the quorum disk has.
       if (present !== undefined) await whyUnsecured(host, vm.uuid, whileDownMs);
     };
     const to = { id: kvmCopyId(order.mark), host: await nodeNameOf(host) };
     let toStart = options.start === true;
-    const switchOver = (): Promise<void> =>
+    const switchOver = (define: Define): Promise<void> =>
       order.switchTo({
         to,
         point: source.point.manifest.name,
         overwrites: present && kvmCopyId(present.spec.copyMark),
         toStart,
-        make,
+        make: () => make(define),
       });
     const user = { ...vm, cluster: await clusterHosts(host) };
-    const disks = { files, vm: user, xml: planned.xml, onProgress: options.onProgress };
-    await useRestored(host, source, disks, async () => {
-      if (!turnOff) return await switchOver();
+    const disks = {
+      files,
+      vm: user,
+      xml: planned.xml,
+      onProgress: options.onProgress,
+      isRepeated: replacing.isMove,
+    };
+    await useRestored(host, source, disks, async (define) => {
+      if (!turnOff) return await switchOver(define);
       // Checked again, since restoring the disks took a while.
       await mustBeReplaceable(host, vm, replacing);
       await mustStart(await restored());
-      if (await whileOff(host, vm, order, switchOver)) toStart = true;
+      if (await whileOff(host, vm, order, () => switchOver(define))) toStart = true;
     });
     // From here on the restored disks are those of the VM, so they stay even if it does not start.
     const failure = toStart

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
+import { type OfferedObject } from '../../../../contract/backups/site.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { readdir } from '../../../util/files.ts';
@@ -8,6 +9,8 @@ import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { type DiskFile, fileExists, noFolder, restoreConflict, restoreFiles } from '../diskFiles.ts';
 import { restoredDefinition } from './planVm.ts';
+import { type Recreate, recreateObjects } from './recreate.ts';
+import { mustBeAccepted } from './refusal.ts';
 import { planReplacement, type Replacement, type ReplacementOptions } from './replace.ts';
 import {
   describe,
@@ -33,16 +36,23 @@ export async function restore(
   host: Host,
   source: Source,
   to: RestoreTo,
-  { preview = false, ...options }: ReplacementOptions,
-): Promise<Restored & Partial<Replacement>> {
+  { preview = false, recreate, ...options }: ReplacementOptions & { recreate?: Recreate | undefined },
+): Promise<Restored & Partial<Replacement> & { lacking?: OfferedObject[] }> {
   if (!preview) await keepForRestore(source.point, host.clock.now());
+  const isWholeVm = to.kind === 'new-vm' || (to.kind === 'in-place' && options.disks === undefined);
+  // First, since the disks may go to the folder of a pool.
+  const { notes = [], lacking = [] } = isWholeVm ? await recreateObjects(source, { recreate, preview }) : {};
   const { result, carryOut } = await (to.kind === 'images'
     ? planImages(source, to.folder, options)
     : to.kind === 'new-vm'
       ? planNewVm(host, source, { into: to.folder, name: to.name }, options)
       : planReplacement(host, source, to.folder, { ...options, preview }));
   if (!preview) await carryOut();
-  return result;
+  return {
+    ...result,
+    notes: [...notes, ...result.notes],
+    ...(preview && lacking.length > 0 ? { lacking } : {}),
+  };
 }
 
 /** Restores disks of a point to a folder, and overwrites nothing there. */
@@ -73,7 +83,7 @@ export async function planNewVm(
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
     throw restoreConflict(`There is a VM ${name} already.`);
   const into = wanted ?? (await folderOfFirst(host, source));
-  const here = await contentHere(host, source);
+  const here = await contentHere(host, source, options);
   const { content } = here;
   const { files, notes } = await forVm(
     host,
@@ -89,6 +99,7 @@ export async function planNewVm(
     { xml: content.xml, presentXml: undefined },
     { copy: vm, files, nvramPath },
   );
+  await mustBeAccepted(host, source.images, { name, xml }, options);
   // It has no device or disk of the original that these would identify.
   const restored = { ...content, xml, devices: undefined };
   const carryOut = async (): Promise<void> => {
@@ -98,9 +109,7 @@ export async function planNewVm(
       xml,
       onProgress: options.onProgress,
     };
-    await useRestored(host, source, disks, () =>
-      host.hypervisor.define(vm.uuid, restored, { isRestore: true }),
-    );
+    await useRestored(host, source, disks, (define) => define(restored));
   };
   return { result: { disks: files.map(describe), vm, notes: [...more, ...notes] }, carryOut };
 }

@@ -29,6 +29,8 @@ export interface RestoreOptions {
   instant?: boolean | undefined;
   /** Restore encrypted disks without encryption. */
   decrypt?: boolean | undefined;
+  /** The way out if this host refuses the definition. */
+  basicHardware?: boolean | undefined;
   onProgress: (progress: Progress) => void;
 }
 

@@ -1,5 +1,7 @@
 import { dirname } from 'node:path';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { Host } from '../../../host.ts';
+import { type VmContent } from '../../../ports/hypervisor.ts';
 import { rm } from '../../../util/files.ts';
 import type { Images } from '../../images/images.ts';
 import type { Progress } from '../../progress.ts';
@@ -34,17 +36,22 @@ interface RestoredDisks {
   /** Its definition with these disks. */
   xml: string;
   onProgress: (progress: Progress) => void;
+  /** True if Minime tries again by itself, so that disks which stay would fill the storage. */
+  isRepeated?: boolean;
 }
+
+/** Defines the restored VM. */
+export type Define = (content: VmContent) => Promise<void>;
 
 /**
  * Restores the disks of a VM, then runs `work`, which puts them to use. If `work` fails, the disks are
- * deleted, since they would be in the way of the next attempt, unless the VM may have them.
+ * deleted, since they would be in the way of the next attempt, unless the VM may have them, or only its definition was refused.
  */
 export async function useRestored(
   host: Host,
   source: Source,
-  { files, vm, xml, onProgress }: RestoredDisks,
-  work: () => Promise<void>,
+  { files, vm, xml, onProgress, isRepeated = false }: RestoredDisks,
+  work: (define: Define) => Promise<void>,
 ): Promise<void> {
   const at = placeOfPoint(source.point);
   const { repository } = source.point;
@@ -63,10 +70,24 @@ export async function useRestored(
   const onKept = (): void => {
     isUsed = true;
   };
+  const paths = files.map(({ path }) => path);
+  const areWorthKeeping = !isRepeated && files.every(({ below }) => below === undefined);
+  let isRefused = false;
+  const define: Define = (content) =>
+    host.hypervisor.define(vm.uuid, content, { isRestore: true }).catch((error: unknown) => {
+      const info = toErrorInfo(error);
+      if (!areWorthKeeping || !['invalid-input', 'conflict'].includes(info.kind)) throw error;
+      isRefused = true;
+      const kept = `The restored disks are complete, and stay: ${paths.join(', ')}. Make a VM from them, or delete them and restore again.`;
+      throw new MinimeError({ ...info, remedy: `${info.remedy ?? ''} ${kept}`.trim() });
+    });
   try {
     await restoreFiles(source, files, onProgress);
-    const paths = files.map(({ path }) => path);
-    await handOverFor({ host, images }, { uuid: vm.uuid, xml, paths, before, onKept }, work);
+    await handOverFor(
+      { host, images },
+      { uuid: vm.uuid, xml, paths, before, onKept, mustStay: () => isRefused },
+      () => work(define),
+    );
   } catch (error) {
     if (isNoted && !isUsed) await repository.endUse(at, vm.uuid);
     throw error;
@@ -81,18 +102,21 @@ interface NewDisks {
   before: readonly string[];
   /** Called if they stay although the work has failed. */
   onKept?: () => void;
+  /** Asked once the work has failed. */
+  mustStay?: () => boolean;
 }
 
 /** Gives new files to a VM, then runs `work`, which defines it. If that fails, deletes them unless the VM may have them. */
 export async function handOverFor(
   { host, images }: { host: Host; images: Images },
-  { uuid, xml, paths, before, onKept }: NewDisks,
+  { uuid, xml, paths, before, onKept, mustStay }: NewDisks,
   work: () => Promise<void>,
 ): Promise<void> {
   try {
     for (const path of paths) await images.forVms?.handOver(xml, path);
     await work();
   } catch (error) {
+    if (mustStay?.() === true) throw error;
     // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
     const now = await diskFilesOf(host, uuid).catch(() => undefined);
     if (now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))) onKept?.();

@@ -4,6 +4,7 @@ import { domainOf, targetsOf } from '../../../../vmware/domain.ts';
 import { type Machine, machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
 import type { Host } from '../../../host.ts';
+import { type FitOptions } from '../../../linux/libvirt/fit/fit.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { networksOf } from '../../../vmware/hosts/settings.ts';
@@ -44,14 +45,32 @@ async function loadersOf({ points, point }: Omit<Source, 'signal'>, { firmware, 
   return loaders;
 }
 
+/** Every restore and test boot gets its VM from here. `lostKvm`: it was made for KVM, and is emulated on this host. */
+export async function contentHere(
+  host: Host,
+  source: Omit<Source, 'signal'>,
+  { isTest = false, basicHardware, keepsTuning = isTest }: FitOptions & { isTest?: boolean } = {},
+): Promise<ContentHere & { lostKvm: boolean }> {
+  const found = await contentForKvm(host, source, isTest);
+  const fitted = await source.images.forVms?.fit(found.content, { basicHardware, keepsTuning });
+  if (fitted === undefined) return { ...found, lostKvm: false };
+  const [before, after] = [found, fitted].map(({ content }) => attribute(storedDomain(content.xml), 'type'));
+  return {
+    ...found,
+    content: fitted.content,
+    notes: [...found.notes, ...fitted.notes],
+    lostKvm: before !== after,
+  };
+}
+
 /**
  * A VMware VM is translated again: its `domain.xml` was made for no particular host, and with the networks of that day.
  * `isTest`: a test boot has no network, and finds out by itself whether KVM works.
  */
-export async function contentHere(
+async function contentForKvm(
   host: Host,
   source: Omit<Source, 'signal'>,
-  { isTest = false } = {},
+  isTest: boolean,
 ): Promise<ContentHere> {
   const { point, images } = source;
   const stored = await contentOf(point);

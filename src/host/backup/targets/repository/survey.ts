@@ -2,8 +2,10 @@ import type { PointSummary, Retention } from '../../../../contract/backups/backu
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { timeOf, widest } from '../../../../contract/backups/retention.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';
+import { offered } from '../../../linux/libvirt/objects/harmless.ts';
 import type { SigningKeys } from './key.ts';
 import { type Point, parentsOf, readPoint } from './points/points.ts';
+import { objectsOf, sitesOf } from './points/siteFiles.ts';
 import type { Repository } from './repository.ts';
 import { isLost, withExplainedErrors } from './trouble.ts';
 
@@ -29,12 +31,15 @@ export async function survey(
   return await withExplainedErrors(repository, async () => {
     const vms: RepositorySurvey['vms'] = [];
     let perDay = 0;
+    const latestOfSites: Point[] = [];
     const retentions: Retention[] = [];
     for (const uuid of await repository.vms()) {
       const names = await repository.pointNames(uuid);
       const found = await lastGood(repository, { uuid, names }, keys, Math.max(sampledPoints, recent));
       const last = found.map(summaryOf);
       const [newest] = found;
+      const owners = found.map(({ manifest }) => manifest.madeBy?.cluster);
+      if (recent > 0) latestOfSites.push(...found.filter((_point, at) => owners.indexOf(owners[at]) === at));
       const name = newest?.manifest.vm.name ?? uuid;
       retentions.push(...found.flatMap(({ manifest }) => manifest.madeBy?.retention ?? []).slice(0, 1));
       vms.push({
@@ -50,15 +55,18 @@ export async function survey(
           : {
               recent: last.slice(0, recent).map(storedOf).reverse(),
               recovery: found.find(({ manifest }) => manifest.recovery)?.manifest.recovery,
+              origin: newest && { host: newest.manifest.host, site: owners[0] },
+              uses: newest && (await objectsOf(newest)).filter(({ isIndirect }) => !isIndirect).map(offered),
             }),
       });
       perDay += growthOf(last.slice(0, sampledPoints));
     }
     const users = [...new Set((await repository.uses()).map(({ user }) => user.uuid))];
+    const sites = recent === 0 ? undefined : await sitesOf(latestOfSites);
     // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
     const room = await repository.room();
     const retention = retentions.length === 0 ? undefined : widest(retentions);
-    return { id: repository.id, ...room, retention, perDay: Math.round(perDay), vms, users };
+    return { id: repository.id, ...room, retention, perDay: Math.round(perDay), vms, sites, users };
   });
 }
 

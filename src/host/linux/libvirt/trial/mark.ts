@@ -3,15 +3,20 @@ import { selfTestPrefix, type TestVm, testVmNamed } from '../../../ports/selfTes
 import { libvirtPaths } from '../paths.ts';
 
 /**
- * Name and uuid of VMs that exist only for a test. The uuids spell "minime" and "trial" or "boot" in ASCII,
+ * Name and uuid of VMs that exist only for a test. The uuids spell "minime" and "trial", "boot" or "define" in ASCII,
  * so no real VM has them by chance. They never change, otherwise libvirt and its helpers would collect files
  * for each name or uuid.
  */
 export const trialVm = { name: 'minime-trial', uuid: '6d696e69-6d65-4000-8000-747269616c00' } as const;
 /** For a restore point that is started to check whether it boots. */
 export const bootVm = { name: 'minime-test-boot', uuid: '6d696e69-6d65-4000-8000-626f6f740000' } as const;
+/** For a definition that libvirt gets for a moment, to see whether it accepts it. */
+export const definedVm = {
+  name: 'minime-test-define',
+  uuid: '6d696e69-6d65-4000-8000-646566696e65',
+} as const;
 
-const all: readonly { name: string; uuid: string }[] = [trialVm, bootVm];
+const all: readonly { name: string; uuid: string }[] = [trialVm, bootVm, definedVm];
 
 /** Every list of VMs leaves out these and the VMs of self-tests: the rest of the program never sees them. */
 export const isTrialUuid = (uuid: string): boolean =>

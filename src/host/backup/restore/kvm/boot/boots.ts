@@ -17,6 +17,8 @@ export interface BootedVm {
   disks: ReadonlyMap<string, BootedDisk>;
   /** True if its guest agent answered when it was backed up. */
   hadAgent: boolean;
+  /** True if it was made for KVM, and `content` is emulated. */
+  lostKvm?: boolean;
   /** It keeps its network cards, connected to nothing, since what it sends may be its only sign of life. */
   keepsCards?: boolean;
 }

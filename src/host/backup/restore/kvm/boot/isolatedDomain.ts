@@ -4,12 +4,12 @@ import {
   child,
   children,
   element,
-  without,
   withText,
   writeXml,
   type XmlElement,
 } from '../../../../../util/xml.ts';
 import { onlyNumbersSlots } from '../../../../../vmware/cards.ts';
+import { withoutKvm } from '../../../../linux/libvirt/fit/machine.ts';
 import { asCopy, storedDomain } from '../definition.ts';
 
 /**
@@ -81,18 +81,7 @@ export function isolatedDomain(xml: string, { uuid, name, disks, serialPath, dea
 export const needsKvm = (xml: string): boolean => storedDomain(xml).attributes.type === 'kvm';
 
 /** Returns the definition for a host without KVM: with the best processor that QEMU emulates. Pure. */
-export function emulatedDomain(xml: string): string {
-  const domain = change(without(storedDomain(xml), 'cpu'), {
-    features: (features) => without(features, 'kvm', 'hyperv', 'pvspinlock', 'pmu'),
-    clock: (clock) => without(clock, 'timer'),
-  });
-  return writeXml(
-    element('domain', { ...domain.attributes, type: 'qemu' }, [
-      ...domain.children,
-      element('cpu', { mode: 'maximum' }),
-    ]),
-  );
-}
+export const emulatedDomain = (xml: string): string => writeXml(withoutKvm(storedDomain(xml)));
 
 function devicesOf(all: XmlElement, disks: ReadonlySet<string>): XmlElement[] {
   // The test boot uses its own copy of the TPM state.

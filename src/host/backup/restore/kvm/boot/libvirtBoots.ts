@@ -56,7 +56,7 @@ export const libvirtBoots = (host: Host, runner: Runner, images: Images): Boots 
         const isEmulated = needsKvm(xml) && (await lacksKvm(runner));
         await withDocuments(virsh, ['create', '--validate'], [isEmulated ? emulatedDomain(xml) : xml]);
         const result = await watch({ host, virsh, uuid, folder, deadEnd }, vm, options);
-        return isEmulated ? { ...result, report: asEmulated(result.report) } : result;
+        return isEmulated || vm.lostKvm === true ? { ...result, report: asEmulated(result.report) } : result;
       } finally {
         await end.run();
         deadEnd?.close();

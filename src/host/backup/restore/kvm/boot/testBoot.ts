@@ -14,7 +14,11 @@ export async function testBoot(
   options: BootOptions,
 ): Promise<BootReport> {
   const { disks, consistency, checkpoint } = point.manifest;
-  const { content, patches, notes } = await contentHere(host, { images, points, point }, { isTest: true });
+  const { content, patches, notes, lostKvm } = await contentHere(
+    host,
+    { images, points, point },
+    { isTest: true },
+  );
   const booted = new Map<string, BootedDisk>();
   for (const disk of disks) {
     const below =
@@ -25,6 +29,7 @@ export async function testBoot(
   }
   const vm = {
     content,
+    lostKvm,
     disks: booted,
     // A point of a VM that was off is also `clean`, but has no checkpoint.
     hadAgent: consistency === 'clean' && checkpoint !== null && !isOfVmware(point),

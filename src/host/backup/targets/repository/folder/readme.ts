@@ -9,6 +9,8 @@ You need nothing but qemu-img (Debian: apt-get install qemu-utils) to get a VM b
       manifest.json               name of the VM, its disks, what was read
       domain.xml                  definition of the VM for libvirt
       nvram.fd, tpm/              its UEFI variables and TPM, if it has them
+      libvirt.json                its virtual networks, network filters and storage pools
+      site.json                   all VMs, jobs and priorities of that moment
       vda.raw or vda.qcow2        the disk vda
 
 1. Find the VM and the point:      grep -H '"name"' */*/manifest.json

@@ -1,0 +1,87 @@
+import { z } from 'zod';
+import { backupSettingsSchema } from '../../../contract/backups/backup.ts';
+import { mostObjects, type SiteRecord } from '../../../contract/backups/site.ts';
+import { limits } from '../../../contract/limits.ts';
+import { isActive } from '../../../contract/vm/vm.ts';
+import { lastSeenVms, listedHosts } from '../../copies/vmLists.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { viewNotifications } from '../../notify/settings.ts';
+import { policyOf, readPolicyInForce } from '../../policy/policy.ts';
+import { type ContentFile } from '../../ports/hypervisor.ts';
+import { parseJson } from '../../util/json.ts';
+import { Revisions } from '../../util/revisions.ts';
+import { type Images } from '../images/images.ts';
+import { libvirtFiles } from '../sources/libvirt/definition.ts';
+import { siteFiles } from '../targets/repository/points/siteFiles.ts';
+import { ownerOf } from './inTurn.ts';
+
+/** The files of `siteFiles` for a new point. Never rejects: a point without them is better than none. */
+export async function recordSite(
+  { host, images }: { host: Host; images: Images },
+  definition: readonly ContentFile[],
+  writtenTo: SiteRecord['writtenTo'],
+): Promise<ContentFile[]> {
+  const file = async (path: string, reading: Promise<unknown>): Promise<ContentFile[]> => {
+    try {
+      const value = await reading;
+      if (value === undefined) return [];
+      const bytes = Buffer.from(`${JSON.stringify(value)}\n`);
+      if (bytes.length <= limits.pointFile.value) return [{ path, bytes }];
+      throw new Error('It is too large.');
+    } catch (error) {
+      host.log.warn({ error, path }, 'cannot add this file to a restore point');
+      return [];
+    }
+  };
+  const objects = async (): Promise<unknown> => {
+    const xml = definition.find(({ path }) => path === libvirtFiles.xml)?.bytes.toString();
+    if (xml === undefined || definition.some(({ path }) => path.startsWith('vmware/'))) return undefined;
+    const used = (await images.forVms?.objects.usedBy(xml)) ?? [];
+    return used.length === 0 ? undefined : used.slice(0, mostObjects);
+  };
+  return (
+    await Promise.all([file(siteFiles.site, siteNow(host, writtenTo)), file(siteFiles.objects, objects())])
+  ).flat();
+}
+
+async function siteNow(host: Host, writtenTo: SiteRecord['writtenTo']): Promise<SiteRecord> {
+  const [config, self] = [await host.config(), await nodeNameOf(host)];
+  const members = (await clusterHosts(host))?.hosts ?? [];
+  const others =
+    members.length < 2
+      ? []
+      : (await listedHosts(host)).filter((name) => name !== self && members.includes(name));
+  const listed = await lastSeenVms(host);
+  const vms = new Map<string, SiteRecord['vms'][number]>();
+  for (const { uuid, name, wanted, autostart, host: on } of listed.values())
+    if (on !== self && members.includes(on)) vms.set(uuid, { uuid, name, isOn: wanted, autostart });
+  for (const { uuid, name, state, off, autostart } of await host.hypervisor.vms()) {
+    const isOn = isActive(state) || off === 'crashed' || vms.get(uuid)?.isOn === true;
+    // In a cluster, Minime holds the autostart in libvirt's place.
+    vms.set(uuid, { uuid, name, isOn, autostart: autostart || listed.get(uuid)?.autostart === true });
+  }
+  return {
+    id: await ownerOf(host),
+    name: config?.clusterName ?? self,
+    at: host.clock.now(),
+    hosts: [self, ...others],
+    vms: [...vms.values()],
+    writtenTo,
+    ...(config === undefined ? {} : await settingsOf(host)),
+  };
+}
+
+async function settingsOf(host: Host): Promise<Pick<SiteRecord, 'backups' | 'policy' | 'notifications'>> {
+  const [backups, { found }, { view }] = await Promise.all([
+    new Revisions('backups').read(host.engine),
+    readPolicyInForce(host),
+    viewNotifications(host),
+  ]);
+  const policy = policyOf(found);
+  return {
+    backups: z.object({ settings: backupSettingsSchema }).safeParse(parseJson(backups.text ?? '')).data
+      ?.settings,
+    policy: policy.revision === 0 ? undefined : policy,
+    notifications: view.revision === 0 ? undefined : view,
+  };
+}
