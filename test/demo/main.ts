@@ -9,7 +9,7 @@ import { type Like, likes } from '../lab/names.ts';
 import { duration, labName, type StepMessage, timedLine } from './steps.ts';
 
 /**
- * Runs a demo (`journey.ts` or `vmwareJourney.ts`), and cleans up however it ends. The journey is a process group of its own, so all of it
+ * Runs a demo (`journey.ts` or `KINDJourney.ts`), and cleans up however it ends. The journey is a process group of its own, so all of it
  * can be stopped at any point, and nothing of it still builds the lab while that is removed.
  */
 
@@ -43,12 +43,14 @@ async function stopGroup(child: ChildProcess): Promise<void> {
 }
 
 const command = new Command('demo')
-  .addArgument(new Argument('[kind]', 'the demo with simulated ESXi hosts').choices(['vmware']))
+  .addArgument(
+    new Argument('[kind]', 'with simulated ESXi hosts, or of a total loss').choices(['vmware', 'recovery']),
+  )
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .parse();
-const isVmware = command.args[0] === 'vmware';
+const [kind] = command.args;
 const { like = '' } = command.opts<{ like?: Like }>();
-if (isVmware && like !== '') command.error('The demo with ESXi hosts does not take --like.');
+if (kind !== undefined && like !== '') command.error(`The demo "${kind}" does not take --like.`);
 
 const began = Date.now();
 const interrupted = new Promise<'interrupted'>((resolve) => {
@@ -58,7 +60,7 @@ const interrupted = new Promise<'interrupted'>((resolve) => {
 process.stdout.on('error', () => undefined);
 
 const folder = await mkdtemp(join(tmpdir(), 'minime-demo-'));
-const journey = startApart(isVmware ? 'vmwareJourney.ts' : 'journey.ts', [folder, like], true);
+const journey = startApart(kind === undefined ? 'journey.ts' : `${kind}Journey.ts`, [folder, like], true);
 let step: StepMessage = { title: 'Start', hasLab: false };
 journey.on('message', (message: StepMessage) => {
   step = message;

@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { MinimeError } from '../../../contract/errors.ts';
 import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
 import { libvirtPaths } from '../../linux/libvirt/paths.ts';
 import type { VmDisk } from '../../ports/hypervisor.ts';
@@ -340,7 +341,16 @@ describe('a restore', () => {
     expect(await readdir(disks)).toEqual([]);
   });
 
-  it('leaves nothing behind if the VM cannot be defined, or the point is damaged', async () => {
+  it('keeps finished disks if their definition is refused after all', async () => {
+    fake.host.hypervisor.define = () =>
+      Promise.reject(new MinimeError({ kind: 'invalid-input', message: 'no such model' }));
+    await expect(
+      restoreAsNew(fake.host, source, { into: disks, name: 'copy' }, options),
+    ).rejects.toMatchObject({ info: { remedy: expect.stringContaining(join(disks, 'copy-vda')) } });
+    expect(await readdir(disks)).toContain(`copy-vda.${options.format}`);
+  });
+
+  it('leaves nothing behind if it fails otherwise, or the point is damaged', async () => {
     const define = fake.host.hypervisor.define.bind(fake.host.hypervisor);
     fake.host.hypervisor.define = () => Promise.reject(new Error('no bridge'));
     await expect(restoreAsNew(fake.host, source, { into: disks, name: 'copy' }, options)).rejects.toThrow(

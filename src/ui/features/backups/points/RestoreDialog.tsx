@@ -33,6 +33,7 @@ import {
   readRestore,
 } from './restoreForm.ts';
 import { StartChoice } from './StartChoice.tsx';
+import { useOtherHost } from './useOtherHost.tsx';
 
 const words = texts.restore;
 
@@ -115,8 +116,9 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const isBest = kind !== 'images' && best !== null && hosts.includes(best);
   const host = chosenHost ?? (isBest ? best : keeper);
   const node = canBePlaced ? host : ((isToEsxi(kind) ? vmware?.keeper?.name : holder) ?? keeper);
+  const otherHost = useOtherHost(vm.uuid);
   const read = readRestore(
-    { ...form, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } },
+    { ...form, ...otherHost.chosen, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } },
     of,
   );
   const preview = useRestorePreview(
@@ -124,6 +126,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
       ? { clusterId, node, folder: place, vm: vm.uuid, point: point.name, to: read.value }
       : null,
   );
+  otherHost.learn(preview.lacking);
   // These make another copy outdated, and only the preview says which. One that merely fails must not prevent a rescue.
   const awaitsPreview =
     (preview.isPending || preview.error?.kind === 'conflict') &&
@@ -248,6 +251,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           onChange={(_event, decrypt) => change({ decrypt })}
         />
       ) : null}
+      {isToKvm && !isEmbedded ? otherHost.fields : null}
     </FormDialog>
   );
 }

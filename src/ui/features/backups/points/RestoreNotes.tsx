@@ -2,6 +2,7 @@ import { Alert } from '@patternfly/react-core';
 import { useEffect, useState } from 'react';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
+import { type OfferedObject } from '../../../../contract/backups/site.ts';
 import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -17,6 +18,7 @@ const typingMs = 400;
 interface Answer {
   notes: readonly string[];
   generation?: string | undefined;
+  lacking?: readonly OfferedObject[] | undefined;
   error?: ErrorInfo;
 }
 

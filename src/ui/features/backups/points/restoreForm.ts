@@ -5,6 +5,7 @@ import {
   type RestoreTarget,
   restoreTargetSchema,
 } from '../../../../contract/backups/backupWork.ts';
+import { type LibvirtObject } from '../../../../contract/backups/site.ts';
 
 /** What to do with a restore point, as entered in the dialog. */
 export interface RestoreForm {
@@ -18,6 +19,8 @@ export interface RestoreForm {
   format: DiskFormat;
   start: RestoreStart;
   decrypt?: boolean | undefined;
+  basicHardware?: true | undefined;
+  recreate?: readonly LibvirtObject[] | undefined;
   esxi?: { host: string; datastore: string };
 }
 
@@ -53,7 +56,7 @@ export function readRestore(
   form: RestoreForm,
   vm: OfVm,
 ): { value: RestoreTarget } | { problems: RestoreProblems } {
-  const { kind, disks, name, folder, format, start, decrypt } = form;
+  const { kind, disks, name, folder, format, start, decrypt, basicHardware, recreate } = form;
   const isWanted =
     hasPlaceChoice(form, vm) && (kind === 'images' || vm.ofVmware === true || folder.trim() !== '');
   const path = isWanted ? folderSchema.safeParse(folder) : undefined;
@@ -64,6 +67,8 @@ export function readRestore(
     format,
     name,
     decrypt,
+    basicHardware,
+    recreate,
     ...(isToEsxi(kind)
       ? { ...form.esxi, kind: 'vmware', name: kind === 'esxi-new-vm' ? name : undefined }
       : {}),

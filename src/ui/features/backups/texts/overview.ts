@@ -1,4 +1,4 @@
-import { count } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 /** The page with the backups of a cluster. */
 export const page = {
@@ -86,7 +86,43 @@ export const recovery = {
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
   startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',
-  jobs: (names: readonly string[]) => `Their backup jobs come back too: ${names.join(', ')}.`,
+  whichSite: 'Lost cluster or host',
+  vms: 'VMs',
+  vmsOf: (site: string, moment: string) => `VMs of ${site} at its last backup, ${moment}`,
+  wasOff: 'It was off, and is not started.',
+  nameTaken: 'Another VM has its name now. To get both, restore this one by itself as a new VM.',
+  deleted: (moment: string) => `It had been deleted or moved away by the last backup, ${moment}.`,
+  ended: (days: number) =>
+    `Its backups ended ${count(days, 'day')} before the latest one. It may have been deleted on purpose.`,
+  otherSite: (site: string) => `It belonged to ${site}, and may still run there.`,
+  withoutBackup: (names: readonly string[]) => `These repositories have no backup of ${firstOf(names, 20)}.`,
+  autostart: (names: readonly string[]) => `Start with the host, as before: ${firstOf(names, 8)}`,
+  checked: (host: string, done: number, all: number, refused: readonly string[]) =>
+    `Checked ${done} of ${count(all, 'VM')} on ${host}.${refused.length === 0 ? '' : ` See the problem of ${firstOf(refused, 5)} above.`}`,
+  basic: 'Basic hardware',
+  basicMeaning:
+    'For a host that refuses the VM. It keeps its disks, network cards and firmware, and loses tuning and special devices.',
+  objects: 'Create and start, unless the host has them',
+  objectKinds: { network: 'Network', filter: 'Network filter', pool: 'Storage pool' },
+  settings: 'Settings',
+  job: (name: string, repository: string, schedule: string) => `Job ${name}: to ${repository}, ${schedule}`,
+  adds: (places: readonly string[]) =>
+    `This also adds the repository ${places.join(' and ')}, which you must mount or set up again.`,
+  policy: 'Priorities',
+  tiers: (names: readonly string[]) =>
+    `Tiers: ${firstOf(names, 8)}. Rules about hosts that are gone are left out.`,
+  notifications: 'Notifications',
+  mail: (to: readonly string[], server: string | undefined) =>
+    to.length === 0
+      ? 'No e-mail.'
+      : `E-mail to ${to.join(', ')}${server === undefined ? '' : ` through ${server}`}.`,
+  replaces: 'This replaces the present settings.',
+  secrets: {
+    password: (login: string) => `Mail password of ${login}`,
+    webhook: (server: string) => `Address of the webhook at ${server}`,
+    ping: (server: string) => `Address of the ping at ${server}`,
+  },
+  secretHelp: 'It is in no backup. Leave empty to keep this channel off.',
   sheet: 'Recovery sheet',
   sheetTitle: (name: string, day: string) =>
     `Recovery sheet of ${name}, ${day}\nKeep it away from the host. It has no password or key, and none is needed.`,
@@ -95,11 +131,12 @@ export const recovery = {
   sheetVms: 'VMs:',
   sheetSteps: [
     'If the host is lost:',
-    '  1. Install Linux and libvirt on a new one, with the same names of bridges and networks.',
+    '  1. Install Linux and libvirt on a new one, with the same names of bridges. Its virtual networks come from the backup.',
     '     VMs with encrypted disks also need their libvirt secrets, which are in no backup.',
     '  2. Mount the storage of a repository there.',
     '  3. In Minime, add the host, and choose "Restore from an existing repository".',
     '  4. Trust the restore points, then choose "Restore all".',
+    '     It asks for the mail password and the addresses of webhook and ping, which are in no backup either.',
     'Without Minime: README.txt in the repository says how to restore with qemu-img and virsh.',
   ].join('\n'),
 };

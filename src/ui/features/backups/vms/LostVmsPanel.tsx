@@ -13,8 +13,8 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
+import { RestoreAllDialog } from '../recovery/RestoreAllDialog.tsx';
 import { texts } from '../texts/index.ts';
-import { RestoreAllDialog } from './RestoreAllDialog.tsx';
 import type { StoredVm } from './useStored.ts';
 
 const words = texts.lostVms;
@@ -110,7 +110,8 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
         <RestoreAllDialog
           clusterId={clusterId}
           backups={backups}
-          lost={withoutCopy}
+          cluster={cluster}
+          found={{ stored, lost: withoutCopy, present: vms.rows }}
           close={() => setRestoring(false)}
         />
       ) : null}

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react';
-import type { CallOutput } from '../../../../contract/console-api/consoleApi.ts';
 import type { Repository } from '../../../../health/site/backups.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { type StoredVm, storedVms } from '../recovery/proposal.ts';
 
-export type StoredVm = CallOutput<'backups.stored'>['vms'][number] & { repository: string };
+export type { StoredVm };
 
 /**
  * All VMs with restore points in the repositories. Skips repositories that cannot be read: their own panel
@@ -20,8 +20,8 @@ export function useStored(clusterId: string, repositories: readonly Repository[]
     let isCurrent = true;
     const wanted = JSON.parse(asked) as typeof usable;
     const answers = wanted.map(async ({ name, folder, node }) => {
-      const { vms } = await call('backups.stored', { clusterId, node, folder });
-      return vms.map((vm) => ({ ...vm, repository: name }));
+      const survey = await call('backups.stored', { clusterId, node, folder });
+      return storedVms(survey, name);
     });
     void Promise.allSettled(answers).then((settled) => {
       if (isCurrent) setStored(settled.flatMap((each) => (each.status === 'fulfilled' ? each.value : [])));

@@ -1,0 +1,194 @@
+import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { useId, useMemo, useState } from 'react';
+import { folderSchema } from '../../../../contract/backups/backup.ts';
+import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { TextField } from '../../../components/fields/TextField.tsx';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import { useNow } from '../../../components/time/clock.ts';
+import { momentWord } from '../../../components/time/moment.ts';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import { texts } from '../texts/index.ts';
+import { type Doubt, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
+import {
+  basicChoice,
+  type Choice,
+  isTicked,
+  ObjectTicks,
+  objectChoice,
+  Tick,
+  TickGroup,
+  type Ticks,
+  useTicks,
+} from './Tick.tsx';
+import { type Preview, usePreviews } from './usePreviews.ts';
+import { type NewSite, useSiteSettings } from './useSiteSettings.tsx';
+
+const words = texts.recovery;
+
+interface RestoreAllDialogProps extends NewSite {
+  found: Pick<Parameters<typeof propose>[0], 'stored' | 'lost' | 'present'>;
+  close: () => void;
+}
+
+const start: Choice = { key: 'start', label: words.start, description: words.startWarning, isProposed: true };
+
+/** Brings back a lost site on one host: its VMs, what they need of libvirt, and its settings. */
+export function RestoreAllDialog(props: RestoreAllDialogProps) {
+  const { clusterId, backups, close } = props;
+  const node = backups.from.name;
+  const [call, now, ticks, id] = [useCall(), useNow(), useTicks(), useId()];
+  const [found] = useState({ ...props.found, now });
+  const [siteId, setSiteId] = useState<string>();
+  const proposal = useMemo(() => propose({ ...found, siteId }), [found, siteId]);
+  const { site, sites, vms, withoutBackup } = proposal;
+  const settings = useSiteSettings(props, proposal, ticks);
+  const [folder, setFolder] = useState('/var/lib/libvirt/images');
+  const [problem, setProblem] = useState<string>();
+  const read = folderSchema.safeParse(folder);
+  const chosen = vms.filter((vm) => isTicked(ticks, vmChoice(vm, now)));
+  const objects = objectsOf(chosen);
+  const starting = chosen.flatMap((vm) => (vm.autostart ? vm.name : []));
+  const autostart = {
+    key: 'autostart',
+    label: words.autostart(starting),
+    isProposed: isTicked(ticks, start),
+  };
+  const requests = (read.success ? chosen : []).map((vm) =>
+    restoreOf(vm, {
+      folder: read.data ?? '',
+      starts: isTicked(ticks, start),
+      autostart: isTicked(ticks, autostart),
+      basicHardware: isTicked(ticks, basicChoice(vm.uuid)),
+      objects: objects.filter((one) => isTicked(ticks, objectChoice(one))),
+    }),
+  );
+  const placeOf = (repository: string): string =>
+    backups.settings.repositories.find(({ name }) => name === repository)?.folder ?? '';
+  const { previews, again } = usePreviews(
+    requests.map(({ vm, repository, point, to }) => ({
+      clusterId,
+      node,
+      folder: placeOf(repository),
+      vm: vm.uuid,
+      point,
+      to,
+    })),
+  );
+  const refused = chosen.flatMap(({ uuid, name }) => (previews.get(uuid)?.error === undefined ? [] : name));
+  const submit = async (): Promise<boolean> => {
+    setProblem(read.error?.issues[0]?.message);
+    if (!read.success || !(await settings.apply())) return false;
+    for (const request of requests) {
+      await call('backups.ask', { clusterId, node, request });
+      // If a later request fails, the next try must not repeat this one.
+      ticks.set(request.vm.uuid, false);
+    }
+    return true;
+  };
+  const checked = (
+    <Status tone={previews.size < requests.length ? 'working' : refused.length > 0 ? 'warning' : 'ok'}>
+      {words.checked(node, previews.size, requests.length, refused)}
+    </Status>
+  );
+  return (
+    <FormDialog
+      title={words.title}
+      description={words.what(node)}
+      action={words.action(chosen.length)}
+      isDisabled={chosen.length === 0}
+      size="medium"
+      notice={{ label: texts.restore.notes, content: requests.length === 0 ? null : checked }}
+      submit={submit}
+      close={close}
+    >
+      {sites.length < 2 ? null : (
+        <FormGroup label={words.whichSite} fieldId={id}>
+          <FormSelect id={id} value={site?.id} onChange={(_event, value) => setSiteId(value)}>
+            {sites.map((one) => (
+              <FormSelectOption
+                key={one.id}
+                value={one.id}
+                label={words.vm(one.name, momentWord(one.at, now))}
+              />
+            ))}
+          </FormSelect>
+        </FormGroup>
+      )}
+      <TickGroup label={site === undefined ? words.vms : words.vmsOf(site.name, momentWord(site.at, now))}>
+        {vms.map((vm) => (
+          <VmTick
+            key={vm.uuid}
+            ticks={ticks}
+            choice={vmChoice(vm, now)}
+            preview={previews.get(vm.uuid)}
+            again={again}
+          />
+        ))}
+        {withoutBackup.length === 0 ? null : (
+          <Status tone="warning">{words.withoutBackup(withoutBackup)}</Status>
+        )}
+      </TickGroup>
+      <TextField label={words.folder} isRequired value={folder} problem={problem} onChange={setFolder} />
+      <Tick ticks={ticks} choice={start} />
+      {starting.length === 0 ? null : <Tick ticks={ticks} choice={autostart} />}
+      <ObjectTicks ticks={ticks} objects={objects} />
+      {settings.fields}
+    </FormDialog>
+  );
+}
+
+const vmChoice = ({ uuid, name, last, doubt, wasOff }: ProposedVm, now: number): Choice => ({
+  key: uuid,
+  label: words.vm(name, momentWord(last?.at ?? 0, now)),
+  description: doubt === undefined ? (wasOff ? words.wasOff : undefined) : doubtText(doubt, now),
+  isProposed: doubt === undefined,
+});
+
+function doubtText(doubt: Doubt, now: number): string {
+  switch (doubt.kind) {
+    case 'vmware':
+      return words.ofVmware;
+    case 'name':
+      return words.nameTaken;
+    case 'deleted':
+      return words.deleted(momentWord(doubt.at, now));
+    case 'ended':
+      return words.ended(doubt.days);
+    case 'other-site':
+      return words.otherSite(doubt.site);
+  }
+}
+
+function VmTick({
+  ticks,
+  choice,
+  preview,
+  again,
+}: {
+  ticks: Ticks;
+  choice: Choice;
+  preview: Preview | undefined;
+  again: () => void;
+}) {
+  const { notes = [], error } = preview ?? {};
+  const basic = basicChoice(choice.key);
+  const offersBasic = error !== undefined || isTicked(ticks, basic);
+  return (
+    <Tick ticks={ticks} choice={choice}>
+      {notes.length === 0 && !offersBasic ? undefined : (
+        <div className="mm-lines">
+          {notes.map((note) => (
+            <p key={note} className="mm-dim">
+              {note}
+            </p>
+          ))}
+          {error === undefined ? null : (
+            <ErrorNotice error={error} retry={{ label: texts.restore.checkAgain, run: again }} />
+          )}
+          {offersBasic ? <Tick ticks={ticks} choice={basic} /> : null}
+        </div>
+      )}
+    </Tick>
+  );
+}

@@ -1,0 +1,117 @@
+import { type ReactNode, useState } from 'react';
+import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { webhookUrlSchema } from '../../../../contract/cluster/notifications.ts';
+import { type ClusterBackups } from '../../../../health/site/backups.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
+import { TextField } from '../../../components/fields/TextField.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectPolicies } from '../../../store/selectors/policy.ts';
+import { scheduleWord } from '../backupWords.ts';
+import { texts } from '../texts/index.ts';
+import { useSettings } from '../useSettings.ts';
+import { type Proposal } from './proposal.ts';
+import {
+  type RecoveredJob,
+  recoveredJobs,
+  recoveredNotifications,
+  recoveredPolicy,
+  type Secrets,
+  withJobs,
+} from './siteSettings.ts';
+import { type Choice, isTicked, Tick, TickGroup, type Ticks } from './Tick.tsx';
+
+const words = texts.recovery;
+
+export interface NewSite {
+  cluster: Cluster;
+  clusterId: string;
+  backups: ClusterBackups;
+}
+
+// A job sends VMs to its repository, so one that the admin has not added is never proposed.
+const jobChoice = ({ job, adds }: RecoveredJob): Choice => ({
+  key: `job/${job.name}`,
+  label: words.job(job.name, job.repository, scheduleWord(job.schedule)),
+  description: adds.length === 0 ? undefined : words.adds(adds.map(({ folder }) => shownPlace(folder))),
+  isProposed: adds.length === 0,
+});
+
+/** Offers the jobs, priorities and notifications of the lost site. `apply` resolves with false if a field is invalid. */
+export function useSiteSettings(
+  { cluster, clusterId, backups }: NewSite,
+  proposal: Proposal,
+  ticks: Ticks,
+): { fields: ReactNode; apply: () => Promise<boolean> } {
+  const call = useCall();
+  const set = useSettings(clusterId, backups);
+  const inForce = useConsole((state) => selectPolicies(state)[cluster.key]);
+  const [secrets, setSecrets] = useState<Secrets>({});
+  const [problems, setProblems] = useState<Secrets>({});
+  // The settings that a site has now are newer than its own record of them.
+  const isOwn = proposal.site?.id === clusterId;
+  const jobs = isOwn ? [] : recoveredJobs(proposal, backups.settings);
+  const { policy, notifications: view } = (isOwn ? undefined : proposal.site) ?? {};
+  const revisions = {
+    policy: inForce?.policy.revision ?? 0,
+    notifications: inForce?.section.notifications?.revision ?? 0,
+  };
+  const choice = (key: keyof typeof revisions, what: string): Choice => ({
+    key,
+    label: words[key],
+    description: revisions[key] === 0 ? what : `${what} ${words.replaces}`,
+    isProposed: revisions[key] === 0,
+  });
+  const priorities = policy && choice('policy', words.tiers(policy.tiers.map(({ name }) => name)));
+  const notifications = view && choice('notifications', words.mail(view.email?.to ?? [], view.smtp?.host));
+  const apply = async (): Promise<boolean> => {
+    if (view !== undefined && isTicked(ticks, notifications)) {
+      const settings = recoveredNotifications(view, secrets);
+      const wrong = (['webhook', 'ping'] as const).flatMap((name) => {
+        const problem = settings[name] && webhookUrlSchema.safeParse(secrets[name]).error?.issues[0]?.message;
+        return problem ? [[name, problem] as const] : [];
+      });
+      setProblems(Object.fromEntries(wrong));
+      if (wrong.length > 0) return false;
+      await call('notifications.set', { clusterId, settings, revision: revisions.notifications });
+      ticks.set('notifications', false);
+    }
+    if (policy !== undefined && isTicked(ticks, priorities)) {
+      const hosts = cluster.hosts.map(({ name }) => name);
+      await call('policy.set', { clusterId, policy: recoveredPolicy(policy, hosts, revisions.policy) });
+      ticks.set('policy', false);
+    }
+    const chosen = jobs.filter((job) => isTicked(ticks, jobChoice(job)));
+    if (chosen.length > 0) await set((settings) => withJobs(settings, chosen));
+    return true;
+  };
+  const secret = (name: keyof Secrets, of: string | undefined): ReactNode =>
+    of === undefined ? null : (
+      <TextField
+        label={words.secrets[name](of)}
+        type={name === 'password' ? 'password' : 'text'}
+        value={secrets[name] ?? ''}
+        problem={problems[name]}
+        help={words.secretHelp}
+        onChange={(value) => setSecrets({ ...secrets, [name]: value })}
+      />
+    );
+  const choices = [...jobs.map(jobChoice), priorities, notifications].filter((one) => one !== undefined);
+  const fields =
+    choices.length === 0 ? null : (
+      <>
+        <TickGroup label={words.settings}>
+          {choices.map((one) => (
+            <Tick key={one.key} ticks={ticks} choice={one} />
+          ))}
+        </TickGroup>
+        {isTicked(ticks, notifications) ? (
+          <>
+            {secret('password', view?.smtp?.user && `${view.smtp.user} at ${view.smtp.host}`)}
+            {secret('webhook', view?.webhook?.server)}
+            {secret('ping', view?.ping?.server)}
+          </>
+        ) : null}
+      </>
+    );
+  return { fields, apply };
+}
