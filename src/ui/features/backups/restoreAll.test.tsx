@@ -35,7 +35,7 @@ it('leaves a retired VM unticked, and offers basic hardware for one that the hos
   fireEvent.click(await screen.findByText('Restore all…'));
   expect(screen.getByText(/Its backups ended 400 days before/)).toBeTruthy();
   fireEvent.click(await screen.findByLabelText('Basic hardware'));
-  fireEvent.click(screen.getByText('Restore 1 VM'));
+  fireEvent.click(screen.getByRole('button', { name: 'Restore 1 VM' }));
   await waitFor(() =>
     expect(asked).toMatchObject([{ vm: { name: 'dc-2022' }, to: { basicHardware: true } }]),
   );

@@ -59,3 +59,11 @@ export function withoutDevices(error: unknown): never {
     remedy: `${info.remedy ?? ''} To leave out passed-through devices, ${basicWay}.`.trim(),
   });
 }
+
+/** Notes on bridges, which libvirt misses only at the start. The admin can create them while the disks are copied. */
+export async function missingBridges({ forVms }: Images, xml: string): Promise<string[]> {
+  const lacking = (await forVms?.lacks(xml, [])) ?? [];
+  return lacking
+    .filter((what) => what.startsWith('the bridge '))
+    .map((what) => `The VM can start only once this host has ${what}.`);
+}

@@ -18,7 +18,7 @@ import { summaryOf } from '../../targets/repository/survey.ts';
 import { type DiskFile, mustHaveRoom } from '../diskFiles.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition } from './planVm.ts';
-import { mustBeAccepted, withoutDevices } from './refusal.ts';
+import { missingBridges, mustBeAccepted, withoutDevices } from './refusal.ts';
 import {
   describe,
   folderOf,
@@ -136,6 +136,8 @@ export async function planReplacement(
   };
   const planned = await restored();
   await mustBeAccepted(host, source.images, { name: vm.name, xml: planned.xml }, options);
+  if (present === undefined && !isArriving)
+    others.push(...(await missingBridges(source.images, planned.xml)));
   const former =
     partly || present === undefined
       ? undefined

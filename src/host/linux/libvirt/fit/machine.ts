@@ -55,7 +55,7 @@ export function nearestMachine(wanted: string, offered: readonly XmlElement[]): 
 /** With a CPU of this mode, and the same sockets, cores and NUMA nodes. */
 export const withCpu = (domain: XmlElement, mode: string): XmlElement =>
   withChildren(
-    domain,
+    without(domain, 'cpu'),
     element(
       'cpu',
       { mode },

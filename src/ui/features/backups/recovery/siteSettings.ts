@@ -109,13 +109,12 @@ export function recoveredNotifications(
 ): NotificationSettings {
   const { revision: _, editedAt: __, editedBy: ___, smtp, ...settings } = view;
   const hasMail = smtp?.user === undefined || password !== '';
-  const at = (url: string, before: object | null | undefined) =>
-    url.trim() === '' ? null : { ...before, url };
+  const at = (url: string) => (url.trim() === '' ? null : { url });
   return {
     ...settings,
     email: hasMail ? view.email : null,
     smtp: hasMail && smtp ? { ...smtp, password: password || undefined } : null,
-    webhook: at(webhook, view.webhook),
-    ping: at(ping, view.ping),
+    webhook: at(webhook),
+    ping: at(ping),
   };
 }
