@@ -21,7 +21,7 @@ async function restoreAll(console_: LabConsole, clusterId: string): Promise<void
   while (after !== undefined);
   const stored = storedVms(await console_.call('backups.stored', { clusterId, node, folder }), 'Backups');
   const proposal = propose({ stored, lost: stored, present: [], now: Date.now() });
-  const { policy, notifications } = proposal.site ?? {};
+  const { policy, notifications } = proposal;
   assert.ok(policy && notifications, 'The repository lacks the settings of the lost host.');
   await console_.call('notifications.set', {
     clusterId,

@@ -27,7 +27,7 @@ const vmcl = async (words: string) => {
 };
 const must = async (words: string): Promise<string> => {
   const { exitCode, said } = await vmcl(words);
-  expect(exitCode, said).toBe(0);
+  if (exitCode !== 0) throw new Error(`${words}: exit code ${exitCode}\n${said}`);
   return said;
 };
 const restore = (name: string): string => `restore ${name} --any-key --replace --yes --into ${disks}`;

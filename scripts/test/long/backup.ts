@@ -1,5 +1,5 @@
 import { slowMotion } from '../../../test/lab/machines/slowMotion.ts';
-import { type LongSuite, lab } from '../suites.ts';
+import { e2e, type LongSuite, lab } from '../suites.ts';
 
 const backingUp = ['src/host/backup', 'src/host/api/cli/backup'];
 
@@ -14,6 +14,18 @@ export const backupSuites: readonly LongSuite[] = [
       'src/host/backup/restore/kvm',
       'src/host/backup/restore/kvm/served',
       'test/demo',
+    ],
+  },
+  {
+    name: 'recovery',
+    needs: ['lab', 'chromium'],
+    runs: [lab('otherHost'), e2e('recovery'), { argv: ['npm', 'run', 'demo:recovery'] }],
+    minutes: 10,
+    guards: [
+      'src/host/linux/libvirt/fit',
+      'src/host/linux/libvirt/objects',
+      'src/ui/features/backups/recovery',
+      'test/lab/recovery',
     ],
   },
   {

@@ -1,11 +1,9 @@
 import { z } from 'zod';
-import { notificationViewSchema } from '../cluster/notifications.ts';
-import { policySchema } from '../cluster/policy.ts';
 import { backupSettingsSchema } from './backup.ts';
 
 const name = z.string().max(1000);
 
-/** A cluster or single host at the time of one backup. It has no secret. A part that cannot be understood is absent. */
+/** A cluster or single host at the time of one backup. It has no secret. */
 export const siteRecordSchema = z.object({
   /** ID of the cluster, or of the machine. */
   id: name,
@@ -17,9 +15,9 @@ export const siteRecordSchema = z.object({
   /** The repository that this backup went to. A copy of the point lies in another. */
   writtenTo: z.object({ id: name, folder: z.string().max(6000) }),
   backups: backupSettingsSchema.optional().catch(undefined),
-  /** Absent if no admin has edited it. */
-  policy: policySchema.optional().catch(undefined),
-  notifications: notificationViewSchema.optional().catch(undefined),
+  /** A `Policy` and a `NotificationView`, which the console checks before it offers them. Absent if never edited. */
+  policy: z.unknown().optional(),
+  notifications: z.unknown().optional(),
 });
 export type SiteRecord = z.infer<typeof siteRecordSchema>;
 

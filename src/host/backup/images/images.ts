@@ -82,7 +82,7 @@ export const qemuImages = (runner: Runner): Images => ({
  * not. `xml`: the definition of the VM, which may name a user of its own.
  */
 export interface ForVms {
-  readonly objects: Pick<LibvirtObjects, 'usedBy' | 'find' | 'create' | 'start'>;
+  readonly objects: Pick<LibvirtObjects, 'usedBy' | 'find' | 'create' | 'activate'>;
   /** Adapts a VM of another host to this one. */
   fit(content: VmContent, options: FitOptions): Promise<Fitted>;
   /** Why this host would not define the VM. Undefined if it would. One call at a time on a host. */

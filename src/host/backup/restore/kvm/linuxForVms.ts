@@ -21,7 +21,8 @@ import { isMissing, startSocket } from './served/socketUnit.ts';
 
 export const linuxForVms = (runner: Runner): ForVms => ({
   objects: new LibvirtObjects(new Virsh(runner)),
-  fit: (content, options) => fitToHost(runner, content, options),
+  fit: async (content, options) =>
+    await fitToHost({ virsh: new Virsh(runner), qemuDevices: await qemuDevices(runner) }, content, options),
   refusalOf: (xml) => refusalOf(new Virsh(runner), xml),
   mustReach: async (xml, folder) => await mustReach(runner, await userOf(runner, xml), folder),
   handOver: async (xml, path) => await giveTo(await userOf(runner, xml), path),

@@ -50,7 +50,7 @@ export async function recreateObjects(
       const below = here === undefined ? filtersIn(harmless(stored).root) : [];
       for (const other of all)
         if (other.kind === 'filter' && below.includes(other.name)) await provide(other, true);
-      if (!preview) await (here === undefined ? objects.create(stored) : objects.start(stored));
+      if (!preview) await (here === undefined ? objects.create(stored) : objects.activate(stored));
     } catch (error) {
       throw notCreated(what, error);
     }

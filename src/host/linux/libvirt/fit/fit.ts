@@ -1,8 +1,6 @@
 import { isDisk } from '../../../../contract/vm/passedDevice.ts';
 import { child, findAll, parseXml, text, writeXml } from '../../../../util/xml.ts';
 import { type VmContent } from '../../../ports/hypervisor.ts';
-import { type Runner } from '../../../ports/runner.ts';
-import { qemuDevices } from '../../machine/qemuDevices.ts';
 import { Virsh } from '../virsh.ts';
 import { withBasicHardware } from './basic.ts';
 import { fitDevices } from './devices.ts';
@@ -26,8 +24,11 @@ export interface Fitted {
 }
 
 /** Changes what a definition names of the host that it was made on, and this one lacks. One that fits stays word for word. */
-export async function fitToHost(runner: Runner, content: VmContent, options: FitOptions): Promise<Fitted> {
-  const virsh = new Virsh(runner);
+export async function fitToHost(
+  { virsh, qemuDevices }: { virsh: Virsh; qemuDevices: Offer['devices'] },
+  content: VmContent,
+  options: FitOptions,
+): Promise<Fitted> {
   const notes = new Set<string>();
   const say: Say = (note) => void notes.add(note);
   const capabilities = parseXml(await virsh.run(['capabilities'], askMs), 'capabilities');
@@ -44,7 +45,7 @@ export async function fitToHost(runner: Runner, content: VmContent, options: Fit
   const offer: Offer = {
     host: child(capabilities, 'host'),
     domain: offered,
-    devices: isUsual && text(child(offered, 'arch')) === 'x86_64' ? await qemuDevices(runner) : undefined,
+    devices: isUsual && text(child(offered, 'arch')) === 'x86_64' ? qemuDevices : undefined,
     firmwares: await firmwaresFor(offered),
     lacksCpu: await lacksCpu(virsh, domain),
     sizeOf,

@@ -106,7 +106,7 @@ export class LibvirtObjects {
     });
     if (stored.kind === 'filter') return;
     try {
-      await this.start(stored);
+      await this.activate(stored);
     } catch (error) {
       await this.#run('undefine', stored);
       throw error;
@@ -114,7 +114,7 @@ export class LibvirtObjects {
   }
 
   /** Now, and with the host. */
-  async start(object: LibvirtObject): Promise<void> {
+  async activate(object: LibvirtObject): Promise<void> {
     await this.#run('start', object, startMs);
     await this.#run('autostart', object);
   }

@@ -1,6 +1,8 @@
 import { type BackupRequest } from '../../../../contract/backups/backupRequest.ts';
 import { type RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { isSameObject, type OfferedObject, type SiteRecord } from '../../../../contract/backups/site.ts';
+import { type NotificationView, notificationViewSchema } from '../../../../contract/cluster/notifications.ts';
+import { type Policy, policySchema } from '../../../../contract/cluster/policy.ts';
 import { compareText } from '../../../../planner/restartOrder.ts';
 import { dayMs } from '../../../../util/units.ts';
 
@@ -31,6 +33,8 @@ export interface Proposal {
   /** The sites from which the lost VMs come, and the one that is proposed. None if their points have no record. */
   sites: SiteRecord[];
   site: SiteRecord | undefined;
+  policy: Policy | undefined;
+  notifications: NotificationView | undefined;
   /** Each once, from the repository with its latest point, in its order of priority. Those with a doubt come last. */
   vms: ProposedVm[];
   /** Names of VMs that the site had, and that neither a host nor a repository has. */
@@ -83,7 +87,9 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
     const was = listed.get(vm.uuid);
     return { ...vm, doubt, wasOff: was?.isOn === false, autostart: was?.autostart === true };
   });
-  const order = site?.policy?.tiers.flatMap((tier) => tier.vms);
+  const policy = policySchema.safeParse(site?.policy).data;
+  const notifications = notificationViewSchema.safeParse(site?.notifications).data;
+  const order = policy?.tiers.flatMap((tier) => tier.vms);
   const rankOf = ({ uuid, recovery }: StoredVm): number => {
     const rank = order?.indexOf(uuid) ?? recovery?.rank ?? -1;
     return rank < 0 ? Number.MAX_SAFE_INTEGER : rank;
@@ -98,7 +104,7 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
     [...stored.filter(({ last }) => last !== undefined), ...present].map(({ uuid }) => uuid),
   );
   const withoutBackup = [...listed.values()].flatMap(({ uuid, name }) => (known.has(uuid) ? [] : name));
-  return { sites, site, vms: proposed, withoutBackup };
+  return { sites, site, policy, notifications, vms: proposed, withoutBackup };
 }
 
 /** A VM may have missed one backup. Every job runs at least once a week. */

@@ -50,7 +50,7 @@ export function useSiteSettings(
   // The settings that a site has now are newer than its own record of them.
   const isOwn = proposal.site?.id === clusterId;
   const jobs = isOwn ? [] : recoveredJobs(proposal, backups.settings);
-  const { policy, notifications: view } = (isOwn ? undefined : proposal.site) ?? {};
+  const { policy, notifications: view } = isOwn ? {} : proposal;
   const revisions = {
     policy: inForce?.policy.revision ?? 0,
     notifications: inForce?.section.notifications?.revision ?? 0,
