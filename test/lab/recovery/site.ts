@@ -31,6 +31,8 @@ const oddities: Record<string, (xml: string) => string> = {
 };
 
 export async function addVms(lab: Lab, onProgress: (line: string) => void): Promise<void> {
+  // The lab's Debian 12 has no dnsmasq, and libvirt 9.0 makes this folder only when it starts one.
+  await shell(lab, 'mkdir -p /var/lib/libvirt/dnsmasq');
   await define(lab, 'net-define', network);
   await define(lab, 'nwfilter-define', filter);
   await define(lab, 'pool-define', pool);

@@ -115,6 +115,8 @@ export class LibvirtObjects {
 
   /** Now, and with the host. */
   async activate(object: LibvirtObject): Promise<void> {
+    // libvirt makes this folder only when it starts a dnsmasq, but also needs it for VMs on a network without one.
+    if (object.kind === 'network') await mkdir('/var/lib/libvirt/dnsmasq', { recursive: true, mode: 0o755 });
     await this.#run('start', object, startMs);
     await this.#run('autostart', object);
   }
