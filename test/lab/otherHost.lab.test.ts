@@ -175,6 +175,15 @@ test('a copy of the repository brings networks and pools back, without options f
   expect(network).not.toContain('dhcp-script');
 });
 
+test('a pool whose folder this host has under another name does not stop the restore', async () => {
+  await shell(
+    lab,
+    `virsh destroy wired; virsh pool-destroy data; virsh pool-undefine data
+    virsh pool-define-as own dir --target /data/vms`,
+  );
+  expect(await must('restore wired --replace --yes --with-networks')).toContain('does not get the pool data');
+});
+
 test('two VMs of one name are told apart, and the name means the present one', async () => {
   const [first, second] = [await lose('twin', (xml) => xml), await lose('twin', (xml) => xml)];
   for (const { said } of [await vmcl('list twin --any-key'), await vmcl(restore('twin'))])

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { setDiskFault } from '../../src/embedded/breakage.ts';
 import { stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository, type VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { recordSite } from '../../src/host/backup/run/recordSite.ts';
 import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
 import { missingVms } from '../../src/host/copies/vmLists.ts';
 import { startUnrecorded } from './run/chores.ts';
@@ -90,4 +91,17 @@ test('a host that continues alone does not go by its last list', () =>
     await site.outcome(site.host('n3').hypervisor.shutdown(uuid));
     await site.wait(150);
     expect(await site.outcome(missingVms(site.host('n3')))).toEqual([]);
+  }));
+
+test('the record of the site has the VMs of other hosts, with the autostart that the cluster holds', () =>
+  withWeb({ autostart: true }, async (site) => {
+    const [file] = await site.outcome(
+      recordSite({ host: site.host('n1'), images: {} }, [], { id: 'a', folder: repository }),
+    );
+    const { sites = [] } = await site.order('n1', 'backup.survey', { folder: repository, recent: 1 });
+    for (const record of [JSON.parse(String(file?.bytes)), sites[0]])
+      expect(record).toMatchObject({
+        hosts: expect.arrayContaining(['n3']),
+        vms: expect.arrayContaining([{ uuid, name: 'web', isOn: true, autostart: true }]),
+      });
   }));

@@ -17,7 +17,7 @@ import { ownerOf } from './inTurn.ts';
 
 /** The files of `siteFiles` for a new point. Never rejects: a point without them is better than none. */
 export async function recordSite(
-  { host, images }: { host: Host; images: Images },
+  { host, images }: { host: Host; images: Pick<Images, 'forVms'> },
   definition: readonly ContentFile[],
   writtenTo: SiteRecord['writtenTo'],
 ): Promise<ContentFile[]> {

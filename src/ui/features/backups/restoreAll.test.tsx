@@ -5,9 +5,10 @@ import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { backedUp, storedIn } from '../../testing/fixtures/backups.ts';
+import { backedUp, restorePoints, storedIn } from '../../testing/fixtures/backups.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { BackupsScreen } from './BackupsScreen.tsx';
+import { RestoreDialog } from './points/RestoreDialog.tsx';
 
 function Shown() {
   const [cluster] = useConsole(selectClusters);
@@ -38,5 +39,44 @@ it('leaves a retired VM unticked, and offers basic hardware for one that the hos
   fireEvent.click(screen.getByRole('button', { name: 'Restore 1 VM' }));
   await waitFor(() =>
     expect(asked).toMatchObject([{ vm: { name: 'dc-2022' }, to: { basicHardware: true } }]),
+  );
+});
+
+it('offers a single VM the network that its host lacks', async () => {
+  const asked: BackupRequest[] = [];
+  const vm = { uuid: '4a7d1e90-52c3-4f6b-9e28-0c1b3d5f2022', name: 'dc' };
+  const [point] = restorePoints(1).points;
+  if (point === undefined) throw new Error('The fixture has no restore point.');
+  const where = {
+    clusterId: 'c',
+    repository: 'Backups',
+    place: '/srv/backup',
+    keeper: 'kvm1',
+    hosts: ['kvm1'],
+  };
+  await act(() =>
+    renderConsole(
+      <RestoreDialog
+        {...where}
+        vm={vm}
+        point={point}
+        isEmbedded={false}
+        isGone={false}
+        close={() => undefined}
+      />,
+      backedUp(),
+      {
+        'backups.previewRestore': () => ({
+          notes: [],
+          lacking: [{ kind: 'network', name: 'office', summary: 'nat', isProposed: true }],
+        }),
+        'backups.ask': ({ request }) => ({ id: String(asked.push(request)) }),
+      },
+    ),
+  );
+  await screen.findByText(/The host gets the network office/);
+  fireEvent.click(screen.getByRole('button', { name: 'Create the VM' }));
+  await waitFor(() =>
+    expect(asked).toMatchObject([{ to: { recreate: [{ kind: 'network', name: 'office' }] } }]),
   );
 });

@@ -52,8 +52,16 @@ export async function recreateObjects(
         if (other.kind === 'filter' && below.includes(other.name)) await provide(other, true);
       if (!preview) await (here === undefined ? objects.create(stored) : objects.activate(stored));
     } catch (error) {
-      throw notCreated(what, error);
+      const failure = notCreated(what, error);
+      if (stored.kind !== 'pool' || !offer.isProposed) throw failure;
+      // This host may have that folder as a pool of another name.
+      notes.push(
+        `This host does not get the ${what}, which the restored disks do not need: ${failure.info.cause}`,
+      );
+      return;
     }
+    // The console lists what was chosen, once for all VMs.
+    if (preview && recreate !== 'proposed') return;
     notes.push(
       here === undefined
         ? `This host gets the ${what}: ${offer.summary}.`

@@ -136,6 +136,9 @@ export async function planReplacement(
   };
   const planned = await restored();
   await mustBeAccepted(host, source.images, { name: vm.name, xml: planned.xml }, options);
+  const mustHaveDevices = (): Promise<void> =>
+    host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true }).catch(withoutDevices);
+  if (options.preview === true) await mustHaveDevices();
   if (present === undefined && !isArriving)
     others.push(...(await missingBridges(source.images, planned.xml)));
   const former =
@@ -161,7 +164,7 @@ export async function planReplacement(
     (present === undefined || isOutdated ? held !== undefined || hadAutostart : present.autostart);
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
-    await host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true }).catch(withoutDevices);
+    await mustHaveDevices();
     const made = files.map(({ path }) => path);
     const mustStart = async ({ xml }: VmContent): Promise<void> =>
       turnOff ? await mustStartAgain(host, source.images, { ...vm, xml, made }) : undefined;

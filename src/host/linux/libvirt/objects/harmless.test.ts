@@ -22,7 +22,7 @@ it('leaves out what could run a program or give files away, and says so', () => 
     '<network><name>lan</name><ip address="10.0.0.1" prefix="24"/><dns/></network>',
   );
   expect(offered(lan).summary).toBe(
-    'isolated, ip 10.0.0.1 24, without its <x:options>, without its <options>, without its <tftp>',
+    'isolated, ip 10.0.0.1/24, without its <x:options>, without its <options>, without its <tftp>',
   );
   const nas = pool('/srv/nas', 'netfs', "<source><host name='nas'/><auth/></source><fs:mount_opts/>");
   expect(writeXml(harmless(nas).root)).not.toMatch(/auth|mount_opts|0777/);

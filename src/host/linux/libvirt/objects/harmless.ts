@@ -111,17 +111,7 @@ export function offered(stored: StoredObject): OfferedObject {
       'path',
       ...(kind === 'pool' ? ['host'] : []),
     ];
-    const details = findAll(root, ({ tag }) => kind !== 'filter' && shown.includes(tag)).map((one) =>
-      [
-        one.tag,
-        text(one),
-        ...['name', 'dev', 'path', 'addr', 'address', 'netmask', 'prefix', 'gateway', 'server'].map((key) =>
-          attribute(one, key),
-        ),
-      ]
-        .filter(Boolean)
-        .join(' '),
-    );
+    const details = findAll(root, ({ tag }) => kind !== 'filter' && shown.includes(tag)).map(inWords);
     const summary = [type, ...details, ...leftOut.map((tag) => `without its <${tag}>`)].join(', ');
     const isSimple = kind === 'pool' ? type === 'dir' : !['hostdev', 'passthrough'].includes(mode);
     return { kind, name, summary: summary.slice(0, 1000), isProposed: isSimple && summary.length <= 1000 };
@@ -133,4 +123,23 @@ export function offered(stored: StoredObject): OfferedObject {
       isProposed: false,
     };
   }
+}
+
+/** Such as "ip 192.0.2.1/24". */
+function inWords(one: XmlElement): string {
+  const {
+    name,
+    dev,
+    path,
+    addr,
+    address,
+    netmask,
+    prefix = netmask,
+    gateway,
+    server = gateway,
+  } = one.attributes;
+  const network = [address, prefix].filter(Boolean).join('/');
+  return [one.tag, text(one), name, dev, path, addr, network, server && `via ${server}`]
+    .filter(Boolean)
+    .join(' ');
 }

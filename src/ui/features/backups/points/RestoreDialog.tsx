@@ -127,6 +127,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
       : null,
   );
   otherHost.learn(preview.lacking);
+  const notes = [...preview.notes, ...(isToKvm ? otherHost.notes : [])];
   // These make another copy outdated, and only the preview says which. One that merely fails must not prevent a rescue.
   const awaitsPreview =
     (preview.isPending || preview.error?.kind === 'conflict') &&
@@ -157,7 +158,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
       size="medium"
       isDanger={isRollback}
       isDisabled={awaitsPreview || choice?.isDisabled === true || (hasDisks && disks.length === 0)}
-      notice={{ label: words.notes, content: <RestoreNotes point={point} preview={preview} /> }}
+      notice={{ label: words.notes, content: <RestoreNotes point={point} preview={{ ...preview, notes }} /> }}
       submit={submit}
       close={close}
     >

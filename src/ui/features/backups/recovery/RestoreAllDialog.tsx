@@ -87,9 +87,12 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
     return true;
   };
   const checked = (
-    <Status tone={previews.size < requests.length ? 'working' : refused.length > 0 ? 'warning' : 'ok'}>
-      {words.checked(node, previews.size, requests.length, refused)}
-    </Status>
+    <>
+      <Status tone={previews.size < requests.length ? 'working' : refused.length > 0 ? 'warning' : 'ok'}>
+        {words.checked(node, previews.size, requests.length, refused)}
+      </Status>
+      {settings.lacksSecrets ? <Status tone="warning">{words.lacksSecrets}</Status> : null}
+    </>
   );
   return (
     <FormDialog
@@ -177,7 +180,7 @@ function VmTick({
   return (
     <Tick ticks={ticks} choice={choice}>
       {notes.length === 0 && !offersBasic ? undefined : (
-        <div className="mm-lines">
+        <div>
           {notes.map((note) => (
             <p key={note} className="mm-dim">
               {note}

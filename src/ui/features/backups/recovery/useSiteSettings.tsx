@@ -41,7 +41,7 @@ export function useSiteSettings(
   { cluster, clusterId, backups }: NewSite,
   proposal: Proposal,
   ticks: Ticks,
-): { fields: ReactNode; apply: () => Promise<boolean> } {
+): { fields: ReactNode; lacksSecrets: boolean; apply: () => Promise<boolean> } {
   const call = useCall();
   const set = useSettings(clusterId, backups);
   const inForce = useConsole((state) => selectPolicies(state)[cluster.key]);
@@ -113,5 +113,12 @@ export function useSiteSettings(
         ) : null}
       </>
     );
-  return { fields, apply };
+  const lacksSecrets =
+    isTicked(ticks, notifications) &&
+    [
+      view?.smtp?.user && !secrets.password,
+      view?.webhook && !secrets.webhook,
+      view?.ping && !secrets.ping,
+    ].includes(true);
+  return { fields, lacksSecrets, apply };
 }

@@ -103,6 +103,8 @@ export const recovery = {
   basicMeaning:
     'For a host that refuses the VM. It keeps its disks, network cards and firmware, and loses tuning and special devices.',
   objects: 'Create and start, unless the host has them',
+  gets: (kind: string, name: string, summary: string) =>
+    `The host gets the ${kind} ${name}, unless it has one: ${summary}.`,
   objectKinds: { network: 'Network', filter: 'Network filter', pool: 'Storage pool' },
   settings: 'Settings',
   job: (name: string, repository: string, schedule: string) => `Job ${name}: to ${repository}, ${schedule}`,
@@ -122,6 +124,8 @@ export const recovery = {
     webhook: (server: string) => `Address of the webhook at ${server}`,
     ping: (server: string) => `Address of the ping at ${server}`,
   },
+  lacksSecrets:
+    'Some notifications stay off unless you enter their password or address at the end of this form.',
   secretHelp: 'It is in no backup. Leave empty to keep this channel off.',
   sheet: 'Recovery sheet',
   sheetTitle: (name: string, day: string) =>
