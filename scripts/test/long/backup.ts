@@ -20,7 +20,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'recovery',
     needs: ['lab', 'chromium'],
     runs: [lab('otherHost'), e2e('recovery'), { argv: ['npm', 'run', 'demo:recovery'] }],
-    minutes: 10,
+    minutes: 7,
     guards: [
       'src/host/linux/libvirt/fit',
       'src/host/linux/libvirt/objects',
