@@ -39,7 +39,7 @@ export const limits = {
   ),
   importNotes: count(
     16_384,
-    'Characters of the notes of an imported VM. The preview says that the rest is left out.',
+    'Characters of the notes that a VM of VMware keeps on KVM. The preview of an import says that the rest is left out.',
   ),
   importNames: count(200, 'Settings or files that one finding of an import names. The others are counted.'),
   packedMedium: bytes(

@@ -89,6 +89,8 @@ test('a shared disk is backed up while both VMs run, and the other disks stay in
   await expectTruePoint(vm);
   const rollback = await restore(vm.name, '--replace', '--yes');
   expect(rollback).toMatchObject(done('vdb is not shared any more'));
+  expect(rollback.stdout).toContain(vm.pathOf('vda'));
+  expect(rollback.stdout).not.toContain(vm.pathOf('vdb'));
   await vm.remove();
   await partner.remove();
 });

@@ -12,7 +12,7 @@ const exemptOnHosts = {
   'it works on a VM or a definition of its own':
     'quorumDisk.roundTrip trial.check selfTest.start selfTest.cancel vmware.probe',
   'it only changes what admins are shown':
-    'problems.acknowledge problems.withdraw notifications.set notifications.test',
+    'problems.acknowledge problems.accept problems.withdraw notifications.set notifications.test',
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
     backup.keep vmware.networks`,
   'the agent does the same every minute': 'backup.due',

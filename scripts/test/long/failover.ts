@@ -23,6 +23,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: [
       ...failingOver,
       'src/health',
+      'src/host/health',
       'src/planner',
       'src/embedded',
       'src/host/migration',

@@ -125,6 +125,8 @@ export const pointViewSchema = pointSummarySchema.extend({
   needs: vmNeedsSchema.optional(),
   /** True if it was made on VMware, and can be restored there. */
   ofVmware: z.boolean().optional(),
+  /** The time zones by whose calendars the retention may keep it. Absent up to 0.3.0, which counts in UTC. */
+  timeZones: z.array(z.string().max(100)).max(10).optional(),
   /** True if the retention never deletes it. */
   kept: z.boolean(),
   /**

@@ -45,6 +45,7 @@ import { type Point, restorable } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
 import { deletePoint, disposable, endUsesOf, keep, notOfJobs, prune } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
+import { timeZonesOf } from '../targets/repository/retention.ts';
 import { summaryOf, survey } from '../targets/repository/survey.ts';
 import { explainError, isUnwritable, withExplainedErrors } from '../targets/repository/trouble.ts';
 import { leastVerified, verify } from '../targets/repository/verify.ts';
@@ -302,6 +303,7 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
   return {
     ...summaryOf(point),
     host: manifest.host,
+    timeZones: timeZonesOf(manifest),
     whyCrash: manifest.whyCrash,
     warnings: manifest.warnings,
     ofVmware: isOfVmware(point) || undefined,

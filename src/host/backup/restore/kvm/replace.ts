@@ -29,6 +29,7 @@ import {
   type RestoreOptions,
   wantedDisks,
 } from './restorePlan.ts';
+import { unshared } from './unshared.ts';
 import { type Define, useRestored } from './useRestored.ts';
 import { contentHere, isOfVmware } from './vmwareContent.ts';
 import { mustStartAgain, notStarted, startUnlessOn, whileOff } from './whileOff.ts';
@@ -154,7 +155,11 @@ export async function planReplacement(
   const result: Replacement = {
     disks: files.map(describe),
     vm,
-    replaced: await replacedFiles(source, present, { xml: planned.xml, files }),
+    replaced: await unshared(
+      host,
+      vm.uuid,
+      await replacedFiles(source, present, { xml: planned.xml, files }),
+    ),
     notes: [...others, ...planned.notes, ...notes, ...kept, ...(isArriving ? [sameAddresses] : [])],
   };
   const held =

@@ -35,7 +35,7 @@ export function expired<T extends { manifest: Manifest; kept: boolean; damaged?:
 }
 
 /** The calendars that may keep a point. That of its making is one, so a change of the zone deletes nothing. */
-const timeZonesOf = ({ timeZone = 'UTC' }: Manifest, present = hostTimeZone()): string[] => [
+export const timeZonesOf = ({ timeZone = 'UTC' }: Manifest, present = hostTimeZone()): string[] => [
   ...new Set([present, timeZone]),
 ];
 

@@ -50,3 +50,17 @@ it('spreads the dates evenly', () => {
   expect(datedSlots(3, 6)).toEqual([0, 1, 2]);
   expect(datedSlots(300, 6)).toEqual([25, 75, 125, 175, 225, 275]);
 });
+
+it("the rules count the host's months, wherever the console is", () => {
+  const evenings = slots
+    .flatMap(({ point }) => point ?? [])
+    .slice(0, 3)
+    .map((point, day) => ({
+      ...point,
+      verified: undefined,
+      name: `${['2026-12-31', '2027-01-01', '2027-01-02'][day]}T04-00-00Z`,
+      timeZones: ['America/Chicago'],
+    }));
+  const rules = rulesThatKeep(evenings, { last: 0, days: 0, weeks: 0, months: 2, years: 0 });
+  expect([...rules.values()]).toEqual([[], ['months'], ['months']]);
+});

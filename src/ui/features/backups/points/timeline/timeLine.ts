@@ -44,8 +44,9 @@ export function rulesThatKeep(
   if (retention === undefined) return new Map();
   const latestFirst = points.toReversed();
   const namesOf = (some: readonly PointView[]): string[] => some.map(({ name }) => name);
-  const all = keptBy(namesOf(latestFirst), retention);
-  const good = keptBy(namesOf(latestFirst.filter((point) => !isDamaged(point))), retention);
+  const zones = new Map(points.map(({ name, timeZones }) => [name, timeZones]));
+  const all = keptBy(namesOf(latestFirst), retention, zones);
+  const good = keptBy(namesOf(latestFirst.filter((point) => !isDamaged(point))), retention, zones);
   return new Map(
     points.map(({ name }) => [
       name,
