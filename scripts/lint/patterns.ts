@@ -15,7 +15,7 @@ const plainFolders = /^src\/host\/(adapters|copies|kvm|recovery|vmware)\//;
 
 /** These take web addresses apart. */
 const readsAddresses =
-  /\/(webBridge|linuxMessenger|pageFiles|ui\/harness|lint\/patterns(\.test)?|(webShell|bridge|web-shell\.e2e)\.test)\.ts$/;
+  /\/(webBridge|webRequest|pageFiles|ui\/harness|lint\/patterns(\.test)?|(webShell|bridge|web-shell\.e2e)\.test)\.ts$/;
 
 export const isProduct = (path: string): boolean =>
   /^(src|electron)\//.test(path) && !/\.test\.|\/testing\//.test(path);

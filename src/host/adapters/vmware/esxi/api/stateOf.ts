@@ -109,9 +109,19 @@ function withinLimits(vm: VmwareVm): VmwareVm {
   if (vmwareVmSchema.safeParse(short).success) return short;
   return {
     ...short,
-    ...{ id: cut(vm.id), vmx: vm.vmx.slice(0, 4096), valid: false, uuid: '', changeVersion: '' },
-    ...{ memory: 0, vcpus: 0, cpuMhz: 0, hardwareVersion: 0 },
-    ...{ question: undefined, autostartEntry: undefined, snapshots: [], disks: [] },
+    id: cut(vm.id),
+    vmx: vm.vmx.slice(0, 4096),
+    valid: false,
+    uuid: '',
+    changeVersion: '',
+    memory: 0,
+    vcpus: 0,
+    cpuMhz: 0,
+    hardwareVersion: 0,
+    question: undefined,
+    autostartEntry: undefined,
+    snapshots: [],
+    disks: [],
   };
 }
 
