@@ -92,6 +92,42 @@ describe('with a record', () => {
     ]);
   });
 
+  it('still proposes the rest when a recovery is continued weeks later', () => {
+    const vms = [
+      vm('web', 0, { origin: { host: 'n1', site: 'new' } }),
+      vm('files', 20),
+      vm('failing', 60),
+      vm('gone', 21),
+    ];
+    const sites = [site(['web'], { id: 'new' }), site(['web', 'files', 'failing'], { at: now - 20 * dayMs })];
+    expect(said(proposal(vms, sites, ['web']))).toBe('failing files gone:deleted');
+  });
+
+  it('does not propose a site that ended long before one without a record', () => {
+    const vms = [vm('web', 0, { origin: { host: 'n1', site: 'older release' } }), vm('former', 90)];
+    expect(said(proposal(vms, [site(['former'], { at: now - 90 * dayMs })]))).toBe('web former:ended');
+  });
+
+  it('after a second loss, also proposes what the second host had not backed up yet', () => {
+    const vms = [vm('hourly', 0, { origin: { host: 'n1', site: 'new' } }), vm('weekly', 9)];
+    const sites = [
+      site(['hourly', 'weekly'], { id: 'new' }),
+      site(['hourly', 'weekly'], { at: now - 5 * dayMs }),
+    ];
+    expect(said(proposal(vms, sites))).toBe('hourly weekly');
+  });
+
+  it('calls no VM deleted because of a record from the future', () => {
+    expect(said(proposal([vm('web', -900), vm('newer')], [site(['web'], { at: now + 900 * dayMs })]))).toBe(
+      'newer web',
+    );
+  });
+
+  it('proposes a VM of VMware that has run on KVM since its last backup', () => {
+    const vms = ['moved', 'stayed', 'template'].map((name) => vm(name, 1, { ofVmware: true }));
+    expect(said(proposal(vms, [site(['moved', 'template'])]))).toBe('moved stayed:vmware template:vmware');
+  });
+
   it('is not misled by the record of the new host, or of another site', () => {
     const vms = [vm('web', 1), vm('fresh', 0, { origin: { host: 'n1', site: 'new' } })];
     const sites = [site(['fresh'], { id: 'new' }), site(['web'], { at: now - dayMs })];

@@ -65,17 +65,24 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
   const site = sites.find(({ id }) => id === siteId) ?? sites[0];
   const listed = new Map(site?.vms.map((vm) => [vm.uuid, vm]));
   // One point from a clock that was wrong must not make all others look old.
-  const end = Math.max(0, ...stored.map(timeOf).filter((at) => at < now + dayMs));
+  const isPast = (at: number): boolean => at < now + dayMs;
+  const endOf = (some: readonly StoredVm[]): number => Math.max(0, ...some.map(timeOf).filter(isPast));
+  const endOfAll = endOf(stored);
+  // A recovery may take days. What the new host backs up meanwhile does not outdate the record of the lost one.
+  const endOfSite = endOf([...lost, ...stored.filter((vm) => siteOf(vm) === site)]);
   const doubtOf = (vm: StoredVm): Doubt | undefined => {
-    if (vm.ofVmware === true) return { kind: 'vmware' };
+    // The record lists the VMs of KVM. One that is off there may be an outdated copy.
+    const hasMoved = listed.get(vm.uuid)?.isOn === true && (site?.at ?? 0) > timeOf(vm);
+    if (vm.ofVmware === true && !hasMoved) return { kind: 'vmware' };
     const own = siteOf(vm);
     if (own !== undefined && !listed.has(vm.uuid)) {
       if (own !== site) return { kind: 'other-site', site: own.name };
-      if (own.at > timeOf(vm) && own.hosts.includes(vm.origin?.host ?? ''))
+      if (isPast(own.at) && own.at > timeOf(vm) && own.hosts.includes(vm.origin?.host ?? ''))
         return { kind: 'deleted', at: own.at };
     }
     if (listed.has(vm.uuid) && siteId !== undefined) return undefined;
     const seenAt = Math.max(timeOf(vm), listed.has(vm.uuid) ? (site?.at ?? 0) : 0);
+    const end = listed.has(vm.uuid) ? endOfSite : endOfAll;
     return end - seenAt > patienceDays(vm) * dayMs
       ? { kind: 'ended', days: Math.floor((end - timeOf(vm)) / dayMs) }
       : undefined;
