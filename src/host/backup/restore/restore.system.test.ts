@@ -11,16 +11,21 @@ import { libvirtPaths } from '../../linux/libvirt/paths.ts';
 import type { VmDisk } from '../../ports/hypervisor.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
+import { type ForVms } from '../images/images.ts';
 import { NbdClient } from '../images/nbd/client.ts';
 import type { Source } from '../targets/repository/images/readChecked.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { placeOfPoint } from '../targets/repository/points/points.ts';
+import { filesOfVm } from '../targets/repository/points/siteFiles.ts';
 import { deletePoint, prune } from '../targets/repository/prune.ts';
 import { restoreAsNew, restoreDisks } from '../testing/restores.ts';
 import { images, mib, runner, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import { listenForVms } from '../testing/servingSocket.ts';
 import type { Platform } from '../worker/platform.ts';
 import { finishRestore } from './kvm/finishRestore.ts';
+import { linuxForVms } from './kvm/linuxForVms.ts';
+import { recreateObjects } from './kvm/recreate.ts';
+import { missingAtStart } from './kvm/refusal.ts';
 import { planReplacement } from './kvm/replace.ts';
 import type { RestoreOptions } from './kvm/restorePlan.ts';
 import { imageBelow } from './kvm/served/imageBelow.ts';
@@ -84,6 +89,52 @@ describe('a restore', () => {
       'has no disk vdb',
     );
     expect(await readdir(disks)).toEqual(['web-vda.raw']);
+  });
+
+  const withRecord = async (forVms: ForVms): Promise<Source> => {
+    const objects = [{ kind: 'network', name: 'recorded', xml: '<network><name>recorded</name></network>' }];
+    site.moreFiles = [
+      { path: 'libvirt.json', bytes: Buffer.from(JSON.stringify(objects)) },
+      { path: 'site.json', bytes: Buffer.from('{}') },
+    ];
+    return { ...source, images: { ...images, forVms }, point: await site.backUp() };
+  };
+
+  it('names what the VM will miss at its start, unless the restore brings it', async () => {
+    const domain = xml('/to/be/made').replace(
+      '</devices>',
+      `<interface type='direct'><source dev='lost0'/></interface>
+      <interface type='network'><source network='recorded'/></interface>
+      <interface type='network'><source network='unrecorded'/></interface>
+      <filesystem><source dir='/lost/share'/></filesystem></devices>`,
+    );
+    expect(await missingAtStart(await withRecord(linuxForVms(runner)), domain, ['/to/be/made'])).toEqual(
+      ['/lost/share', 'the network card lost0', 'the active network unrecorded'].map(
+        (what) => `The VM can start only once this host has ${what}.`,
+      ),
+    );
+  });
+
+  it('is not stopped by a network or pool that does not answer, unless it is to be created', async () => {
+    const from = await withRecord(
+      linuxForVms(
+        Object.assign(Object.create(runner) as typeof runner, {
+          run: () => Promise.reject(new Error('timed out')),
+        }),
+      ),
+    );
+    expect((await recreateObjects(from, { preview: false })).notes).toEqual([
+      expect.stringContaining('network recorded'),
+    ]);
+    await expect(recreateObjects(from, { preview: false, recreate: 'proposed' })).rejects.toThrow(
+      'timed out',
+    );
+  });
+
+  it('reads the VM although the record of the site is damaged', async () => {
+    const { point } = await withRecord(linuxForVms(runner));
+    await rm(join(site.folder, uuid, point.manifest.name, 'site.json'));
+    expect((await filesOfVm(point)).map(({ path }) => path)).toContain('domain.xml');
   });
 
   it('writes nothing where there is too little room', async () => {

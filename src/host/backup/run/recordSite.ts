@@ -36,12 +36,14 @@ export async function recordSite(
   const objects = async (): Promise<unknown> => {
     const xml = definition.find(({ path }) => path === libvirtFiles.xml)?.bytes.toString();
     if (xml === undefined || definition.some(({ path }) => path.startsWith('vmware/'))) return undefined;
-    const used = (await images.forVms?.objects.usedBy(xml)) ?? [];
+    const warn = (error: unknown): void =>
+      host.log.warn({ error }, 'cannot add the storage pools to a restore point');
+    const used = (await images.forVms?.objects.usedBy(xml, warn)) ?? [];
     return used.length === 0 ? undefined : used.slice(0, mostObjects);
   };
-  return (
-    await Promise.all([file(siteFiles.site, siteNow(host, writtenTo)), file(siteFiles.objects, objects())])
-  ).flat();
+  // One after the other: a backup keeps one virsh open, and a second question at the same time would start another.
+  const ofSite = await file(siteFiles.site, siteNow(host, writtenTo));
+  return [...ofSite, ...(await file(siteFiles.objects, objects()))];
 }
 
 async function siteNow(host: Host, writtenTo: SiteRecord['writtenTo']): Promise<SiteRecord> {

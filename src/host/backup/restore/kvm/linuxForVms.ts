@@ -56,6 +56,8 @@ function needsOf({ disks, files, nics }: VmSpec): { what: string; path: string }
   const networks = nics.flatMap((nic) => {
     if (nic.kind === 'bridge')
       return [{ what: `the bridge ${nic.bridge}`, path: join('/sys/class/net', nic.bridge) }];
+    if (nic.kind === 'direct')
+      return [{ what: `the network card ${nic.interface}`, path: join('/sys/class/net', nic.interface) }];
     if (nic.kind !== 'network') return [];
     const path = join(libvirtPaths.activeNetworks, `${nic.network}.xml`);
     return [{ what: `the active network ${nic.network}`, path }];

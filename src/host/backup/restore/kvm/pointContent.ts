@@ -5,8 +5,8 @@ import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 import { libvirtFiles } from '../../sources/libvirt/definition.ts';
-import { damaged, type Point, pointFiles, readPointFile } from '../../targets/repository/points/points.ts';
-import { siteFiles } from '../../targets/repository/points/siteFiles.ts';
+import { damaged, type Point, readPointFile } from '../../targets/repository/points/points.ts';
+import { filesOfVm } from '../../targets/repository/points/siteFiles.ts';
 import { isLost } from '../../targets/repository/trouble.ts';
 
 /**
@@ -22,11 +22,7 @@ export async function contentOf(point: Point): Promise<VmContent> {
       remedy: 'Update the host program, or restore only its disks.',
     });
   }
-  // Damage to what it says of the site must not cost the VM.
-  const ofVm = point.manifest.files.filter(
-    ({ path }) => path !== siteFiles.site && path !== siteFiles.objects,
-  );
-  const files = await pointFiles({ ...point, manifest: { ...point.manifest, files: ofVm } });
+  const files = await filesOfVm(point);
   const [xml, nvram, devices] = [libvirtFiles.xml, libvirtFiles.nvram, libvirtFiles.devices].map(
     (name) => files.find(({ path }) => path === name)?.bytes,
   );

@@ -68,13 +68,19 @@ export async function recreateObjects(
         : `This host starts its ${what}, now and at each boot.`,
     );
   };
-  for (const stored of all.filter(({ isIndirect }) => isIndirect !== true))
-    await provide(
-      stored,
+  for (const stored of all.filter(({ isIndirect }) => isIndirect !== true)) {
+    const isChosen =
       recreate === 'proposed'
         ? offered(stored).isProposed
-        : recreate.some((one) => isSameObject(one, stored)),
-    );
+        : recreate.some((one) => isSameObject(one, stored));
+    await provide(stored, isChosen).catch((error: unknown) => {
+      if (isChosen) throw error;
+      // The storage that hangs may be the very reason for this restore.
+      notes.push(
+        `libvirt does not say whether this host has the ${stored.kind} ${stored.name}. ${toErrorInfo(error).message}`,
+      );
+    });
+  }
   return { notes, lacking };
 }
 

@@ -2,12 +2,19 @@ import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { attribute, change, without, writeXml, type XmlElement } from '../../../../util/xml.ts';
 import { type Host } from '../../../host.ts';
 import { reasonOf } from '../../../linux/libvirt/failures.ts';
-import { definedVm } from '../../../linux/libvirt/trial/mark.ts';
+import { definedVm, undefineTrial } from '../../../linux/libvirt/trial/mark.ts';
 import { obstacleOf } from '../../../linux/libvirt/trial/obstacleOf.ts';
 import { type Virsh } from '../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
+import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
 import { type Images } from '../../images/images.ts';
+import { type Source } from '../../targets/repository/images/readChecked.ts';
+import { objectsOf } from '../../targets/repository/points/siteFiles.ts';
 import { asCopy, storedDomain } from './definition.ts';
+
+/** Runs its arguments unless it is told that nothing is left. libvirt may finish a definition after its caller has died. */
+const removal = `read -r _ && exit
+for pause in 1 2 4 8 15 0; do "$@" && break; sleep $pause; done >/dev/null &`;
 
 /** Why libvirt refuses a definition. It has no way to try one, so it gets a copy under another name for a moment. */
 export async function refusalOf(virsh: Virsh, xml: string): Promise<string | undefined> {
@@ -17,6 +24,17 @@ export async function refusalOf(virsh: Virsh, xml: string): Promise<string | und
   const copy = change(asCopy(storedDomain(xml), definedVm), {
     devices: (all) => change(all, { tpm: (tpm) => change(tpm, { backend }) }),
   });
+  const cleanup = new CleanupProcess(removal, virsh.argv(undefineTrial));
+  try {
+    const refusal = await defineAndRemove(virsh, copy);
+    cleanup.write('nothing is left\n');
+    return refusal;
+  } finally {
+    await cleanup.run();
+  }
+}
+
+async function defineAndRemove(virsh: Virsh, copy: XmlElement): Promise<string | undefined> {
   try {
     await withDocuments(virsh, ['define'], [writeXml(copy)]);
   } catch (error) {
@@ -24,7 +42,10 @@ export async function refusalOf(virsh: Virsh, xml: string): Promise<string | und
     if (details.includes('Failed to define domain')) return reasonOf(details);
     throw error;
   }
-  await virsh.run(['undefine', definedVm.uuid, '--keep-nvram'], 30_000);
+  await virsh.run(undefineTrial, 30_000).catch((error: unknown) => {
+    // The cleanup after an earlier restore may have been faster.
+    if (!/failed to get domain|Domain not found/.test(toErrorInfo(error).details ?? '')) throw error;
+  });
   return undefined;
 }
 
@@ -60,10 +81,16 @@ export function withoutDevices(error: unknown): never {
   });
 }
 
-/** Notes on bridges, which libvirt misses only at the start. The admin can create them while the disks are copied. */
-export async function missingBridges({ forVms }: Images, xml: string): Promise<string[]> {
-  const lacking = (await forVms?.lacks(xml, [])) ?? [];
+/** Notes on what libvirt misses only at the start. The admin can provide it while the disks, `made`, are copied. */
+export async function missingAtStart(
+  { images, point }: Source,
+  xml: string,
+  made: readonly string[],
+): Promise<string[]> {
+  const lacking = (await images.forVms?.lacks(xml, made)) ?? [];
+  // `recreateObjects` deals with these. Points up to 0.3.0 have none.
+  const offered = (await objectsOf(point)).map(({ kind, name }) => `the active ${kind} ${name}`);
   return lacking
-    .filter((what) => what.startsWith('the bridge '))
+    .filter((what) => !offered.includes(what))
     .map((what) => `The VM can start only once this host has ${what}.`);
 }

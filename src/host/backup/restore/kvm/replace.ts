@@ -18,7 +18,7 @@ import { summaryOf } from '../../targets/repository/survey.ts';
 import { type DiskFile, mustHaveRoom } from '../diskFiles.ts';
 import { keepFormer } from './keepFormer.ts';
 import { missingOf, restoredDefinition } from './planVm.ts';
-import { missingBridges, mustBeAccepted, withoutDevices } from './refusal.ts';
+import { missingAtStart, mustBeAccepted, withoutDevices } from './refusal.ts';
 import {
   describe,
   folderOf,
@@ -112,14 +112,19 @@ export async function planReplacement(
     );
   const presentContent = async (): Promise<VmContent | undefined> =>
     present && (await host.hypervisor.content(vm.uuid));
-  const here = await contentHere(host, source, { ...options, keepsTuning: present !== undefined });
+  const presentXml = (await presentContent())?.xml;
+  const here = await contentHere(host, source, {
+    ...options,
+    presentXml,
+    keepsTuning: present !== undefined,
+  });
   const stored = here.content;
   const { files, notes } = await forVm(
     host,
     source,
     wanted,
     // With single disks, the VM keeps the definition that it has.
-    { here: partly ? { ...here, notes: [] } : here, presentXml: (await presentContent())?.xml },
+    { here: partly ? { ...here, notes: [] } : here, presentXml },
     options,
   );
   const oldNvram = present?.spec.nvramPath;
@@ -140,8 +145,8 @@ export async function planReplacement(
   const mustHaveDevices = (): Promise<void> =>
     host.hypervisor.checkDevices(vm.uuid, planned, { isRestore: true }).catch(withoutDevices);
   if (options.preview === true) await mustHaveDevices();
-  if (present === undefined && !isArriving)
-    others.push(...(await missingBridges(source.images, planned.xml)));
+  const made = files.map(({ path }) => path);
+  if (present === undefined && !isArriving) others.push(...(await missingAtStart(source, planned.xml, made)));
   const former =
     partly || present === undefined
       ? undefined
@@ -170,7 +175,6 @@ export async function planReplacement(
   const replace = async (order: HeldOrder): Promise<void> => {
     // Before hours of copying.
     await mustHaveDevices();
-    const made = files.map(({ path }) => path);
     const mustStart = async ({ xml }: VmContent): Promise<void> =>
       turnOff ? await mustStartAgain(host, source.images, { ...vm, xml, made }) : undefined;
     await mustStart(planned);

@@ -49,10 +49,10 @@ async function loadersOf({ points, point }: Omit<Source, 'signal'>, { firmware, 
 export async function contentHere(
   host: Host,
   source: Omit<Source, 'signal'>,
-  { isTest = false, basicHardware, keepsTuning = isTest }: FitOptions & { isTest?: boolean } = {},
+  { isTest = false, basicHardware, presentXml, keepsTuning = isTest }: FitOptions & { isTest?: boolean } = {},
 ): Promise<ContentHere & { lostKvm: boolean }> {
   const found = await contentForKvm(host, source, isTest);
-  const fitted = await source.images.forVms?.fit(found.content, { basicHardware, keepsTuning });
+  const fitted = await source.images.forVms?.fit(found.content, { basicHardware, keepsTuning, presentXml });
   if (fitted === undefined) return { ...found, lostKvm: false };
   const [before, after] = [found, fitted].map(({ content }) => attribute(storedDomain(content.xml), 'type'));
   return {

@@ -26,7 +26,8 @@ import { mustKeepVmware } from '../../../vmware/hosts/settings.ts';
 import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
 import { readChecked, type Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
-import { pointFiles, storedDisk } from '../../targets/repository/points/points.ts';
+import { storedDisk } from '../../targets/repository/points/points.ts';
+import { filesOfVm } from '../../targets/repository/points/siteFiles.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { summaryOf } from '../../targets/repository/survey.ts';
 import { dataBytes, restoreConflict } from '../diskFiles.ts';
@@ -55,7 +56,7 @@ export async function restoreToVmware(
 ): Promise<BackupWorkResult<'restore'>> {
   const { point, points } = source;
   const { manifest } = point;
-  const files = new Map((await pointFiles(point)).map(({ path, bytes }) => [path, bytes]));
+  const files = new Map((await filesOfVm(point)).map(({ path, bytes }) => [path, bytes]));
   const [vmx, nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
   if (vmx === undefined) throw notOfVmware(manifest.vm.name);
   await mustKeepVmware(host);

@@ -75,7 +75,10 @@ export function fitDevices(domain: XmlElement, offer: Offer, say: Say): XmlEleme
     filesystem: (one) => change(one, { binary }),
   };
   return change(domain, {
-    devices: (all) => change(fitVideo(fitScreens(all, offer, say), offer, say), changes),
+    devices: (all) => {
+      const screens = fitScreens(all, offer, say);
+      return change(fitVideo(screens, mayHaveGl(all) && !mayHaveGl(screens), offer, say), changes);
+    },
   });
 }
 
@@ -101,10 +104,29 @@ function fitScreens(devices: XmlElement, { domain }: Offer, say: Say): XmlElemen
   return element('devices', {}, [...kept, types.includes('vnc') ? undefined : localScreen]);
 }
 
-function fitVideo(devices: XmlElement, offer: Offer, say: Say): XmlElement {
+/** QEMU does not start if its screen is to listen at an address of the lost host. */
+export function fitListening(
+  domain: XmlElement,
+  isForeign: (address: string) => boolean,
+  say: Say,
+): XmlElement {
+  const local = (one: XmlElement, name: string): XmlElement => {
+    const address = attribute(one, name);
+    if (!isForeign(address)) return one;
+    say(`This host lacks the address ${address}, so the VM's screen listens at 127.0.0.1.`);
+    return withAttributes(one, { [name]: '127.0.0.1' });
+  };
+  const graphics = (screen: XmlElement): XmlElement =>
+    change(local(screen, 'listen'), { listen: (one) => local(one, 'address') });
+  return change(domain, { devices: (all) => change(all, { graphics }) });
+}
+
+const mayHaveGl = (devices: XmlElement): boolean =>
+  children(devices, 'graphics').some((one) => attribute(one, 'type') !== 'vnc');
+
+function fitVideo(devices: XmlElement, lostGl: boolean, offer: Offer, say: Say): XmlElement {
   const cards = children(devices, 'video');
   const primary = cards.find((one) => attribute(child(one, 'model'), 'primary') === 'yes') ?? cards[0];
-  const hasGl = children(devices, 'graphics').some((one) => attribute(one, 'type') !== 'vnc');
   const video = (card: XmlElement): XmlElement | undefined => {
     const type = attribute(child(card, 'model'), 'type');
     if (isUnlisted(child(offer.domain, 'devices', 'video'), 'modelType', type)) {
@@ -115,7 +137,7 @@ function fitVideo(devices: XmlElement, offer: Offer, say: Say): XmlElement {
         ? element('video', {}, [element('model', { type: 'vga' }), child(card, 'address')])
         : undefined;
     }
-    if (hasGl || attribute(child(card, 'model', 'acceleration'), 'accel3d') !== 'yes') return card;
+    if (!lostGl || attribute(child(card, 'model', 'acceleration'), 'accel3d') !== 'yes') return card;
     say('The VM has no display with OpenGL on this host, so its 3D acceleration is off.');
     return change(card, { model: (one) => without(one, 'acceleration') });
   };

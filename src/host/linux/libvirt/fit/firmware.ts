@@ -11,6 +11,7 @@ import {
   type XmlElement,
 } from '../../../../util/xml.ts';
 import { type Firmware, type Offer, type Say } from './offer.ts';
+import { rawOfQcow2 } from './qcow2.ts';
 
 interface WithVariables {
   domain: XmlElement;
@@ -32,9 +33,8 @@ export function fitFirmware(vm: WithVariables, offer: Offer, say: Say): WithVari
     say(`${lacking}, so the VM gets QEMU's own BIOS.`);
     return { domain: withChildren(domain, without(os, 'loader')), nvram };
   }
-  const isSecure = attribute(loader, 'secure') === 'yes' || /secboot|\.ms\./.test(text(loader));
+  const { isSecure, hadKeys } = secureBootOf(os);
   const has = ({ features }: Firmware, feature: string): boolean => features.includes(feature);
-  const hadKeys = /secboot|[.-]ms[.-]/.test(attribute(child(os, 'nvram'), 'template'));
   const likeness = (one: Firmware): number =>
     2 * Number(has(one, 'secure-boot') === isSecure) + Number(has(one, 'enrolled-keys') === hadKeys);
   const [best] = [...offer.firmwares].sort((one, other) => likeness(other) - likeness(one));
@@ -48,7 +48,7 @@ export function fitFirmware(vm: WithVariables, offer: Offer, say: Say): WithVari
     `${lacking}, so the VM gets ${best.code}. A guest that unlocks its disks by TPM asks for its recovery key.`,
   );
   if (isSecure && !has(best, 'secure-boot')) say('That firmware has no Secure Boot.');
-  const moved = nvram && moveVariables(nvram, best.variables);
+  const moved = nvram && moveVariables(rawOfQcow2(nvram) ?? nvram, best.variables);
   if (nvram !== undefined && moved === undefined)
     say(
       "Its UEFI variables do not fit that firmware, and are reset. If the guest does not boot, choose its loader in the firmware's menu.",
@@ -67,6 +67,23 @@ export function fitFirmware(vm: WithVariables, offer: Offer, say: Say): WithVari
       : features,
   );
   return { domain: fitted, nvram: moved };
+}
+
+/** Unless the definition says it, only the names of the files tell. SUSE names them after the owner of the keys. */
+function secureBootOf(os: XmlElement): { isSecure: boolean; hadKeys: boolean } {
+  const stated = (name: string): boolean | undefined => {
+    const feature = children(child(os, 'firmware')).find((one) => attribute(one, 'name') === name);
+    return feature && attribute(feature, 'enabled') === 'yes';
+  };
+  // Left to itself, libvirt takes the first firmware of the distribution, which usually has Secure Boot and keys.
+  const suggestsIt = (path: string): boolean =>
+    path === '' || /secboot|[.-](ms|(open)?suse|snakeoil)[.-]/.test(path);
+  const loader = child(os, 'loader');
+  const isSecure =
+    stated('secure-boot') ?? (attribute(loader, 'secure') === 'yes' || suggestsIt(text(loader)));
+  // A build called `secboot` is used both with keys and without.
+  const variables = attribute(child(os, 'nvram'), 'template') || text(loader).replace('secboot', '');
+  return { isSecure, hadKeys: stated('enrolled-keys') ?? (isSecure && suggestsIt(variables)) };
 }
 
 function hasFirmware(os: XmlElement, nvram: Buffer | undefined, { sizeOf, firmwares }: Offer): boolean {

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { element, parseXml, writeXml, type XmlElement } from '../../../../util/xml.ts';
+import { type Virsh } from '../virsh.ts';
 import { fitDevices } from './devices.ts';
 import { fitFirmware } from './firmware.ts';
+import { fitToHost } from './fit.ts';
 import { nearestMachine } from './machine.ts';
 import { type Offer } from './offer.ts';
 
@@ -87,4 +89,78 @@ it.each([
   );
   expect(fitted.nvram?.toString('hex')).toBe(right?.toString('hex'));
   expect(notes.join().includes('are reset')).toBe(right === undefined);
+});
+
+const suse = (build: string): string =>
+  `<os><loader type='pflash'>/usr/share/qemu/ovmf-x86_64-${build}-code.bin</loader></os>`;
+const chosen = (features: string): string => `<os firmware='efi'><firmware>${features}</firmware></os>`;
+
+it.each([
+  [suse('ms-4m'), '/keys'],
+  [suse('opensuse'), '/keys'],
+  [suse('4m'), '/plain'],
+  [chosen(''), '/keys'],
+  [
+    chosen("<feature enabled='yes' name='secure-boot'/><feature enabled='no' name='enrolled-keys'/>"),
+    '/secure',
+  ],
+  [chosen("<feature enabled='no' name='secure-boot'/>"), '/plain'],
+])('Secure Boot stays as it was with %s', (os, right) => {
+  const firmwares = Object.entries({
+    '/plain': [],
+    '/secure': ['secure-boot'],
+    '/keys': ['secure-boot', 'enrolled-keys'],
+  }).map(([code, features]) => ({ code, features, template: '/vars', variables: variables(2, '') }));
+  const { domain } = fitFirmware(
+    { domain: domainOf(os), nvram: variables(4, 'boot') },
+    { ...offer, firmwares },
+    () => undefined,
+  );
+  expect(writeXml(domain)).toContain(`>${right}</loader>`);
+});
+
+const virsh = {
+  run: ([command]: string[]): Promise<string> => {
+    if (command === 'hypervisor-cpu-compare')
+      return Promise.reject(new Error('the CPU is incompatible with host CPU'));
+    return Promise.resolve(
+      command === 'capabilities'
+        ? '<capabilities/>'
+        : `<domainCapabilities><cpu><mode name='custom'><model usable='no'>EPYC</model></mode></cpu>
+          <devices><graphics><enum name='type'><value>vnc</value></enum></graphics></devices></domainCapabilities>`,
+    );
+  },
+} as Virsh;
+const fit = (inner: string, options = {}) =>
+  fitToHost({ virsh, qemuDevices: undefined }, { xml: writeXml(domainOf(inner)), tpm: [] }, options);
+
+it('a roll-back keeps the CPU that the VM has on this host, unless the model is gone', async () => {
+  const cpu = (model: string): string => `<cpu check='partial'><model>${model}</model></cpu>`;
+  const notes = async (then: string, now: string) =>
+    (await fit(cpu(then), { presentXml: writeXml(domainOf(cpu(now))) })).notes;
+  expect(await notes('EPYC', 'EPYC')).toEqual([]);
+  expect(await notes('EPYC', 'Haswell')).toHaveLength(1);
+  expect(await notes('Icelake-Client', 'Icelake-Client')).toHaveLength(1);
+});
+
+it('3D acceleration goes only with the display that carried it', async () => {
+  const video = "<video><model type='virtio'><acceleration accel3d='yes'/></model></video>";
+  expect((await fit(`<devices>${video}</devices>`)).notes).toEqual([]);
+  expect((await fit(`<devices><graphics type='spice'/>${video}</devices>`)).content.xml).not.toContain(
+    'accel3d',
+  );
+});
+
+it.each([
+  ['192.0.2.77', false, '127.0.0.1'],
+  ['2001:db8::77', false, '127.0.0.1'],
+  ['192.0.2.77', true, '192.0.2.77'],
+  ['0.0.0.0', false, '0.0.0.0'],
+  ['0::0', false, '0::0'],
+  ['127.0.1.1', false, '127.0.1.1'],
+  ['localhost', false, 'localhost'],
+])('a screen at %s (roll-back: %s) listens at %s', async (address, keepsTuning, right) => {
+  const screen = (at: string): string =>
+    `<devices><graphics type='vnc' listen='${at}' passwd='p'><listen type='address' address='${at}'/></graphics></devices>`;
+  expect((await fit(screen(address), { keepsTuning })).content.xml).toBe(writeXml(domainOf(screen(right))));
 });

@@ -1,13 +1,13 @@
 import { isDisk } from '../../../../contract/vm/passedDevice.ts';
-import { child, findAll, parseXml, text, writeXml } from '../../../../util/xml.ts';
+import { child, children, findAll, parseXml, text, writeXml } from '../../../../util/xml.ts';
 import { type VmContent } from '../../../ports/hypervisor.ts';
 import { Virsh } from '../virsh.ts';
 import { withBasicHardware } from './basic.ts';
-import { fitDevices } from './devices.ts';
+import { fitDevices, fitListening } from './devices.ts';
 import { fitFirmware } from './firmware.ts';
 import { fitMachine } from './machine.ts';
 import { type Offer, type Say } from './offer.ts';
-import { askMs, domainCapabilities, firmwaresFor, lacksCpu, sizeOf } from './readOffer.ts';
+import { askMs, domainCapabilities, firmwaresFor, isForeign, lacksCpu, sizeOf } from './readOffer.ts';
 import { fitCpu, fitHyperv, fitLabels, fitTuning } from './resources.ts';
 
 export interface FitOptions {
@@ -15,6 +15,8 @@ export interface FitOptions {
   basicHardware?: boolean | undefined;
   /** True if this host has the VM. A hook may then reserve its huge pages at each start. */
   keepsTuning?: boolean | undefined;
+  /** The definition that the VM has on this host now. */
+  presentXml?: string | undefined;
 }
 
 export interface Fitted {
@@ -47,7 +49,8 @@ export async function fitToHost(
     domain: offered,
     devices: isUsual && text(child(offered, 'arch')) === 'x86_64' ? qemuDevices : undefined,
     firmwares: await firmwaresFor(offered),
-    lacksCpu: await lacksCpu(virsh, domain),
+    // libvirt compares more strictly when asked than at a start, and a cluster may rely on the model to migrate.
+    lacksCpu: cpuOf(content.xml) !== cpuOf(options.presentXml) && (await lacksCpu(virsh, domain)),
     sizeOf,
   };
   const steps = [
@@ -56,8 +59,15 @@ export async function fitToHost(
     ...(options.keepsTuning === true ? [] : [fitTuning]),
   ];
   for (const step of steps) domain = step(domain, offer, say);
+  if (options.keepsTuning !== true) domain = fitListening(domain, isForeign, say);
   const { domain: fitted, nvram } = fitFirmware({ domain, nvram: content.nvram }, offer, say);
   if (notes.size === 0) return { content, notes: [] };
   const devices = options.basicHardware === true ? content.devices?.filter(isDisk) : content.devices;
   return { content: { ...content, xml: writeXml(fitted), nvram, devices }, notes: [...notes] };
 }
+
+/** Without sockets and cores, which any host provides. */
+const cpuOf = (xml = '<domain/>'): string =>
+  children(child(parseXml(xml, 'domain'), 'cpu'))
+    .flatMap((one) => (['topology', 'numa'].includes(one.tag) ? [] : writeXml(one)))
+    .join('');

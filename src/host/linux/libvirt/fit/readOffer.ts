@@ -1,5 +1,7 @@
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { BlockList, isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { toErrorInfo } from '../../../../contract/errors.ts';
@@ -18,6 +20,17 @@ export function sizeOf(path: string): number | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** True for an IP address at which this host cannot listen. */
+export function isForeign(address: string): boolean {
+  if (isIP(address) === 0) return false;
+  const familyOf = (one: string): 'ipv4' | 'ipv6' => (isIP(one) === 4 ? 'ipv4' : 'ipv6');
+  const own = new BlockList();
+  own.addSubnet('127.0.0.0', 8);
+  const ofCards = Object.values(networkInterfaces()).flatMap((all = []) => all.map((one) => one.address));
+  for (const one of ['0.0.0.0', '::', ...ofCards]) own.addAddress(one, familyOf(one));
+  return !own.check(address, familyOf(address));
 }
 
 /** Undefined if this host lacks the emulator, machine type or acceleration of the domain. */

@@ -38,8 +38,8 @@ export class LibvirtObjects {
     this.#virsh = virsh;
   }
 
-  /** Those that a VM names, or whose bridge or folder it uses. */
-  async usedBy(xml: string): Promise<StoredObject[]> {
+  /** Those that a VM names, or whose bridge or folder it uses. `withoutPools`: told why pools may be missing. */
+  async usedBy(xml: string, withoutPools: (error: unknown) => void): Promise<StoredObject[]> {
     const devices = child(parseXml(xml, 'domain'), 'devices') ?? element('devices');
     const named = (tag: string, name: string): string[] =>
       children(devices, tag).flatMap((one) => attribute(child(one, 'source'), name) || []);
@@ -57,16 +57,21 @@ export class LibvirtObjects {
         found.push({ kind: 'network', name, xml: writeXml(without(root, 'metadata')) });
     }
     const folders = [...named('disk', 'file'), ...named('disk', 'dev')].map((path) => dirname(path));
-    for (const name of await this.#names('pool', '--all')) {
-      const root = await this.#read({ kind: 'pool', name });
-      if (
-        root &&
-        (named('disk', 'pool').includes(name) || folders.includes(text(child(root, 'target', 'path'))))
-      ) {
-        // Options for mounts and for Ceph may have passwords. Their empty tags remain, so that a restore names them.
-        const kept = children(root).map((one) => (one.tag.includes(':') ? element(one.tag) : one));
-        found.push({ kind: 'pool', name, xml: writeXml({ ...root, children: kept }) });
+    try {
+      for (const name of await this.#names('pool', '--all')) {
+        const root = await this.#read({ kind: 'pool', name });
+        if (
+          root &&
+          (named('disk', 'pool').includes(name) || folders.includes(text(child(root, 'target', 'path'))))
+        ) {
+          // Options for mounts and for Ceph may have passwords. Their empty tags remain, so that a restore names them.
+          const kept = children(root).map((one) => (one.tag.includes(':') ? element(one.tag) : one));
+          found.push({ kind: 'pool', name, xml: writeXml({ ...root, children: kept }) });
+        }
       }
+    } catch (error) {
+      // Any pool may hang with its file server. Restored disks need none, but the VM needs its networks.
+      withoutPools(error);
     }
     const filters = new Set(filtersIn(devices));
     for (const name of filters) {

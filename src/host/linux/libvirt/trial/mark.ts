@@ -15,6 +15,8 @@ export const definedVm = {
   name: 'minime-test-define',
   uuid: '6d696e69-6d65-4000-8000-646566696e65',
 } as const;
+/** It may name the UEFI variables of a real VM. */
+export const undefineTrial = ['undefine', definedVm.uuid, '--keep-nvram'] as const;
 
 const all: readonly { name: string; uuid: string }[] = [trialVm, bootVm, definedVm];
 

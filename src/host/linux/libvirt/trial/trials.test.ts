@@ -8,7 +8,7 @@ import type { Runner, RunResult } from '../../../ports/runner.ts';
 import type { DeviceSources } from '../devices/passedDevices.ts';
 import type { Kernel } from '../processes/destroy.ts';
 import { Virsh } from '../virsh.ts';
-import { trialVm } from './mark.ts';
+import { definedVm, trialVm } from './mark.ts';
 import { LibvirtTrials } from './trials.ts';
 
 const uuid = '3c0de5a1-7b42-4f19-9d06-51ab2ce87f30';
@@ -54,6 +54,12 @@ function scripted(
   const sources = sourcesWith(devices, mounts);
   return { asked, trials: new LibvirtTrials(runner, new Virsh(runner), folder, sources) };
 }
+
+it('removes the trial definition that a power cut has left, but not the UEFI variables that it names', async () => {
+  const { asked, trials } = scripted({ stdout: `${uuid}\n${definedVm.uuid}\n` });
+  await trials.clear();
+  expect(asked).toContain(`undefine ${definedVm.uuid} --keep-nvram`);
+});
 
 describe('a trial', () => {
   it('takes one process of virsh, which also ends the VM', async () => {

@@ -29,7 +29,7 @@ import { readSecrets, secretObstacles } from './disks/secrets.ts';
 import { EqualDomains } from './equalDomains.ts';
 import { judgeHostThings } from './judgeHostThings.ts';
 import { freePages, judgeMemory } from './judgeMemory.ts';
-import { filesLeftBy, trialVm } from './mark.ts';
+import { definedVm, filesLeftBy, trialVm, undefineTrial } from './mark.ts';
 import { isShortOfMemory, isWithoutReason, obstacleOf } from './obstacleOf.ts';
 import { surroundings } from './surroundings.ts';
 import { cpuShares, isAboutLimits, type TrialDomain, trialDomain } from './trialDomain.ts';
@@ -111,6 +111,8 @@ export class LibvirtTrials implements VmTrials {
     const listed = await this.#virsh.run(['list', '--all', '--uuid']);
     if (listed.includes(trialVm.uuid) || (await hasProcess())) await this.#end();
     await this.#tidyUp();
+    // Left by a power cut during a restore.
+    if (listed.includes(definedVm.uuid)) await this.#virsh.run(undefineTrial);
   }
 
   surroundings(): Promise<string> {

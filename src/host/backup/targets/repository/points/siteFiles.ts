@@ -4,13 +4,21 @@ import { mostObjects, type SiteRecord, siteRecordSchema } from '../../../../../c
 import { type StoredObject, storedObjectSchema } from '../../../../linux/libvirt/objects/harmless.ts';
 import { parseJson } from '../../../../util/json.ts';
 import { isLost } from '../trouble.ts';
-import { type Point, readPointFile } from './points.ts';
+import { type Point, pointFiles, readPointFile } from './points.ts';
 
 /**
  * What a new host needs beside the VM. As files of each point, they are signed and never overwritten, and also earlier
  * releases copy and store them.
  */
 export const siteFiles = { site: 'site.json', objects: 'libvirt.json' } as const;
+
+/** The other files of a point. Damage to what it says of the site must not cost the VM. */
+export function filesOfVm(point: Point): ReturnType<typeof pointFiles> {
+  const files = point.manifest.files.filter(
+    ({ path }) => path !== siteFiles.site && path !== siteFiles.objects,
+  );
+  return pointFiles({ ...point, manifest: { ...point.manifest, files } });
+}
 
 /** Undefined if the point lacks the file, or if it is damaged. A VM comes back without it. */
 async function read<T>(point: Point, name: string, schema: z.ZodType<T>): Promise<T | undefined> {
