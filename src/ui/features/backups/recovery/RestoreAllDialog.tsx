@@ -9,7 +9,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
-import { type Doubt, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
+import { type Doubt, mayStillRun, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
 import {
   basicChoice,
   type Choice,
@@ -31,7 +31,12 @@ interface RestoreAllDialogProps extends NewSite {
   close: () => void;
 }
 
-const start: Choice = { key: 'start', label: words.start, description: words.startWarning, isProposed: true };
+const startChoice = (isUnsure: boolean): Choice => ({
+  key: 'start',
+  label: words.start,
+  description: isUnsure ? words.mayStillRun : words.startWarning,
+  isProposed: !isUnsure,
+});
 
 /** Brings back a lost site on one host: its VMs, what they need of libvirt, and its settings. */
 export function RestoreAllDialog(props: RestoreAllDialogProps) {
@@ -42,6 +47,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const [siteId, setSiteId] = useState<string>();
   const proposal = useMemo(() => propose({ ...found, siteId }), [found, siteId]);
   const { site, sites, vms, withoutBackup } = proposal;
+  const start = startChoice(mayStillRun(proposal));
   const settings = useSiteSettings(props, proposal, ticks);
   const [folder, setFolder] = useState('/var/lib/libvirt/images');
   const [problem, setProblem] = useState<string>();

@@ -3,7 +3,7 @@ import { type BackupJob } from '../../../../contract/backups/backup.ts';
 import { type SiteRecord } from '../../../../contract/backups/site.ts';
 import { initialPolicy } from '../../../../contract/cluster/policy.ts';
 import { dayMs } from '../../../../util/units.ts';
-import { type Proposal, propose, restoreOf, type StoredVm } from './proposal.ts';
+import { mayStillRun, type Proposal, propose, restoreOf, type StoredVm } from './proposal.ts';
 import { recoveredJobs, recoveredNotifications, recoveredPolicy, withJobs } from './siteSettings.ts';
 
 const now = 1000 * dayMs;
@@ -126,6 +126,15 @@ describe('with a record', () => {
   it('proposes a VM of VMware that has run on KVM since its last backup', () => {
     const vms = ['moved', 'stayed', 'template'].map((name) => vm(name, 1, { ofVmware: true }));
     expect(said(proposal(vms, [site(['moved', 'template'])]))).toBe('moved stayed:vmware template:vmware');
+  });
+
+  it('suspects that the latest of two unrelated sites still runs', () => {
+    const vms = [vm('web', 1), vm('shop', 0, { origin: { host: 'n1', site: 'branch' } })];
+    const sites = (ofLost: string[]) => [site(['shop'], { id: 'branch' }), site(ofLost, { at: now - dayMs })];
+    expect(mayStillRun(proposal(vms, sites(['web'])))).toBe(true);
+    expect(mayStillRun(proposal(vms, sites(['web']), [], 'lost'))).toBe(false);
+    expect(mayStillRun(proposal(vms, sites(['web']), ['shop']))).toBe(false);
+    expect(mayStillRun(proposal(vms, sites(['web', 'shop'])))).toBe(false);
   });
 
   it('is not misled by the record of the new host, or of another site', () => {

@@ -114,6 +114,15 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
   return { sites, site, policy, notifications, vms: proposed, withoutBackup };
 }
 
+/**
+ * True if the proposed site only has the latest backup among unrelated ones: a site that survived has later backups than the
+ * lost one. A site that took over VMs of another is its successor.
+ */
+export function mayStillRun({ site, sites }: Proposal): boolean {
+  const own = new Set(site?.vms.map(({ uuid }) => uuid));
+  return site === sites[0] && sites.slice(1).some(({ vms }) => !vms.some(({ uuid }) => own.has(uuid)));
+}
+
 /** A VM may have missed one backup. Every job runs at least once a week. */
 function patienceDays({ recovery }: StoredVm): number {
   const days = new Set(recovery?.jobs.flatMap(({ schedule }) => schedule.days));

@@ -85,6 +85,8 @@ export const recovery = {
   ofVmware: 'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
+  mayStillRun:
+    'Several sites share the repository. This one has the latest backup, so it may still run. Start its VMs only if it is the lost one.',
   startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',
   whichSite: 'Lost cluster or host',
   vms: 'VMs',
