@@ -151,7 +151,7 @@ export function hostProgram(
         const running = agent();
         if (running === undefined)
           throw new MinimeError({ kind: 'unreachable', message: 'The agent does not run.' });
-        running.cancelBackupTask(id);
+        await running.cancelBackupTask(id);
       },
     },
     exclusively: (what, work, waitS = lockWaitS) =>
