@@ -12,6 +12,7 @@ import { useBackupVms } from '../../store/useBackupVms.ts';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
 import { RepositoriesPanel } from './RepositoriesPanel.tsx';
 import { RepositoryDialog } from './RepositoryDialog.tsx';
+import { LostSettingsPanel } from './recovery/LostSettingsPanel.tsx';
 import { TasksPanel } from './TasksPanel.tsx';
 import { texts } from './texts/index.ts';
 import { LostVmsPanel } from './vms/LostVmsPanel.tsx';
@@ -80,6 +81,9 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
         <>
           <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           <LostVmsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
+          {vms.rows.length === 0 ? null : (
+            <LostSettingsPanel cluster={cluster} clusterId={id} backups={backups} stored={stored} />
+          )}
           <div className="mm-halves">
             <JobsPanel clusterId={id} backups={backups} vms={vms} />
             <RepositoriesPanel clusterId={id} backups={backups} add={() => setDialog('set-up')} />

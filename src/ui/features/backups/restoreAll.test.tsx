@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
-import { act, fireEvent, screen, waitFor } from '@testing-library/react';
-import { expect, it } from 'vitest';
+import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react';
+import { afterEach, expect, it } from 'vitest';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
@@ -9,6 +9,8 @@ import { backedUp, restorePoints, storedIn } from '../../testing/fixtures/backup
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { BackupsScreen } from './BackupsScreen.tsx';
 import { RestoreDialog } from './points/RestoreDialog.tsx';
+
+afterEach(cleanup);
 
 function Shown() {
   const [cluster] = useConsole(selectClusters);
@@ -79,4 +81,30 @@ it('offers a single VM the network that its host lacks', async () => {
   await waitFor(() =>
     expect(asked).toMatchObject([{ to: { recreate: [{ kind: 'network', name: 'office' }] } }]),
   );
+});
+
+it('offers the jobs of the lost site although its VMs are back already', async () => {
+  const snapshot = backedUp();
+  const backups = snapshot.hosts[0]?.sections.backups?.settings;
+  for (const { sections } of snapshot.hosts)
+    Object.assign(sections.backups, { settings: { ...backups, jobs: [] }, vms: [] });
+  const saved: unknown[] = [];
+  await act(() =>
+    renderConsole(<Shown />, snapshot, {
+      'backups.stored': ({ folder }) => {
+        const found = storedIn(folder);
+        const vms = found.vms.slice(0, 1).map((vm) => ({ ...vm, origin: { site: 'old', host: 'h' } }));
+        const writtenTo = { id: found.id, folder };
+        return {
+          ...found,
+          vms,
+          sites: [{ id: 'old', name: 'old', at: 0, hosts: ['h'], vms: [], writtenTo, backups }],
+        };
+      },
+      'backups.set': ({ settings }) => ({ revision: saved.push(...settings.jobs.map(({ name }) => name)) }),
+    }),
+  );
+  fireEvent.click(await screen.findByText('Restore settings…'));
+  fireEvent.click(screen.getByRole('button', { name: 'Restore settings' }));
+  await waitFor(() => expect(saved).toEqual(backups?.jobs.map(({ name }) => name)));
 });

@@ -126,6 +126,9 @@ export const recovery = {
     webhook: (server: string) => `Address of the webhook at ${server}`,
     ping: (server: string) => `Address of the ping at ${server}`,
   },
+  onlySettings: 'Restore settings',
+  settingsOf: (site: string) => `Settings of ${site}`,
+  settingsFound: 'The repository also holds its jobs, priorities and notifications.',
   lacksSecrets:
     'Some notifications stay off unless you enter their password or address at the end of this form.',
   secretHelp: 'It is in no backup. Leave empty to keep this channel off.',
