@@ -1,7 +1,6 @@
 import type { Retention } from '../../../contract/backups/backup.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { MiB } from '../../../util/units.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
 import { blockBytes, blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
@@ -24,7 +23,7 @@ import { whileKept } from '../targets/repository/prune.ts';
 import type { Repository } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { inTurn, ownerOf, writerOf } from './inTurn.ts';
-import { Limiter } from './limiter.ts';
+import { type Limiter, limiterOf } from './limiter.ts';
 
 export interface CopyOptions {
   /** Places of the repositories. */
@@ -76,7 +75,7 @@ export async function copyLatest(storage: Storage, uuid: string, options: CopyOp
           // Another host may have copied it while this one waited.
           if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))
             return { point: writer.last, read: 0, made: false };
-          const limiter = new Limiter(options.limit * MiB, host.clock);
+          const limiter = limiterOf(host, 'copy', options.limit);
           const source = { images, points, point, signal: options.signal };
           const copying = copyInto(writer, source, {
             limiter,

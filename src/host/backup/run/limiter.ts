@@ -1,3 +1,5 @@
+import { MiB } from '../../../util/units.ts';
+import type { Host } from '../../host.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 /** Limits the read rate, so that backups do not slow down the guest's own disk access. */
@@ -12,6 +14,11 @@ export class Limiter {
     this.#clock = clock;
   }
 
+  /** The most bytes to take at once, so that the storage sees no bursts. */
+  get step(): number {
+    return this.#bytesPerSecond === 0 ? Number.POSITIVE_INFINITY : this.#bytesPerSecond / 50;
+  }
+
   /** Resolves when this many bytes may be read. */
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     if (this.#bytesPerSecond === 0) return;
@@ -21,3 +28,7 @@ export class Limiter {
     if (start > now) await this.#clock.sleep(start - now, signal);
   }
 }
+
+/** `limit`: MiB per second; 0: none. */
+export const limiterOf = (host: Host, _work: 'backup' | 'copy', limit: number): Limiter =>
+  new Limiter(limit * MiB, host.clock);
