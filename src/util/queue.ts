@@ -20,3 +20,11 @@ export function coalesce<T>(work: () => Promise<T>): () => Promise<T> {
     return waiting;
   };
 }
+
+/** Like `Promise.all`, but rejects only once all have ended: what they use can then be closed. */
+export async function allSucceed<T extends readonly unknown[] | []>(
+  works: T,
+): Promise<{ -readonly [K in keyof T]: Awaited<T[K]> }> {
+  await Promise.allSettled(works);
+  return await Promise.all(works);
+}

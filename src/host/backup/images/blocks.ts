@@ -11,16 +11,17 @@ const noHash = Buffer.alloc(hashBytes);
 const zeros = Buffer.alloc(blockBytes);
 
 /** True if the buffer holds only zeros, whatever its length. */
-export function isZero(bytes: Buffer): boolean {
+export function isZero(bytes: Uint8Array): boolean {
+  if ((bytes[0] ?? 0) !== 0) return false;
   for (let at = 0; at < bytes.length; at += blockBytes) {
-    const part = bytes.subarray(at, at + blockBytes);
-    if (!part.equals(zeros.subarray(0, part.length))) return false;
+    const length = Math.min(blockBytes, bytes.length - at);
+    if (zeros.compare(bytes, at, at + length, 0, length) !== 0) return false;
   }
   return true;
 }
 
 /** SHA-256 of a block; 32 zero bytes for a block of zeros. The last block of a disk may be shorter. */
-export const hashOf = (block: Buffer): Buffer =>
+export const hashOf = (block: Uint8Array): Buffer =>
   isZero(block) ? noHash : createHash('sha256').update(block).digest();
 
 /** The hashes of consecutive blocks, one after the other. */

@@ -1,0 +1,126 @@
+import type { FileHandle } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { Worker } from 'node:worker_threads';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { blockBytes } from '../blocks.ts';
+import { writeAll } from '../rawImage.ts';
+import { jobBlocks, type Known, type Scanned, type Span } from './job.ts';
+import { scan } from './scan.ts';
+import type { Answer, Order } from './thread.ts';
+
+/** The text of `thread.ts`. Only the host program has it: embedded hosts run the same code without threads. */
+declare const VMCL_THREAD: string | undefined;
+declare const WebAssembly: {
+  Memory: new (pages: { initial: number; maximum: number; shared: true }) => { buffer: SharedArrayBuffer };
+};
+
+/** For how many blocks a first, second and third thread pay: each takes as long to start as 1,000 blocks to hash. */
+const startsAt = [512, 8192, 32_768];
+
+class Thread {
+  isReady = false;
+  readonly waiting: { resolve: (answer: Answer) => void; reject: (error: Error) => void }[] = [];
+  readonly #worker: Worker;
+
+  constructor(code: string, onEnd: () => void) {
+    // Its output is kept from ours, which may be a protocol.
+    this.#worker = new Worker(code, { eval: true, stdout: true, resourceLimits: { maxYoungGenerationSizeMb: 4 } });
+    let cause: string | undefined;
+    this.#worker.on('online', () => {
+      this.isReady = true;
+    });
+    this.#worker.on('message', (answer: Answer) => {
+      const order = this.waiting.shift();
+      if (this.waiting.length === 0) this.#worker.unref();
+      if (answer.error === undefined) order?.resolve(answer);
+      else order?.reject(Object.assign(new Error(answer.error.message), answer.error));
+    });
+    this.#worker.on('error', (error) => {
+      cause = String(error);
+    });
+    this.#worker.on('exit', () => {
+      onEnd();
+      for (const { reject } of this.waiting.splice(0)) reject(threadEnded(cause));
+    });
+    this.#worker.unref();
+  }
+
+  order(order: Order): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      this.#worker.postMessage(order);
+      this.#worker.ref();
+      this.waiting.push({ resolve, reject });
+    });
+  }
+}
+
+const threadEnded = (cause: string | undefined): MinimeError =>
+  new MinimeError({
+    kind: 'tool-failed',
+    message: 'A thread that copies the data of disks has ended unexpectedly.',
+    cause,
+    remedy: 'The host may be short of memory. Try again.',
+  });
+
+/** Hashes and writes jobs beside the main thread, which stays free to guard the guest. Small work starts no thread. */
+export class Threads {
+  readonly #code: string | undefined;
+  readonly #running = new Set<Thread>();
+  readonly #buffers: Buffer[] = [];
+  #started = 0;
+  #blocks = 0;
+
+  constructor(code: string | undefined) {
+    this.#code = code;
+  }
+
+  /** Announces this many more blocks. Half of the cores stay for QEMU and the guests. */
+  expect(blocks: number): void {
+    this.#blocks += blocks;
+    const code = this.#code;
+    while (code !== undefined && this.#blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
+      if (this.#started++ >= availableParallelism() / 2) continue;
+      const thread: Thread = new Thread(code, () => this.#running.delete(thread));
+      this.#running.add(thread);
+    }
+  }
+
+  /** Lends a buffer for the `data` of a job. */
+  async withBuffer<T>(length: number, work: (data: Buffer) => Promise<T>): Promise<T> {
+    if (this.#code === undefined) return await work(Buffer.allocUnsafeSlow(length));
+    const buffer = this.#buffers.pop() ?? Buffer.from(sharedMemory());
+    const result = await work(buffer.subarray(0, length));
+    // Not after an error: a read that was given up may still fill it.
+    this.#buffers.push(buffer);
+    return result;
+  }
+
+  async scan(data: Buffer, known: Known | undefined): Promise<Scanned> {
+    const { scanned } = (await this.#leastBusy()?.order({ data, known })) ?? {};
+    if (scanned === undefined) return scan(data, known);
+    return { ...scanned, hashes: Buffer.from(scanned.hashes.buffer), entries: Buffer.from(scanned.entries.buffer) };
+  }
+
+  /** The caller keeps the file open until this has ended: a thread knows only its number. */
+  async write(file: FileHandle, data: Buffer, spans: readonly Span[]): Promise<void> {
+    const thread = spans.length > 2 ? this.#leastBusy() : undefined;
+    if (thread !== undefined) await thread.order({ fd: file.fd, data, spans });
+    else for (const { at, length, position } of spans) await writeAll(file, position, data.subarray(at, at + length));
+  }
+
+  #leastBusy(): Thread | undefined {
+    const ready = [...this.#running].filter(({ isReady }) => isReady);
+    return ready.sort((one, other) => one.waiting.length - other.waiting.length)[0];
+  }
+}
+
+/** That of WebAssembly begins at a page, as O_DIRECT needs. Its own pages have the size of a block. */
+function sharedMemory(): SharedArrayBuffer {
+  try {
+    return new WebAssembly.Memory({ initial: jobBlocks, maximum: jobBlocks, shared: true }).buffer;
+  } catch {
+    return new SharedArrayBuffer(jobBlocks * blockBytes);
+  }
+}
+
+export const threads = new Threads(typeof VMCL_THREAD === 'string' ? VMCL_THREAD : undefined);
