@@ -1,14 +1,19 @@
 import type { XmlElement } from '../../../util/xml.ts';
-import { type FitOptions, type Fitted } from '../../linux/libvirt/fit/fit.ts';
-import { type LibvirtObjects } from '../../linux/libvirt/objects/objects.ts';
-import { type VmContent } from '../../ports/hypervisor.ts';
+import type { FitOptions, Fitted } from '../../linux/libvirt/fit/fit.ts';
+import type { LibvirtObjects } from '../../linux/libvirt/objects/objects.ts';
+import type { VmContent } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { ownPath } from '../../util/ownPath.ts';
 import type { Extent } from './blocks.ts';
+import type { Filling } from './fillImage.ts';
+import { fillImage } from './fillImage.ts';
 import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './image.ts';
+import type { MadeImage } from './makeImage.ts';
 import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
 import { openImage, serveImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
+import type { ImageWriter } from './writers/imageWriter.ts';
+import { plainWriter } from './writers/imageWriter.ts';
 
 export interface NewImage {
   folder: string;
@@ -31,8 +36,8 @@ export interface Images {
   clones(folder: string): Promise<boolean>;
   /** Prepares a folder for the images of a new point. Only needed if files there can share blocks. */
   prepare(folder: string): Promise<void>;
-  /** Creates an image with the content of `before`, or an empty one. Uses almost no space. */
-  make(image: NewImage, before: ImageFile | undefined): Promise<ImageFile>;
+  /** Begins an image with the content of `before`, or an empty one, for `openWriter`. Uses almost no space. */
+  make(image: NewImage, before: ImageFile | undefined): Promise<MadeImage>;
   /** Creates an empty disk at this path. */
   create(file: DiskImage, size: number): Promise<void>;
   /**
@@ -45,6 +50,8 @@ export interface Images {
   /** Tells where an image may hold anything but zeros. Undefined if that cannot be told here. */
   allocation?(file: ImageFile): Promise<Allocation>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;
+  /** See `openWriter`. Undefined on embedded hosts, which only have `open`, and keep no fingerprints. */
+  fill?(file: DiskImage, filling: Filling): Promise<ImageWriter>;
   /** Undefined if VMs can use whatever this program can, as on embedded hosts. */
   readonly forVms?: ForVms;
   /** Format of the disks that VMs get. */
@@ -52,6 +59,10 @@ export interface Images {
   /** Real path of a file that the hypervisor knows by this path. */
   at(path: string): string;
 }
+
+/** Opens an image that `make` or `create` has just begun. */
+export const openWriter = async (images: Images, file: DiskImage, filling: Filling): Promise<ImageWriter> =>
+  (await images.fill?.(file, filling)) ?? plainWriter(await images.open(file, 'r+'));
 
 /** As in image headers and on the command line of `qemu-img`. */
 const urlOf = ({ socket, name }: ServedImage): string =>
@@ -61,7 +72,8 @@ const urlOf = ({ socket, name }: ServedImage): string =>
 export const qemuImages = (runner: Runner): Images => ({
   clones: canClone,
   prepare: (folder) => setCowExtentSize(runner, folder),
-  make: (image, before) => makeImage(runner, image, before),
+  make: makeImage,
+  fill: (file, filling) => fillImage(runner, file, filling),
   create: async (file, size) => {
     if (file.format === 'raw') await (await RawImage.create(file.path, size)).close();
     else await createImage(runner, file, size);

@@ -5,13 +5,12 @@ import type { DiskReader } from '../../ports/vmware.ts';
 import { type DiskFile, diskFilesOf } from '../../vmware/hosts/diskFiles.ts';
 import { lockOf, makeCloneFolder, ownFolder } from '../../vmware/hosts/ownThings.ts';
 import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
-import { blockBytes, blockCount, differentBlocks, hashesOf } from '../images/blocks.ts';
+import { blockBytes, blockCount } from '../images/blocks.ts';
+import { isChanged, type JobTarget } from '../images/jobs/job.ts';
+import { type TransferOptions, transfer } from '../images/jobs/transfer.ts';
 import { HashList } from '../targets/repository/images/hashList.ts';
 import type { Source } from '../targets/repository/images/readChecked.ts';
 import { storedDisk } from '../targets/repository/points/points.ts';
-
-/** 4 MiB. Divides a page of hashes. */
-const blocksAtATime = 64;
 
 /**
  * Compares every block of a VM that is off, and need not be registered, with a restore point. Resolves with the disks that
@@ -27,7 +26,6 @@ export async function compareVmware(
   const total = disks.reduce((sum, { size }) => sum + size, 0);
   let read = 0;
   const onRead = (bytes: number): void => {
-    signal.throwIfAborted();
     read += bytes;
     onProgress({ share: read / total, read });
   };
@@ -47,7 +45,8 @@ export async function compareVmware(
           reached,
           file,
           { id: `compare-${vm.uuid}`, size, signal },
-          async (reader) => (reader.size === size ? await differentBytes(reader, list, onRead) : size),
+          async (reader) =>
+            reader.size === size ? await differentBytes(reader, list, { signal, onRead }) : size,
         );
         if (bytes > 0) different.push({ target, bytes });
       } finally {
@@ -58,24 +57,19 @@ export async function compareVmware(
   });
 }
 
-async function differentBytes(
-  reader: DiskReader,
-  list: HashList,
-  onRead: (bytes: number) => void,
-): Promise<number> {
-  const buffer = Buffer.alloc(blocksAtATime * blockBytes);
-  let blocks = 0;
-  for (let offset = 0; offset < reader.size; offset += buffer.length) {
-    const length = Math.min(buffer.length, reader.size - offset);
-    const found = hashesOf(await reader.read(offset, length, buffer));
-    for (const { start, end } of differentBlocks(
-      await list.at(offset / blockBytes, blockCount(length)),
-      found,
-    ))
-      blocks += end - start;
-    onRead(length);
-  }
-  return blocks * blockBytes;
+async function differentBytes(reader: DiskReader, list: HashList, options: TransferOptions): Promise<number> {
+  const { size } = reader;
+  let different = 0;
+  const to: JobTarget = {
+    // Jobs of consecutive blocks divide a page of hashes.
+    known: async (blocks) => ({ hashes: Buffer.from(await list.at(blocks[0] ?? 0, blocks.length)) }),
+    write: async ({ marks }) => {
+      different += marks.filter(isChanged).length;
+    },
+  };
+  const all = { first: 0, ranges: [{ start: 0, end: blockCount(size) }] };
+  await transfer({ size, read: reader.read.bind(reader) }, to, [all], options);
+  return different * blockBytes;
 }
 
 /** NFC reads only registered VMs. So a disk with snapshots is cloned first. */

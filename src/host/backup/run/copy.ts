@@ -3,7 +3,7 @@ import { timeOf } from '../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
-import { blockBytes, blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
+import { blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
 import type { Progress } from '../progress.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { openRepository, type Storage } from '../targets/openRepository.ts';
@@ -149,18 +149,15 @@ async function copyInto(
   for (const disk of disks) {
     const base = writer.base(disk.target);
     const to = await writer.disk(disk.target, disk.size);
-    await readChecked(
-      { repository: point.repository, signal },
-      storedDisk(points, point, disk),
-      async (offset, data, hashes) => {
-        await limiter.take(data.length, signal);
-        await to.sink.write(offset / blockBytes, hashes, data);
-        read += data.length;
-        onProgress({ disk: disk.target, share: (done + blockCount(offset + data.length)) / total, read });
-      },
-      async (first, hashes) =>
+    await readChecked({ repository: point.repository, signal }, storedDisk(points, point, disk), to.sink, {
+      select: async (first, hashes) =>
         differentBlocks(await to.sink.hashes(first, hashes.length / hashBytes), hashes),
-    );
+      limiter,
+      onRead: (bytes, position) => {
+        read += bytes;
+        onProgress({ disk: disk.target, share: (done + blockCount(position)) / total, read });
+      },
+    });
     const how = 'why' in base ? { what: 'all' as const, why: base.why } : { what: 'changes' as const };
     copied.push({
       ...(await to.finish()),

@@ -1,40 +1,114 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as turn } from 'node:timers/promises';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { systemClock } from '../../ports/clock.ts';
-import { blockBytes, hashesOf } from '../images/blocks.ts';
+import { blockBytes, blockCount, hashesOf, isZero } from '../images/blocks.ts';
+import { plainTarget, writeZeros } from '../images/writers/imageWriter.ts';
 import type { BlockSink } from '../targets/repository/repository.ts';
 import { MemoryDisk } from '../testing/memoryDisk.ts';
 import { copyDisk } from './copyDisk.ts';
-import { Limiter } from './limiter.ts';
-import { changedBlocks } from './pieces.ts';
 
-it('many scattered changes share a few buffers, and each arrives as it was read', async () => {
-  const blocks = 300;
+const { signal } = new AbortController();
+
+function sinkInto(copy: Buffer): BlockSink {
+  const hashes = (first: number, count = 1) =>
+    hashesOf(copy.subarray(first * blockBytes, (first + count) * blockBytes));
+  const write = async (offset: number, data: Buffer) => void data.copy(copy, offset);
+  return {
+    hashes: async (first, count) => hashes(first, count),
+    known: async (blocks) => ({ hashes: Buffer.concat(blocks.map((block) => hashes(block))) }),
+    write: async (job) => {
+      // A slow repository takes the data later than it was asked to.
+      for (let turns = job.blocks[0] % 4; turns >= 0; turns--) await turn();
+      await plainTarget(write).write(job);
+      await writeZeros(write, job);
+    },
+  };
+}
+
+function scattered(blocks: number) {
   const disk = new MemoryDisk(blocks * blockBytes);
   for (let block = 0, count = 1; block + count <= blocks; block += count + 1, count = (count % 3) + 1)
     disk.write(block * blockBytes, randomBytes(count * blockBytes));
+  return disk;
+}
+
+it('a limit gets every byte, in steps of its choice, and progress never goes back', async () => {
+  const disk = scattered(300);
   const copy = Buffer.alloc(disk.content.length);
-  let writes = 0;
-  const sink: BlockSink = {
-    hashes: async (first, count) => hashesOf(copy.subarray(first * blockBytes, (first + count) * blockBytes)),
-    write: async (first, hashes, data) => {
-      writes++;
-      // A slow repository takes the data later than it was asked to.
-      for (let turns = first % 4; turns >= 0; turns--) await turn();
-      expect(hashesOf(data).equals(hashes)).toBe(true);
-      data.copy(copy, first * blockBytes);
+  const [taken, positions]: number[][] = [[], []];
+  let read = 0;
+  await copyDisk(disk.view('changes'), sinkInto(copy), 'changes', {
+    signal,
+    limiter: { step: 5.5 * blockBytes, take: async (bytes) => void taken.push(bytes) },
+    onRead: (bytes, position) => {
+      read += bytes;
+      positions.push(position);
     },
-  };
-  const { signal } = new AbortController();
-  // With a limit, most pieces wait for their turn to be read.
-  const options = { limiter: new Limiter(2 ** 30, systemClock), signal, onRead: () => undefined };
-  const warnings: string[] = [];
-  const note = ({ name }: Error): void => void warnings.push(name);
-  process.on('warning', note);
-  await copyDisk(disk.view('changes'), sink, changedBlocks, options);
-  process.off('warning', note);
-  expect(warnings).not.toContain('MaxListenersExceededWarning');
-  expect(writes).toBeGreaterThan(2 * changedBlocks.parallel);
+  });
   expect(copy.equals(disk.content)).toBe(true);
+  expect(Math.max(...taken)).toBe(5 * blockBytes);
+  expect(taken.reduce((sum, bytes) => sum + bytes)).toBe(read);
+  expect(positions).toEqual(positions.toSorted((one, other) => one - other));
+  expect(positions.at(-1)).toBe(copy.length);
+});
+
+it('every block that an extent touches is read once; the others stay, or become zeros', async () => {
+  const extent = fc.record({ length: fc.integer({ min: 1, max: 5 * blockBytes }), wanted: fc.boolean() });
+  const check = fc.asyncProperty(
+    fc.array(extent, { minLength: 1 }),
+    fc.constantFrom('all', 'changes'),
+    async (extents, what) => {
+      const expected = Buffer.alloc(
+        extents.reduce((sum, { length }) => sum + length, 0),
+        what === 'all' ? 0 : 1,
+      );
+      const touched = new Set<number>();
+      let at = 0;
+      for (const { length, wanted } of extents) {
+        for (let block = Math.floor(at / blockBytes); wanted && block < blockCount(at + length); block++)
+          touched.add(block);
+        at += length;
+      }
+      for (const block of touched) expected.subarray(block * blockBytes, (block + 1) * blockBytes).fill(2);
+      let blocks = 0;
+      const read = async (_offset: number, length: number) => {
+        blocks += blockCount(length);
+        return Buffer.alloc(length, 2);
+      };
+      const copy = Buffer.alloc(at, 1);
+      await copyDisk({ size: at, read, extents: async () => extents }, sinkInto(copy), what, { signal });
+      expect([copy.equals(expected), blocks]).toEqual([true, touched.size]);
+    },
+  );
+  await fc.assert(check, { numRuns: 40 });
+});
+
+it('a source that hashes sends only what differs', async () => {
+  const disk = scattered(100);
+  const copy = Buffer.from(disk.content);
+  disk.write(2 * blockBytes, Buffer.from('new'));
+  const view = disk.view('all');
+  let read = 0;
+  const hashes = async (offset: number, length: number) => hashesOf(await view.read(offset, length));
+  await copyDisk({ ...view, hashes }, sinkInto(copy), 'all', {
+    signal,
+    onRead: (bytes) => void (read += bytes),
+  });
+  expect([copy.equals(disk.content), read]).toEqual([true, blockBytes]);
+});
+
+it('the first error ends it, once nothing is in progress, and its job is not written', async () => {
+  const view = scattered(600).view('all');
+  const copy = Buffer.alloc(view.size);
+  let open = 0;
+  const read = async (offset: number, length: number) => {
+    if (offset === 0) throw new Error('bad sector');
+    open++;
+    await turn();
+    open--;
+    return await view.read(offset, length);
+  };
+  await expect(copyDisk({ ...view, read }, sinkInto(copy), 'all', { signal })).rejects.toThrow('bad sector');
+  expect([open, isZero(copy)]).toEqual([0, true]);
 });

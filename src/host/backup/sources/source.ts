@@ -1,6 +1,7 @@
 import type { LeftOut } from '../../../contract/backups/leftOut.ts';
 import type { VmState } from '../../../contract/vm/vm.ts';
 import type { Extent } from '../images/blocks.ts';
+import type { JobSource } from '../images/jobs/transfer.ts';
 
 /** Where backups come from: the libvirt of this host, an embedded host, or VMware hosts. */
 export interface BackupSource {
@@ -100,12 +101,7 @@ export interface SourceDisk {
 }
 
 /** A disk as it was at one moment. */
-export interface BlockSource {
-  readonly size: number;
-  /** See `Image`. */
-  read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
-  /** Only if the other machine can tell: what `hashesOf` would make of these bytes. */
-  hashes?: ((offset: number, length: number) => Promise<Buffer>) | undefined;
+export interface BlockSource extends JobSource {
   /** At least one, beginning at `offset`. They may cover less or more than `length`. */
   extents(offset: number, length: number): Promise<Extent[]>;
 }

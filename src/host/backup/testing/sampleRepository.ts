@@ -3,9 +3,8 @@ import { ChildRunner } from '../../linux/runner/childRunner.ts';
 import { systemClock } from '../../ports/clock.ts';
 import type { VmContent } from '../../ports/hypervisor.ts';
 import { qemuImages } from '../images/images.ts';
+import { plainTarget } from '../images/writers/imageWriter.ts';
 import { copyDisk } from '../run/copyDisk.ts';
-import { Limiter } from '../run/limiter.ts';
-import { allBlocks, changedBlocks } from '../run/pieces.ts';
 import { filesOf } from '../sources/libvirt/definition.ts';
 import type { PointFile } from '../sources/source.ts';
 import { openFolder } from '../targets/repository/folder/folderRepository.ts';
@@ -72,8 +71,7 @@ export class SampleRepository {
   async fill(writer: PointWriter, what: 'changes' | 'all'): Promise<ManifestDisk> {
     const from = this.disk.view(what);
     const to = await writer.disk(this.target, from.size);
-    const options = { limiter: new Limiter(0, systemClock), signal, onRead: () => undefined };
-    await copyDisk(from, to.sink, what === 'changes' ? changedBlocks : allBlocks, options);
+    await copyDisk(from, to.sink, what, { signal });
     this.disk.mark();
     return { ...(await to.finish()), read: { what } };
   }
@@ -101,9 +99,11 @@ export class SampleRepository {
     const result = Buffer.alloc(point.manifest.disks[0]?.size ?? 0);
     for (const disk of point.manifest.disks) {
       const from = { repository: this.#repository, signal };
-      await readChecked(from, storedDisk(good, point, disk), async (offset, data) => {
-        data.copy(result, offset);
-      });
+      await readChecked(
+        from,
+        storedDisk(good, point, disk),
+        plainTarget(async (offset, data) => void data.copy(result, offset)),
+      );
     }
     return result;
   }

@@ -43,7 +43,7 @@ export interface Job extends Scanned {
 /** Where jobs go. Several are in progress at a time, never with the same block. */
 export interface JobTarget {
   /** Without it, the target is empty, and gets every block that is not zeros. */
-  known?(blocks: readonly number[]): Promise<Known>;
+  known?: ((blocks: readonly number[]) => Promise<Known>) | undefined;
   write(job: Job): Promise<void>;
 }
 

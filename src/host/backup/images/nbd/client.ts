@@ -35,10 +35,12 @@ export class NbdClient implements Image {
   readonly #errors: Errors;
   readonly #pending = new Map<number, Pending>();
   readonly #hasContext: boolean;
+  readonly #readFlags: number;
   #cookie = 0;
   #closed: Error | undefined;
 
-  private constructor({ socket, incoming, errors, size, hasContext }: Connection) {
+  private constructor({ socket, incoming, errors, size, hasContext, readFlags }: Connection) {
+    this.#readFlags = readFlags;
     this.size = size;
     this.#socket = socket;
     this.#incoming = incoming;
@@ -125,7 +127,8 @@ export class NbdClient implements Image {
       };
       this.#pending.set(cookie, pending);
       this.#joinWrites();
-      this.#socket.write(nbd.encodeRequest({ command, cookie, offset, length }));
+      const flags = data === undefined ? 0 : this.#readFlags;
+      this.#socket.write(nbd.encodeRequest({ command, flags, cookie, offset, length }));
       if (payload !== undefined) this.#socket.write(payload);
     });
   }
@@ -141,7 +144,7 @@ export class NbdClient implements Image {
   #receive(): void {
     const start = Buffer.allocUnsafe(16);
     this.#next(start, () => {
-      const [magic, cookie] = [start.readUInt32BE(0), Number(start.readBigUInt64BE(8))];
+      const [magic, cookie] = [start.readUInt32BE(0), nbd.longAt(start, 8)];
       if (magic === nbd.magic.simpleReply) this.#receiveSimple(cookie, start.readUInt32BE(4));
       else if (magic === nbd.magic.structuredReply)
         this.#receiveChunk(cookie, { flags: start.readUInt16BE(4), type: start.readUInt16BE(6) });
@@ -237,7 +240,7 @@ function apply(pending: Pending, type: number, payload: Buffer, errors: Errors):
 /** Where the next bytes of a read belong. `place` begins with their position in the disk, as the server states it. */
 function nextPart(pending: Pending, place: Buffer, bytes: number, errors: Errors): Buffer {
   const { data = nothing, received, offset } = pending;
-  const isNext = Number(place.readBigUInt64BE(0)) === offset + received;
+  const isNext = nbd.longAt(place, 0) === offset + received;
   if (!isNext || bytes < 0 || received + bytes > data.length)
     throw errors.lost('it sends other data than it was asked for');
   pending.received += bytes;

@@ -5,7 +5,8 @@ import * as nbd from './protocol.ts';
 
 /** A server that does not answer a request for this long hangs, for example on dead storage. */
 export const silenceMs = 60_000;
-const receiveBytes = 256 * 1024;
+/** What comes before the data in a structured reply. */
+const headBytes = 28;
 
 export interface NbdExport {
   socket: string;
@@ -25,6 +26,8 @@ export interface Connection {
   size: number;
   /** True if the server reports extents in the requested metadata context. */
   hasContext: boolean;
+  /** Of each request to read. */
+  readFlags: number;
 }
 
 /**
@@ -33,10 +36,12 @@ export interface Connection {
  */
 export async function connectTo(from: NbdExport): Promise<Connection> {
   const incoming = new Incoming();
-  const buffer = Buffer.allocUnsafe(receiveBytes);
-  // One buffer for everything that arrives: allocating one for each part would take a fifth of the time.
-  const callback = (length: number): boolean => {
-    incoming.push(buffer.subarray(0, length));
+  const head = Buffer.allocUnsafe(headBytes);
+  // The kernel puts the data of a disk straight where it is wanted.
+  const buffer = (): Buffer => incoming.place(headBytes) ?? head;
+  const callback = (length: number, into: Uint8Array): boolean => {
+    if (into === head) incoming.push(head.subarray(0, length));
+    else incoming.filled(length);
     return true;
   };
   const socket = connect({ path: from.socket, onread: { buffer, callback } });
@@ -60,7 +65,7 @@ export async function connectTo(from: NbdExport): Promise<Connection> {
 async function negotiate(
   { socket, incoming, errors }: Pick<Connection, 'socket' | 'incoming' | 'errors'>,
   { name, context }: NbdExport,
-): Promise<Pick<Connection, 'size' | 'hasContext'>> {
+): Promise<Pick<Connection, 'size' | 'hasContext' | 'readFlags'>> {
   const greeting = await incoming.take(18);
   if (greeting.readBigUInt64BE(0) !== nbd.magic.greeting || greeting.readBigUInt64BE(8) !== nbd.magic.option)
     throw errors.lost('it does not speak the NBD protocol');
@@ -90,5 +95,7 @@ async function negotiate(
   const facts = await ask(nbd.options.go, Buffer.concat([nbd.encodeText(name), Buffer.alloc(2)]));
   const info = facts.get(nbd.optionReplies.info);
   if (info === undefined) throw errors.lost('it does not say how large the export is');
-  return { size: Number(info.readBigUInt64BE(2)), hasContext: context !== undefined };
+  // Otherwise QEMU searches each read for holes.
+  const readFlags = (info.readUInt16BE(10) & nbd.offersUnfragmented) === 0 ? 0 : nbd.unfragmentedFlag;
+  return { size: Number(info.readBigUInt64BE(2)), hasContext: context !== undefined, readFlags };
 }

@@ -21,6 +21,19 @@ export class Incoming {
     if (rest !== undefined) this.#chunks.push(Buffer.from(rest));
   }
 
+  /** Where the next bytes belong, if more than `least` are wanted. Report those that were put there with `filled`. */
+  place(least: number): Buffer | undefined {
+    const wanted = this.#wanted;
+    return wanted !== undefined && wanted.into.length - wanted.filled > least
+      ? wanted.into.subarray(wanted.filled)
+      : undefined;
+  }
+
+  filled(length: number): void {
+    if (this.#wanted !== undefined) this.#wanted.filled += length;
+    this.#serve();
+  }
+
   /** Makes the pending request for bytes, and later ones, fail with this error once the received data is used up. */
   fail(error: Error): void {
     this.#error ??= error;
@@ -48,7 +61,7 @@ export class Incoming {
     this.#isServing = true;
     while (this.#wanted !== undefined) {
       const wanted = this.#wanted;
-      const [first] = this.#chunks;
+      const first = this.#chunks[0];
       if (wanted.filled === wanted.into.length) {
         this.#wanted = undefined;
         wanted.onFull();

@@ -22,6 +22,10 @@ export const infoExport = 0;
 /** Flags of an export: the flags are valid, it is read-only, and several connections see the same data. */
 export const readOnlyExport = 0x1 | 0x2 | 0x100;
 
+/** Flags of an export and of a request: a read is answered in one chunk. */
+export const offersUnfragmented = 0x80;
+export const unfragmentedFlag = 4;
+
 export const commands = { read: 0, write: 1, disconnect: 2, flush: 3, blockStatus: 7 } as const;
 
 export const chunks = { offsetData: 1, offsetHole: 2, blockStatus: 5 } as const;
@@ -31,20 +35,27 @@ export const errorBit = 0x8000;
 
 export interface Request {
   command: number;
+  flags?: number;
   cookie: number;
   offset: number;
   length: number;
 }
 
-export function encodeRequest({ command, cookie, offset, length }: Request): Buffer {
-  const bytes = Buffer.alloc(28);
-  bytes.writeUInt32BE(magic.request, 0);
-  bytes.writeUInt16BE(command, 6);
-  bytes.writeBigUInt64BE(BigInt(cookie), 8);
-  bytes.writeBigUInt64BE(BigInt(offset), 16);
-  bytes.writeUInt32BE(length, 24);
+export function encodeRequest({ command, flags = 0, cookie, offset, length }: Request): Buffer {
+  const bytes = Buffer.allocUnsafe(28);
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  view.setUint32(0, magic.request);
+  view.setUint16(4, flags);
+  view.setUint16(6, command);
+  view.setBigUint64(8, BigInt(cookie));
+  view.setBigUint64(16, BigInt(offset));
+  view.setUint32(24, length);
   return bytes;
 }
+
+/** A number of 64 bits. */
+export const longAt = (bytes: Buffer, at: number): number =>
+  bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);
 
 export function encodeOption(option: number, data: Buffer): Buffer {
   const header = Buffer.alloc(16);

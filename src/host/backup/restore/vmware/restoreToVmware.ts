@@ -23,6 +23,7 @@ import { lockOf, ownFolder, usableDatastores } from '../../../vmware/hosts/ownTh
 import { mustHaveProved, type Reached, withHost } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 import { mustKeepVmware } from '../../../vmware/hosts/settings.ts';
+import { plainTarget } from '../../images/writers/imageWriter.ts';
 import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
 import { readChecked, type Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
@@ -177,10 +178,12 @@ async function writeDisk(
   const from = { repository: point.repository, signal };
   const writer = await vmware.createDisk(file, disk.size);
   try {
-    await readChecked(from, stored, async (offset, data) => {
-      await writer.write(offset, data);
-      onBytes(data.length);
-    });
+    await readChecked(
+      from,
+      stored,
+      plainTarget((offset, data) => writer.write(offset, data)),
+      { onRead: onBytes },
+    );
   } catch (error) {
     await writer.close().catch(() => undefined);
     throw error;
@@ -190,10 +193,10 @@ async function writeDisk(
   const reader = await vmware.openFlatDisk(file);
   try {
     if (reader.size !== disk.size) throw differs(file);
-    await readChecked(from, stored, async (offset, data) => {
+    const compare = async (offset: number, data: Buffer): Promise<void> => {
       if (!(await reader.read(offset, data.length)).equals(data)) throw differs(file);
-      onBytes(data.length);
-    });
+    };
+    await readChecked(from, stored, plainTarget(compare), { onRead: onBytes });
   } finally {
     await reader.close();
   }

@@ -4,6 +4,7 @@ import { clusterHostsSchema, pointNameSchema } from '../../../../contract/backup
 import { errorInfoSchema } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import type { ImageFile } from '../../images/image.ts';
+import { jobBlocks } from '../../images/jobs/job.ts';
 import { writerSchema } from '../repository/folder/turns.ts';
 import {
   changedParts,
@@ -26,7 +27,7 @@ export const REPOSITORY_PROTOCOL = 3;
 /** The first line that the program there prints. */
 export const REPOSITORY_PREAMBLE = 'minime-repository';
 
-/** Most calls carry 1 MiB of disk data. */
+/** A job has up to 4 MiB of disk data. */
 const maximumBytes = 8 * 2 ** 20;
 const maximumZeros = 64 * 2 ** 20;
 const maximumDisk = 2 ** 50;
@@ -52,6 +53,7 @@ const storedDiskSchema = z.object({
   size,
   image: imageSchema,
   hashes: z.object({ path, sha256: sha256Schema, used: usedPagesSchema.optional() }),
+  slowClones: count.optional(),
 });
 
 const target = z.object({ target: targetSchema });
@@ -125,8 +127,26 @@ export const repositoryCalls = {
       bases: z.array(target.extend({ base: z.union([z.object({ size }), z.object({ why: z.string() })]) })),
     }),
   },
-  'draft.disk': { params: diskInDraft.extend({ size: size.positive() }), result: nothing },
-  'draft.hashes': { params: diskInDraft.extend(blocks.shape), result: withBytes },
+  'draft.disk': {
+    params: diskInDraft.extend({ size: size.positive() }),
+    /** Whether this program has `draft.known` and `draft.job`. */
+    result: z.object({ takesJobs: z.boolean().optional() }),
+  },
+  /** With `omitsZeros`, an empty result may stand for zeros. */
+  'draft.hashes': {
+    params: diskInDraft.extend({ ...blocks.shape, omitsZeros: z.boolean().optional() }),
+    result: withBytes,
+  },
+  /** See `jobBytes.ts` for both. */
+  'draft.known': { params: diskInDraft.extend({ blocks: z.array(count).max(jobBlocks) }), result: withBytes },
+  'draft.job': {
+    params: diskInDraft.extend({
+      blocks: z.array(count).max(jobBlocks),
+      marks: z.array(count.max(2 ** 20)).max(jobBlocks),
+      bytes,
+    }),
+    result: nothing,
+  },
   /** `bytes`: `count` hashes, then the blocks (`length` bytes). If the blocks are missing, they are zeros. */
   'draft.write': {
     params: diskInDraft.extend({ ...blocks.shape, length: count.max(maximumZeros), bytes }),

@@ -1,5 +1,5 @@
-import { hashBytes, isZero } from '../../images/blocks.ts';
 import type { Draft, DraftDisk, Repository } from '../repository/repository.ts';
+import { remoteSink } from './remoteSink.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
 
 /** A repository on another machine. `name`: shown to admins. */
@@ -50,16 +50,9 @@ export async function openRemote(connection: RepositoryConnection, name: string)
 const draftOf = (ask: RepositoryConnection['ask'], draft: number, bases: Draft['bases']): Draft => ({
   bases,
   disk: async (target, size): Promise<DraftDisk> => {
-    await ask('draft.disk', { draft, target, size });
+    const { takesJobs = false } = await ask('draft.disk', { draft, target, size });
     return {
-      sink: {
-        hashes: async (first, count) => (await ask('draft.hashes', { draft, target, first, count })).bytes,
-        write: async (first, hashes, data) => {
-          const bytes = isZero(data) ? hashes : Buffer.concat([hashes, data]);
-          const count = hashes.length / hashBytes;
-          await ask('draft.write', { draft, target, first, count, length: data.length, bytes });
-        },
-      },
+      sink: remoteSink(ask, { draft, target }, takesJobs),
       finish: () => ask('draft.finish', { draft, target }),
     };
   },

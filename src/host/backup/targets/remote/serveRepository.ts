@@ -6,9 +6,9 @@ import { z } from 'zod';
 import { pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { boundedConnection } from '../../../util/boundedConnection.ts';
-import { hashBytes, isZero } from '../../images/blocks.ts';
+import { isZero } from '../../images/blocks.ts';
 import type { ImageFile } from '../../images/image.ts';
-import type { DiskReader, Draft, DraftDisk, Repository, StoredDisk } from '../repository/repository.ts';
+import type { DiskReader, Draft, Repository, StoredDisk } from '../repository/repository.ts';
 import {
   type CallParams,
   type CallResult,
@@ -19,6 +19,7 @@ import {
   type RepositoryCall,
   repositoryCalls,
 } from './protocol.ts';
+import { ServedDisk } from './servedDisk.ts';
 import { withBytes } from './withBytes.ts';
 
 interface Context {
@@ -100,7 +101,7 @@ class Session {
   readonly #disks = new Map<number, DiskReader>();
   readonly #drafts = new Map<number, Draft>();
   /** Disks of drafts, keyed by draft and target. */
-  readonly #making = new Map<string, DraftDisk>();
+  readonly #making = new Map<string, ServedDisk>();
   #last = 0;
 
   constructor(open: () => Promise<Repository>) {
@@ -174,18 +175,20 @@ class Session {
         return { draft: this.#last, bases: [...draft.bases].map(([target, base]) => ({ target, base })) };
       },
       'draft.disk': async ({ draft, target, size }) => {
-        this.#making.set(`${draft} ${target}`, await this.#draft(draft).disk(target, size));
-        return {};
+        this.#making.set(
+          `${draft} ${target}`,
+          new ServedDisk(await this.#draft(draft).disk(target, size), size),
+        );
+        return { takesJobs: true };
       },
-      'draft.hashes': async ({ first, count, ...disk }) => ({
-        bytes: await this.#made(disk).sink.hashes(first, count),
-      }),
-      'draft.write': async ({ first, count, length, bytes, ...disk }) => {
-        const [hashes, blocks] = [bytes.subarray(0, count * hashBytes), bytes.subarray(count * hashBytes)];
-        const data = blocks.length === 0 ? Buffer.alloc(length) : blocks;
-        return await done(this.#made(disk).sink.write(first, hashes, data));
+      'draft.hashes': async ({ first, count, omitsZeros, ...disk }) => {
+        const bytes = await this.#made(disk).disk.sink.hashes(first, count);
+        return { bytes: omitsZeros === true && isZero(bytes) ? Buffer.alloc(0) : bytes };
       },
-      'draft.finish': async (disk) => await this.#made(disk).finish(),
+      'draft.known': async (params) => ({ bytes: await this.#made(params).known(params.blocks) }),
+      'draft.job': (params) => done(this.#made(params).job(params)),
+      'draft.write': (params, { signal }) => done(this.#made(params).blocks(params, signal)),
+      'draft.finish': async (disk) => await this.#made(disk).disk.finish(),
       'draft.freeName': async ({ draft, at }) => ({ name: await this.#draft(draft).freeName(at) }),
       'draft.add': ({ draft, path, bytes }) => done(this.#draft(draft).add(path, bytes)),
       'draft.publish': ({ draft, name }) => done(this.#draft(draft).publish(name)),
@@ -205,7 +208,7 @@ class Session {
     return this.#drafts.get(draft) ?? notOpen();
   }
 
-  #made({ draft, target }: { draft: number; target: string }): DraftDisk {
+  #made({ draft, target }: { draft: number; target: string }): ServedDisk {
     return this.#making.get(`${draft} ${target}`) ?? notOpen();
   }
 }

@@ -1,17 +1,17 @@
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import type { ErrorInfo } from '../../../../contract/errors.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
+import type { JobTarget, Known } from '../../images/jobs/job.ts';
 import type { ManifestDisk, PointPlace, WrittenDisk } from './points/manifest.ts';
 
 /**
  * What the reader on the VM's host needs from the writer, for each disk. Only numbers and bytes, so that a
  * connection can carry the calls when the two are on different hosts.
  */
-export interface BlockSink {
+export interface BlockSink extends JobTarget {
   /** Current hashes of these blocks in the new point. At first they are those of the last point. */
   hashes(firstBlock: number, count: number): Promise<Buffer>;
-  /** Consecutive blocks, with their hashes. */
-  write(firstBlock: number, hashes: Buffer, data: Buffer): Promise<void>;
+  known(blocks: readonly number[]): Promise<Known>;
 }
 
 /**
@@ -113,6 +113,8 @@ export interface StoredDisk {
   size: number;
   image: ImageFile;
   hashes: { path: string } & Omit<ManifestDisk['hashes'], 'file'>;
+  /** See the manifest. */
+  slowClones?: number | undefined;
 }
 
 export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {

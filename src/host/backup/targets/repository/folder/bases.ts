@@ -1,90 +1,62 @@
+import pLimit from 'p-limit';
 import { MinimeError } from '../../../../../contract/errors.ts';
-import { rm, stat } from '../../../../util/files.ts';
+import { stat } from '../../../../util/files.ts';
+import { checkedGraph, HandedFiles } from '../../../images/checkedFiles.ts';
 import type { ImageFile } from '../../../images/image.ts';
-import type { Images } from '../../../images/images.ts';
 import { mustBeWhole } from '../images/hashList.ts';
-import { copyChecked, type Reading } from '../images/readChecked.ts';
+import { DamagedDisk, type Reading } from '../images/readChecked.ts';
 import { depthOf, reasonOf } from '../points/points.ts';
 import type { NoBase, StoredDisk } from '../repository.ts';
-
-/** What the last point has of a disk, from which the next one starts. */
-export interface Base {
-  disk: StoredDisk;
-  /** The new image on top of it. To clone a disk that consists of many pieces takes a while. */
-  making?: Promise<ImageFile>;
-  /**
-   * A complete copy of the disk in the folder of the new point, if the chain of images would become too long.
-   */
-  copy?: ImageFile;
-}
-
-export interface NewPlace {
-  images: Images;
-  folder: string;
-  clones: boolean;
-  /** How many images may build on each other. */
-  longestChain: number;
-}
+import { beginDisk, type NewDisk, type NewPlace } from './newDisk.ts';
 
 /**
- * What the last point provides for each of its disks. Disks that are damaged there are backed up from
- * scratch.
+ * Begins each disk of the last point in the new one. That may take long, so it is done before there is a snapshot. Disks
+ * that are damaged are backed up from scratch. `longestChain`: how many images may build on each other.
  */
 export async function basesOf(
   last: readonly StoredDisk[],
   from: Reading,
-  place: NewPlace,
-): Promise<Map<string, Base | NoBase>> {
-  const bases = new Map<string, Base | NoBase>();
+  { longestChain, ...place }: NewPlace & { longestChain: number },
+): Promise<Map<string, NewDisk | NoBase>> {
   // For all disks together: otherwise each point would have one that builds on the point before, and none could be deleted.
-  const beginsChain = last.some(({ image }) => depthOf(image) >= place.longestChain);
-  for (const disk of last) {
-    try {
-      bases.set(disk.target, await baseOf(disk, from, place, beginsChain));
-    } catch (error) {
-      const expected = error instanceof MinimeError || (error as NodeJS.ErrnoException).code !== undefined;
-      if (!expected || from.signal.aborted) {
-        await Promise.allSettled(
-          [...bases.values()].map(async (base) => 'making' in base && (await base.making)),
-        );
+  const standsAlone = last.some(({ image }) => depthOf(image) >= longestChain) ? from : undefined;
+  const begin = async (base: StoredDisk): Promise<NewDisk | NoBase> => {
+    const why = await whyUnfit(base);
+    if (why !== undefined) return { why };
+    return await beginDisk(place, { target: base.target, size: base.size, base, standsAlone }).catch(
+      (error: unknown) => {
+        if (error instanceof DamagedDisk) return { why: reasonOf(error) };
         throw error;
-      }
-      bases.set(disk.target, { why: reasonOf(error) });
-    }
-  }
-  return bases;
-}
-
-async function baseOf(
-  disk: StoredDisk,
-  from: Reading,
-  { images, folder, clones }: NewPlace,
-  beginsChain: boolean,
-): Promise<Base | NoBase> {
-  const { target: name, size, image } = disk;
-  for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing) {
-    if (!(await stat(each.path)).isFile()) return { why: `${each.path} is no file` };
-  }
-  if (!beginsChain) {
-    const making = images.make({ folder, name, size, clones }, image);
-    // Whoever needs the image gets the error.
-    const made = making.catch(() => undefined);
-    try {
-      await mustBeWhole(disk);
-      return { disk, making };
-    } catch (error) {
-      const { path } = (await made) ?? {};
-      if (path !== undefined) await rm(path, { force: true });
-      throw error;
-    }
-  }
-  await mustBeWhole(disk);
-  const copy = await images.make({ folder, name, size, clones }, undefined);
+      },
+    );
+  };
+  const inTurn = pLimit(standsAlone === undefined ? 4 : 1);
+  const all = last.map((disk) => inTurn(async () => [disk.target, await begin(disk)] as const));
   try {
-    await copyChecked(from, disk, { images, to: copy });
+    return new Map(await Promise.all(all));
   } catch (error) {
-    await rm(copy.path, { force: true });
+    await Promise.allSettled(
+      all.map((each) => each.then(([, base]) => ('why' in base ? undefined : base.discard()))),
+    );
     throw error;
   }
-  return { disk, copy };
+}
+
+/** Looks at its hashes and at the headers of its images, not at their data. */
+async function whyUnfit(disk: StoredDisk): Promise<string | undefined> {
+  const opened = new HandedFiles();
+  try {
+    for (let each: ImageFile | undefined = disk.image; each !== undefined; each = each.backing) {
+      if (!(await stat(each.path)).isFile()) return `${each.path} is no file`;
+    }
+    if (disk.image.format === 'qcow2') await checkedGraph(disk.image, 'r', opened);
+    await mustBeWhole(disk);
+    return undefined;
+  } catch (error) {
+    if (error instanceof MinimeError || (error as NodeJS.ErrnoException).code !== undefined)
+      return reasonOf(error);
+    throw error;
+  } finally {
+    await opened.close();
+  }
 }

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { rename, rm } from '../../../../util/files.ts';
 import { isMissing, namesIn } from '../../../../util/filesIfThere.ts';
+import { removeCaches } from '../images/fingerprintCache.ts';
 
 const making = '.new-';
 const removed = '.removed-';
@@ -14,7 +15,7 @@ export const newFolder = (home: string): string => join(home, `${making}${unique
  * Removes a folder, if it is there. It is renamed first, so that if this is cut short, no one mistakes the rest for a
  * restore point, and no run can publish it as one.
  */
-export async function removeFolder(folder: string): Promise<void> {
+async function removeFolder(folder: string): Promise<void> {
   const aside = join(dirname(folder), `${removed}${unique()}`);
   try {
     await rename(folder, aside);
@@ -23,6 +24,13 @@ export async function removeFolder(folder: string): Promise<void> {
     throw error;
   }
   await removeAside(aside);
+}
+
+/** Removes a point, finished or not. The caches of a VM go with its last one. */
+export async function removePoint(folder: string): Promise<void> {
+  await removeFolder(folder);
+  const home = dirname(folder);
+  if ((await namesIn(home)).every((name) => name.startsWith('.'))) await removeCaches(home, []);
 }
 
 /**

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { blockBytes, hashBytes } from '../../../images/blocks.ts';
 import type { Image } from '../../../images/image.ts';
+import { scan } from '../../../images/jobs/scan.ts';
+import { plainWriter } from '../../../images/writers/imageWriter.ts';
 import { DiskWriter } from './diskWriter.ts';
-import { HashFile } from './hashList.ts';
+import { HashFile } from './hashFile.ts';
 
 const pageBytes = 4096;
 
@@ -20,8 +22,9 @@ it('hashes that do not fit on the disk are an error', async () => {
     await writeFile(join(folder, 'other'), Buffer.alloc(3 * pageBytes));
     const done = async () => undefined;
     const image = { size: blocks * blockBytes, write: done, flush: done, close: done } as unknown as Image;
-    const writer = new DiskWriter(image, await HashFile.create(list, blocks, undefined, false), true);
-    await writer.write(blocks / 2 - 1, Buffer.alloc(2 * hashBytes, 1), Buffer.alloc(2 * blockBytes, 1));
+    const writer = new DiskWriter(plainWriter(image), await HashFile.create(list, blocks, undefined, false));
+    const data = Buffer.alloc(2 * blockBytes, 1);
+    await writer.write({ blocks: [blocks / 2 - 1, blocks / 2], data, ...scan(data, undefined) });
     await expect(writer.finish()).rejects.toMatchObject({ code: 'ENOSPC' });
     await writer.close();
   } finally {

@@ -6,11 +6,12 @@ import { expect, it } from 'vitest';
 import { blockBytes, hashBytes } from '../../../images/blocks.ts';
 import { sha256 } from '../points/manifest.ts';
 import type { StoredDisk } from '../repository.ts';
-import { HashFile, HashList, mustBeWhole, pageBlocks } from './hashList.ts';
+import { HashFile } from './hashFile.ts';
+import { HashList, mustBeWhole, pageBlocks } from './hashList.ts';
 
 it('a list of hashes holds what was written last, however the calls overlap and wherever they are', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'minime-hashes-'));
-  const blocks = 2 * pageBlocks + 100;
+  const blocks = 11 * pageBlocks + 100;
   const path = join(folder, 'vda.hashes');
   const call = fc.record({
     first: fc.oneof(fc.nat(blocks - 1), fc.constantFrom(pageBlocks - 1, 2 * pageBlocks - 2)),
@@ -20,7 +21,7 @@ it('a list of hashes holds what was written last, however the calls overlap and 
   });
   try {
     await fc.assert(
-      fc.asyncProperty(fc.array(call, { maxLength: 30 }), async (calls) => {
+      fc.asyncProperty(fc.array(call, { maxLength: 40, size: 'max' }), async (calls) => {
         await rm(path, { force: true });
         const expected = Buffer.alloc(blocks * hashBytes);
         const isRight: boolean[] = [];
@@ -31,7 +32,12 @@ it('a list of hashes holds what was written last, however the calls overlap and 
             const place = expected.subarray(first * hashBytes, (first + count) * hashBytes);
             if (writes) place.fill(value);
             const now = Buffer.from(place);
-            if (writes) await file.write(first, now);
+            if (writes)
+              await file.write({
+                blocks: Array.from({ length: count }, (_, index) => first + index),
+                marks: new Uint32Array(count).fill(1),
+                hashes: now,
+              });
             else isRight.push((await file.read(first, count)).equals(now));
           }),
         );
@@ -42,7 +48,7 @@ it('a list of hashes holds what was written last, however the calls overlap and 
         await mustBeWhole({ size: blocks * blockBytes, hashes } as StoredDisk);
         expect((await readFile(path)).equals(expected)).toBe(true);
       }),
-      { numRuns: 30 },
+      { numRuns: 15 },
     );
   } finally {
     await rm(folder, { recursive: true });

@@ -22,9 +22,9 @@ it('a disk does not count as damaged if QEMU gives no answer', async () => {
       ...(await repository.openDisk(stored)),
       read: () => Promise.reject(silence),
     });
-    const reading = readChecked({ repository: { openDisk }, signal }, storedDisk([point], point, disk), () =>
-      Promise.resolve(),
-    );
+    const reading = readChecked({ repository: { openDisk }, signal }, storedDisk([point], point, disk), {
+      write: async () => undefined,
+    });
     await expect(reading).rejects.toBe(silence);
   } finally {
     await rm(folder, { recursive: true });

@@ -76,6 +76,8 @@ export const diskSchema = z.object({
   wholeAt: z.number().optional(),
   /** Bytes that its image and its hashes take in the repository, beyond what they share with earlier points. */
   takes: z.number().int().nonnegative().optional(),
+  /** How many clones of its image in a row were slow. From three on, the next points are overlays. */
+  slowClones: z.number().int().positive().optional(),
   /** True if the hypervisor encrypts the disk. The image is not encrypted. */
   encrypted: z.boolean().optional(),
   /** Size of a sector as the guest sees it, if it is not 512. */
@@ -91,6 +93,7 @@ export const writtenDiskSchema = diskSchema.pick({
   stored: true,
   changed: true,
   takes: true,
+  slowClones: true,
 });
 export type WrittenDisk = z.infer<typeof writtenDiskSchema>;
 

@@ -1,0 +1,42 @@
+import { basename, dirname, join } from 'node:path';
+import type { Runner } from '../../ports/runner.ts';
+import { openRegular } from '../../util/unfollowing.ts';
+import type { DiskImage } from './image.ts';
+import { openImage, openWithQemu } from './qemuImage.ts';
+import { type ImageWriter, plainWriter } from './writers/imageWriter.ts';
+import { OutputFile } from './writers/outputFile.ts';
+import { Qcow2Writer } from './writers/qcow2Writer.ts';
+import { rawWriter } from './writers/rawWriter.ts';
+
+export interface Filling {
+  size: number;
+  /** A VM gets a qcow2 image as `qemu-img` makes it by default. */
+  of: 'point' | 'vm';
+}
+
+/** Opens an image that was just made. Encrypted ones, and other formats than raw and qcow2, are left to QEMU. */
+export async function fillImage(
+  runner: Runner,
+  image: DiskImage,
+  { size, of }: Filling,
+): Promise<ImageWriter> {
+  const { path, format, secret, backing } = image;
+  const withQemu = () => openWithQemu(runner, image, 'r+');
+  if (format !== 'raw' && (format !== 'qcow2' || secret !== undefined)) return plainWriter(await withQemu());
+  const file = new OutputFile(await openRegular(path, 'r+'));
+  if (format === 'raw') return rawWriter(file, size, withQemu);
+  await file.resize(0).catch(async (error: unknown) => {
+    await file.close();
+    throw error;
+  });
+  // For admins who restore with qemu-img alone. Minime itself takes the backing file from the manifest.
+  const named = backing && {
+    name: join('..', basename(dirname(backing.path)), basename(backing.path)),
+    format: backing.format,
+  };
+  return new Qcow2Writer(
+    file,
+    { size, hasSubclusters: of === 'point', backing: named },
+    backing && (() => openImage(runner, backing, 'r')),
+  );
+}

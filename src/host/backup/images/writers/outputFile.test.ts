@@ -1,0 +1,26 @@
+import { expect, it, vi } from 'vitest';
+import { OutputFile } from './outputFile.ts';
+
+const data = Buffer.alloc(1);
+const spans = Array.from({ length: 600 }, (_, position) => ({ at: 0, length: 1, position }));
+const write = async () => ({ bytesWritten: 1 });
+
+it('the error of an early flush is kept, since the kernel reports it only once', async () => {
+  const lost = new Error('EIO');
+  const file = new OutputFile({ write, datasync: () => Promise.reject(lost), sync: async () => undefined });
+  await file.write(data, spans);
+  await expect(file.flush()).rejects.toBe(lost);
+  await expect(file.write(data, spans)).rejects.toBe(lost);
+});
+
+it('a file is closed only after its writes, and takes no more', async () => {
+  const counted = vi.fn(write);
+  let writesAtClose = 0;
+  const file = new OutputFile({
+    write: counted,
+    close: async () => void (writesAtClose = counted.mock.calls.length),
+  });
+  await Promise.all([file.write(data, spans.slice(0, 100)), file.close()]);
+  expect(writesAtClose).toBe(100);
+  await expect(file.write(data, spans)).rejects.toThrow('closed');
+});
