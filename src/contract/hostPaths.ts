@@ -33,7 +33,13 @@ export const hostPaths = {
   dispatch: '/etc/minime/dispatch',
   /** Failover records, one file each. */
   history: '/var/lib/minime/history',
+  /** What V8 has compiled of the program, for the next backup. */
+  codeCache: '/run/minime/code',
 } as const;
+
+/** On a backup machine: the folder of the program in the account's home, and the ending of its code cache beside it. */
+export const programFolder = '.minime';
+export const codeCacheSuffix = '.cache';
 
 /** Of a host that is alone. Below `state`: its jobs and other settings. Below /run/minime: what stands for its quorum disk. */
 export const documentsFolder = 'documents';

@@ -16,7 +16,6 @@ import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
 import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
 import { linuxSelfTests } from './linux/self-test/linuxSelfTests.ts';
-import { SshPeers } from './linux/ssh/peers.ts';
 import { openProcess } from './linux/ssh/ssh.ts';
 import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
@@ -93,15 +92,27 @@ export function linuxHost(
   return host;
 }
 
-/** What answers the other hosts is most of the program, and a backup needs it only if it asks this host itself. */
-const peersOf = (host: () => Host): Peers =>
-  new SshPeers({
-    config: () => readHostConfig(),
-    clock: systemClock,
-    open: openProcess,
-    local: async (_self, name, params, options) =>
-      (await import('./api/peers/local.ts')).callLocally(host(), name, params, options),
-  });
+/** Loaded on first use: the calls between hosts have most of the schemas, and what answers them is most of the program. */
+function peersOf(host: () => Host): Peers {
+  let loading: Promise<Peers> | undefined;
+  const loaded = (): Promise<Peers> => {
+    loading ??= import('./linux/ssh/peers.ts').then(
+      ({ SshPeers }) =>
+        new SshPeers({
+          config: () => readHostConfig(),
+          clock: systemClock,
+          open: openProcess,
+          local: async (_self, name, params, options) =>
+            (await import('./api/peers/local.ts')).callLocally(host(), name, params, options),
+        }),
+    );
+    return loading;
+  };
+  return {
+    call: async (to, name, params, options) => (await loaded()).call(to, name, params, options),
+    warmUp: async () => (await loaded()).warmUp(),
+  };
+}
 
 const pacemaker = (runner: Runner): ClusterEngine =>
   new PacemakerEngine({

@@ -1,5 +1,6 @@
 import { authorizedLine } from '../contract/backups/authorizedLine.ts';
 import { MinimeError } from '../contract/errors.ts';
+import { codeCacheSuffix, programFolder } from '../contract/hostPaths.ts';
 import { FIND_NODE } from './findNode.ts';
 import { nodeOf, readTools } from './tools.ts';
 
@@ -31,8 +32,6 @@ interface Preparation extends ClusterKeys {
 }
 
 const installMs = 300_000;
-/** In the account's home directory. */
-export const programFolder = '.minime';
 
 /** The program runs as this account, so the account's own Node comes first, whoever owns it. */
 const LOOK = `${FIND_NODE}
@@ -115,7 +114,11 @@ export async function leaveMachine(remote: Machine, given: ClusterKeys): Promise
   const keys = listOf(given);
   const { code } = await remote.exec(shell(HAS_KEY, keys.map(keyIn).join('\n')));
   await authorize(remote, keys, '');
-  const paths = keys.map((key) => `${programFolder}/${nameOf(key)}`);
+  const paths = keys.flatMap((key) =>
+    ['', codeCacheSuffix, `${codeCacheSuffix}.new`].map(
+      (ending) => `${programFolder}/${nameOf(key)}${ending}`,
+    ),
+  );
   const removed = await remote.exec(shell('cd && rm -f -- "$@"', ...paths));
   mustHaveWorked(remote, 'remove its program', removed);
   return code === 0;

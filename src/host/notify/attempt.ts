@@ -64,7 +64,7 @@ async function attempt(
     const { kind, message, cause, remedy } = toErrorInfo(error);
     const hints = error instanceof DeliveryError ? error.hints : {};
     // A server's words seldom end with a full stop.
-    const why = remedy === undefined ? cause : cause?.replace(/(?<![.!?…])$/, '.');
+    const why = remedy === undefined ? cause : cause?.replace(/(?<![.!?\u2026])$/, '.');
     return {
       ...hints,
       reason: [message, why, remedy].filter(Boolean).join(' '),

@@ -1,4 +1,4 @@
-import { programFolder } from '../../../../src/provision/prepareMachine.ts';
+import { programFolder } from '../../../../src/contract/hostPaths.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
