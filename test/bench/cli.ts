@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { agentBench } from './agent.ts';
-import { backupBench } from './backup.ts';
+import { backupBench } from './backup/backup.ts';
 import { consoleBench } from './console/console.ts';
 import { deployBench } from './deploy.ts';
 import { dragBench } from './drag.ts';

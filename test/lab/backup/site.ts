@@ -3,6 +3,7 @@ import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CommandResult, must } from '../command.ts';
+import { imagePath } from '../disks.ts';
 import { Lab } from '../lab.ts';
 import { sharedMountPoint } from '../names.ts';
 import { recorderDisks, recordsOf } from './recorder.ts';
@@ -59,25 +60,17 @@ export class BackupSite {
     }
   }
 
-  /** On the spare disk. Created on this machine, because lab hosts have no XFS tools. */
+  /** On the spare disk, which grows if needed. Created on this machine, because lab hosts have no XFS tools. */
   async #makeFileSystem(gibibytes: number): Promise<void> {
-    const image = join(this.lab.sharedDirectory, 'xfs.img');
+    const device = (await this.shell(`realpath ${this.lab.devices.spare}`)).trim();
     const folder = await mkdtemp(join(tmpdir(), 'minime-xfs-'));
-    await must(['truncate', `--size=${gibibytes}G`, image]);
-    await must(['mkfs.xfs', '-q', image]);
-    await must(['mount', '-o', 'loop', image, folder]);
+    await must(['truncate', `--size=>${gibibytes}G`, imagePath(this.lab.name, 'spare')]);
+    await must(['losetup', '--set-capacity', device]);
+    await must(['mkfs.xfs', '-q', '-d', `size=${gibibytes}g`, device]);
+    await must(['mount', device, folder]);
     // The product does the same if xfs_io is installed. All files created below inherit it.
     await must(['xfs_io', '-c', 'cowextsize 4096', folder]);
     await must(['umount', folder]);
-    const copy = [
-      'dd',
-      `if=${sharedMountPoint}/xfs.img`,
-      `of=${this.lab.devices.spare}`,
-      'bs=1M',
-      'conv=sparse',
-    ];
-    await this.lab.exec(host, copy);
-    await rm(image);
     await rm(folder, { recursive: true });
   }
 
