@@ -110,16 +110,16 @@ describe('a repository on another machine', () => {
   });
   const placeOfSite = (): string => `ssh://backup@nas${site.folder}`;
 
-  it('receives each changed block once, and verifies without sending the data back', async () => {
+  it('receives each changed piece once, and verifies without sending the data back', async () => {
     site.disk.write(0, randomBytes(2 * mib));
     await site.backUp();
     site.disk.write(mib, randomBytes(10));
     program.sent = 0;
     program.received = 0;
     await site.backUp('all');
-    // One block of 64 KiB, and the messages around it.
-    expect(program.sent).toBeGreaterThan(64 * 1024);
-    expect(program.sent).toBeLessThan(80 * 1024);
+    // One piece of 4 KiB, and the messages around it.
+    expect(program.sent).toBeGreaterThan(4 * 1024);
+    expect(program.sent).toBeLessThan(12 * 1024);
     const { good } = await site.points();
     const [point] = good;
     const [disk] = point?.manifest.disks ?? [];

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
   copyFile,
+  link,
   mkdir,
   mkdtemp,
   open,
@@ -12,6 +13,7 @@ import {
   stat,
   symlink,
   truncate,
+  writeFile,
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,8 +21,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../ports/clock.ts';
 import { contentOf } from '../../restore/kvm/pointContent.ts';
 import { filesOf } from '../../sources/libvirt/definition.ts';
-import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
+import { images, mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
+import { openFolder } from './folder/folderRepository.ts';
 import { readme } from './folder/readme.ts';
 import type { Point } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
@@ -65,6 +68,74 @@ describe.each([
     await expect(site.backUp()).rejects.toMatchObject({ info: { kind: 'not-found' } });
     expect(await readdir(site.folder)).toEqual([]);
   });
+
+  it('stores the same with a cache that is missing, stale, damaged or no file', async () => {
+    const cache = join(site.folder, '.fingerprints', `${uuid}_vda`);
+    const [other, first] = [join(site.folder, 'other'), randomBytes(mib)];
+    site.disk.write(0, first);
+    await site.backUp();
+    const stale = await readFile(cache);
+    await writeFile(other, stale);
+    const replace = (make: () => Promise<unknown>) => () => rm(cache).then(make);
+    const faults = [
+      () => rm(cache),
+      () => writeFile(cache, stale),
+      () => writeFile(cache, randomBytes(stale.length)),
+      () => truncate(cache, 100),
+      replace(() => symlink(other, cache)),
+      replace(() => link(other, cache)),
+      replace(() => mkdir(cache)),
+    ];
+    for (const [round, fault] of faults.entries()) {
+      await fault();
+      // The first piece returns to what the stale cache says that it is.
+      site.disk.write(0, round % 2 === 0 ? randomBytes(4096) : first.subarray(0, 4096));
+      site.disk.write(8192, randomBytes(10));
+      const point = await site.backUp('changes');
+      expect(point.manifest.disks[0]?.stored).toBe(8192);
+      await mustHold(point);
+    }
+    expect((await readFile(other)).equals(stale)).toBe(true);
+  });
+
+  it('keeps no cache of a disk or a VM that it has no more', async () => {
+    const caches = () => readdir(join(site.folder, '.fingerprints'));
+    const points = [await site.backUp()];
+    await writeFile(join(site.folder, '.fingerprints', `${crypto.randomUUID()}_vda`), '');
+    site.target = 'sda';
+    points.push(await site.backUp());
+    expect(await caches()).toEqual([`${uuid}_sda`]);
+    for (const { manifest } of points) await site.place.repository.remove({ uuid, name: manifest.name });
+    expect(await caches()).toEqual([]);
+  });
+
+  it.each(onlyWith('clones'))(
+    'continues slow %s with overlays, and then with a clone that shares what stayed',
+    async () => {
+      let cloneMs = 5000;
+      const make: typeof images.make = async (...given) => {
+        const made = await images.make(...given);
+        return made.cloneMs === undefined ? made : { ...made, cloneMs };
+      };
+      site = await SampleRepository.create(site.folder, (there) => openFolder({ ...images, make }, there));
+      site.disk.write(0, randomBytes(3 * mib));
+      const made: [Point, Buffer][] = [];
+      for (let round = 0; round < 11; round++) {
+        if (round === 5) site.disk.grow(mib);
+        if (round === 9) cloneMs = 1;
+        site.disk.write(round * 70_000, randomBytes(10));
+        site.disk.write(mib + round * 2 ** 17, Buffer.alloc(2 ** 16));
+        made.push([await site.backUp('all', { longestChain: 3 }), Buffer.from(site.disk.content)]);
+      }
+      const disks = made.map(([point]) => point.manifest.disks[0]);
+      expect(disks.map((disk) => disk?.image.format).join(' ')).toBe(
+        'raw raw raw raw qcow2 qcow2 raw qcow2 qcow2 raw raw',
+      );
+      expect(disks[6]?.takes).toBeLessThan(32 * 1024);
+      for (const [point, content] of made) await mustHold(point, content);
+      expect(await site.verdicts()).not.toContain(false);
+    },
+  );
 
   it('stores 4 KiB for each change, whether the changes are tracked or not', async () => {
     site.disk.write(0, randomBytes(2 * mib));

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { MiB } from '../../../../../util/units.ts';
-import { open, rm } from '../../../../util/files.ts';
+import { mkdir, open, rm, stat } from '../../../../util/files.ts';
 import { namesIn } from '../../../../util/filesIfThere.ts';
 import { openRegular } from '../../../../util/unfollowing.ts';
 import { isZero } from '../../../images/blocks.ts';
@@ -11,7 +11,8 @@ import { addSpan, type Job, type Known, marks, recordsOf, type Span } from '../.
 import { threads } from '../../../images/jobs/threads.ts';
 import { readAll, writeAll } from '../../../images/rawImage.ts';
 
-const prefix = '.fingerprints-';
+/** `home`: the folder of a VM. */
+const folderBeside = (home: string): string => join(dirname(home), '.fingerprints');
 const placeOf = (block: number): number => seedBytes + block * entryBytes;
 
 /**
@@ -29,9 +30,13 @@ export class FingerprintCache {
     this.#seed = seed;
   }
 
-  /** `home`: the folder of the VM. Undefined if there can be no cache. */
+  /** Undefined if there can be no cache. */
   static async open(home: string, target: string): Promise<FingerprintCache | undefined> {
-    const path = join(home, `${prefix}${target}`);
+    const folder = folderBeside(home);
+    const path = join(folder, `${basename(home)}_${target}`);
+    await mkdir(folder, { mode: 0o700 }).catch(() => undefined);
+    // It may be a link.
+    if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true) return undefined;
     return await FingerprintCache.#existing(path)
       .catch(async () => ((await create(path)) ? await FingerprintCache.#existing(path) : undefined))
       .catch(() => undefined);
@@ -93,10 +98,18 @@ async function create(path: string): Promise<boolean> {
   }
 }
 
-/** Removes the caches of a VM, except those of these disks. Never rejects. */
+/** Removes the caches of a VM, except those of these disks, and all of VMs whose folder is gone. Never rejects. */
 export async function removeCaches(home: string, kept: readonly string[]): Promise<void> {
-  for (const name of await namesIn(home).catch(() => [])) {
-    if (name.startsWith(prefix) && !kept.includes(name.slice(prefix.length)))
-      await rm(join(home, name), { force: true }).catch(() => undefined);
+  try {
+    const folder = folderBeside(home);
+    const names = await namesIn(folder);
+    const vms = new Set(await namesIn(dirname(home)));
+    for (const name of names) {
+      const [vm = '', target = ''] = name.split('_');
+      if (vm === basename(home) ? !kept.includes(target) : !vms.has(vm))
+        await rm(join(folder, name), { force: true });
+    }
+  } catch {
+    // The next backup tries again.
   }
 }
