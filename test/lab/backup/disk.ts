@@ -98,7 +98,8 @@ export function backupDiskTests(site: () => Site): void {
     // A VM runs from its restore point, and only waits while the disk moves.
     const quick = 'quick';
     const atOnce = ['--into', '/srv/vms', '--as', quick, '--at-once'];
-    expect(await vmcl(site(), 'restore', vm, '-r', place, ...atOnce)).toMatchObject({ exitCode: 0 });
+    const restored = await vmcl(site(), 'restore', vm, '-r', place, ...atOnce);
+    expect(restored.exitCode, restored.stdout + restored.stderr).toBe(0);
     await lab.exec(host, ['virsh', 'start', quick]);
     for (const node of ['n2', 'n3']) await moveTo(site(), node);
     expect(await vmcl(site(), 'finish', quick, '-r', place)).toMatchObject({ exitCode: 0 });
