@@ -1,10 +1,5 @@
-import { spawn } from 'node:child_process';
-import type { Writable } from 'node:stream';
 import type { Command } from 'commander';
-import { type DestinationStream, pino } from 'pino';
-import { toErrorInfo } from '../contract/errors.ts';
 import { hostPaths } from '../contract/hostPaths.ts';
-import { printable } from '../contract/printable.ts';
 import { backupCommand, emptyProgram, importCommand, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';
 import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
@@ -13,6 +8,7 @@ import { followTimeZone } from './linux/machine/followTimeZone.ts';
 import { feedWatchdog } from './linux/machine/watchdog.ts';
 import { linuxHost, linuxVmware } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
+import { log } from './processLog.ts';
 import { isAgent, runner } from './tools.ts';
 
 /** The build inserts this from package.json. */
@@ -23,66 +19,6 @@ declare const VMCL_VERSION: string;
 process.env.UV_THREADPOOL_SIZE ??= '16';
 // QEMU and swtpm must be able to enter the folders that we create for them, whatever umask the admin's shell has.
 process.umask(process.umask(0o077) & ~0o011);
-
-/**
- * sshd sends the standard error of `vmcl dispatch` to the calling host, but this log belongs in this host's
- * own journal.
- */
-function journalOfDispatch(): DestinationStream {
-  let journal: Writable | undefined;
-  const open = (): Writable => {
-    const child = spawn('systemd-cat', ['--identifier=minime-dispatch'], {
-      stdio: ['pipe', 'ignore', 'ignore'],
-    });
-    // There is nowhere left to report this.
-    child.on('error', () => undefined);
-    child.stdin.on('error', () => undefined);
-    return child.stdin;
-  };
-  return {
-    write(line) {
-      journal ??= open();
-      journal.write(line);
-    },
-  };
-}
-
-/** Prefixes each line with its priority for the journal (sd-daemon(3)), so that admins can filter by it. */
-function withPriority(to: DestinationStream): DestinationStream {
-  const stream = {
-    // Makes pino set `lastLevel`.
-    [Symbol.for('pino.metadata')]: true,
-    lastLevel: 30,
-    write(line: string) {
-      const priority =
-        stream.lastLevel >= 50 ? 3 : stream.lastLevel >= 40 ? 4 : stream.lastLevel >= 30 ? 6 : 7;
-      to.write(`<${priority}>${line}`);
-    },
-  };
-  return stream;
-}
-
-const toError = pino.destination({ dest: 2, sync: true });
-/** systemd sends the standard error of these to the journal. */
-const isUnit = ['agent', 'shutdown', 'backup serve-vm'].some((command) =>
-  process.argv.slice(2).join(' ').startsWith(command),
-);
-
-// Standard output belongs to answers, standard error goes to the journal.
-const log = pino(
-  {
-    base: null,
-    // Some monitoring systems take standard error for a part of a plugin's one line.
-    level: process.env.VMCL_LOG ?? (process.argv[2] === 'check' ? 'silent' : 'info'),
-    hooks: { streamWrite: printable },
-    serializers: { error: (error: unknown) => toErrorInfo(error) },
-  },
-  process.argv[2] === 'dispatch'
-    ? withPriority(journalOfDispatch())
-    : isUnit
-      ? withPriority(toError)
-      : toError,
-);
 
 /**
  * Does not leave the exit to the event loop: an access to dead storage would keep the process alive for ever.

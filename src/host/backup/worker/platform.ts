@@ -8,14 +8,24 @@ import { linuxForVms } from '../restore/kvm/linuxForVms.ts';
 import { libvirtSource } from '../sources/libvirt/libvirtSource.ts';
 import type { BackupSource } from '../sources/source.ts';
 import { withVmware } from '../sources/vmware/withVmware.ts';
-import { openDisks } from '../targets/cluster-disk/openDisk.ts';
 import type { Storage } from '../targets/openRepository.ts';
-import { reachOverSsh } from '../targets/remote/reachOverSsh.ts';
+import type { Repository } from '../targets/repository/repository.ts';
 
 /** What backups need from a host. */
 export interface Platform extends Storage {
   source: BackupSource;
   boots: Boots;
+}
+
+type Open<Place> = (place: Place) => Promise<Repository>;
+
+/** A backup into a folder does not load the protocol between machines. */
+function whenNeeded<Place>(load: () => Promise<Open<Place>>): Open<Place> {
+  let loading: Promise<Open<Place>> | undefined;
+  return async (place) => {
+    loading ??= load();
+    return (await loading)(place);
+  };
 }
 
 export function linuxPlatform(host: Host, runner: Runner): Platform {
@@ -25,8 +35,10 @@ export function linuxPlatform(host: Host, runner: Runner): Platform {
     images,
     source: withVmware(host, libvirtSource(host, runner)),
     boots: libvirtBoots(host, runner, images),
-    reach: reachOverSsh(host),
-    openDisk: openDisks(host, images),
+    reach: whenNeeded(async () => (await import('../targets/remote/reachOverSsh.ts')).reachOverSsh(host)),
+    openDisk: whenNeeded(async () =>
+      (await import('../targets/cluster-disk/openDisk.ts')).openDisks(host, images),
+    ),
     physicalDisks: () => new PhysicalDisks(runner),
   };
 }

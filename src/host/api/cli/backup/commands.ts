@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import { openHeld } from '../../../backup/targets/cluster-disk/openHeld.ts';
 import { findSource } from '../../../backup/targets/findPoints.ts';
-import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
 import { linuxPlatform } from '../../../backup/worker/platform.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { untilStopped } from '../untilStopped.ts';
@@ -58,5 +57,6 @@ export async function serveBackupDisk({ host, runner, terminal }: LinuxContext, 
   // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower one.
   setPriority(10);
   const { images } = linuxPlatform(host, runner);
+  const { serveRepository } = await import('../../../backup/targets/remote/serveRepository.ts');
   await serveRepository(() => openHeld(host, images, name), terminal.input, terminal.output);
 }

@@ -8,7 +8,6 @@ import { mustBeUnused } from '../../../../provision/unused.ts';
 import { size } from '../../../../util/words.ts';
 import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
 import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
-import { serveRepository } from '../../../backup/targets/remote/serveRepository.ts';
 import { sshKeysOf } from '../../../backup/targets/remote/sshKey.ts';
 import { openFolder } from '../../../backup/targets/repository/folder/folderRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
@@ -23,6 +22,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
     .command('serve <folder>')
     .description('answer the hosts of a cluster about the repository in this folder; run by sshd')
     .action(async (folder: string) => {
+      const { serveRepository } = await import('../../../backup/targets/remote/serveRepository.ts');
       await serveRepository(
         () => openFolder(platform.images, resolve(folder)),
         terminal.input,
