@@ -17,12 +17,17 @@ export function mustLieWithin(size: number, offset: number, length: number): voi
   });
 }
 
-/** Works on all parts of `bytes` at once. `at`: where the part begins in them. */
+/**
+ * Works on all parts of `bytes` at once. `at`: where the part begins in them. Waits for all even if one fails, since the
+ * caller may then use `bytes` for something else.
+ */
 export async function inParts(
   bytes: Buffer,
   size: number,
   work: (part: Buffer, at: number) => Promise<unknown>,
 ): Promise<void> {
   const starts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => index * size);
-  await Promise.all(starts.map((at) => work(bytes.subarray(at, at + size), at)));
+  const parts = starts.map((at) => work(bytes.subarray(at, at + size), at));
+  await Promise.allSettled(parts);
+  await Promise.all(parts);
 }

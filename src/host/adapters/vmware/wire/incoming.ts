@@ -1,14 +1,30 @@
 import type { Readable } from 'node:stream';
+import { copyBytes } from '../../../util/copyBytes.ts';
 
 /** With more unread bytes, the stream is paused. */
 const mostUnread = 2 ** 20;
+
+interface Wanted {
+  target: Buffer;
+  isShared: boolean;
+  filled: number;
+  resolve(): void;
+  reject(error: Error): void;
+}
+
+function put(wanted: Wanted, bytes: Buffer): void {
+  // `copy` is the cheaper call, which counts for pieces as small as the records of TLS.
+  if (wanted.isShared) copyBytes(bytes, wanted.target, wanted.filled);
+  else bytes.copy(wanted.target, wanted.filled);
+  wanted.filled += bytes.length;
+}
 
 /** Reads exact amounts from a stream, with one copy. One read at a time. */
 export class Incoming {
   readonly #stream: Readable;
   readonly #chunks: Buffer[] = [];
   #unread = 0;
-  #wanted: { target: Buffer; filled: number; resolve(): void; reject(error: Error): void } | undefined;
+  #wanted: Wanted | undefined;
   #error: Error | undefined;
 
   /** `lost`: the error of reads after the stream has ended. */
@@ -23,7 +39,13 @@ export class Incoming {
 
   fill(target: Buffer): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#wanted = { target, filled: 0, resolve, reject };
+      this.#wanted = {
+        target,
+        isShared: target.buffer instanceof SharedArrayBuffer,
+        filled: 0,
+        resolve,
+        reject,
+      };
       this.#serve();
       if (this.#unread < mostUnread) this.#stream.resume();
     });
@@ -35,12 +57,26 @@ export class Incoming {
     return bytes;
   }
 
+  /** Rejects the pending read and all later ones. Nothing is written to their buffers, which may be in use again. */
+  abandon(error: Error): void {
+    this.release();
+    this.#chunks.length = 0;
+    this.#error = error;
+    this.#serve();
+  }
+
   /** Leaves the stream to another reader. */
   release(): void {
     this.#stream.off('data', this.#onData);
   }
 
   readonly #onData = (chunk: Buffer): void => {
+    const wanted = this.#wanted;
+    // Most chunks are from the middle of a read. While one waits, nothing is unread.
+    if (wanted !== undefined && wanted.filled + chunk.length < wanted.target.length) {
+      put(wanted, chunk);
+      return;
+    }
     this.#chunks.push(chunk);
     this.#unread += chunk.length;
     this.#serve();
@@ -56,8 +92,8 @@ export class Incoming {
         if (this.#error !== undefined) wanted.reject(this.#error);
         return;
       }
-      const copied = chunk.copy(wanted.target, wanted.filled);
-      wanted.filled += copied;
+      const copied = Math.min(chunk.length, wanted.target.length - wanted.filled);
+      put(wanted, copied < chunk.length ? chunk.subarray(0, copied) : chunk);
       this.#unread -= copied;
       if (copied < chunk.length) this.#chunks.unshift(chunk.subarray(copied));
     }

@@ -7,13 +7,13 @@ export class Requests<Request, Answer> {
     { request: Request; resolve(answer: Answer): void; reject(error: Error): void }
   >();
   readonly #silence: { ms: number; error(): Error };
-  readonly #onFailure: () => void;
+  readonly #onFailure: (error: Error) => void;
   #limit: { cancel(): void } | undefined;
   #next = 0;
   #failure: Error | undefined;
 
   /** `silence`: how long no request may be answered while any waits. */
-  constructor(silence: { ms: number; error(): Error }, onFailure: () => void) {
+  constructor(silence: { ms: number; error(): Error }, onFailure: (error: Error) => void) {
     this.#silence = silence;
     this.#onFailure = onFailure;
   }
@@ -53,7 +53,7 @@ export class Requests<Request, Answer> {
     for (const waiting of this.#waiting.values()) waiting.reject(error);
     this.#waiting.clear();
     this.#watch();
-    this.#onFailure();
+    this.#onFailure(error);
   }
 
   #watch(): void {

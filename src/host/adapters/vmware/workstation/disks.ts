@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
+import pLimit from 'p-limit';
 import { z } from 'zod';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
@@ -9,7 +10,8 @@ import { openVmdk } from '../vmdk/openVmdk.ts';
 import { SourceFile } from '../vmdk/sourceFile.ts';
 import type { RunsIn } from '../vmdk/sparseExtent.ts';
 import { append, mustLieWithin } from '../wire/areas.ts';
-import { closed, failure, garbled } from '../wire/failures.ts';
+import { failure, garbled } from '../wire/failures.ts';
+import { queuedReads } from '../wire/queuedReads.ts';
 import { type Files, transferMs } from './files.ts';
 import type { Remote } from './remote.ts';
 
@@ -17,6 +19,8 @@ import type { Remote } from './remote.ts';
 type Piece = [at: number, length: number, path: string | null, offset: number];
 
 const hashBytes = 32;
+/** Each call is a thread on the other machine, and its time limit includes the calls before it on the channel. */
+const callsAtOnce = 8;
 /** The tables of so much of a disk are read at once. */
 const windowBytes = 256 * MiB;
 
@@ -60,10 +64,8 @@ export async function openDisk(remote: Remote, descriptor: string): Promise<Disk
   const open = (written: string, by?: SourceFile): Promise<SourceFile> =>
     remoteFile(remote, posix.resolve(posix.dirname(by?.name ?? descriptor), written));
   const { size, runsIn } = await openVmdk(await open(descriptor), open);
-  const pending = new Set<(error: Error) => void>();
-  let isClosed = false;
+  const reads = queuedReads(descriptor, callsAtOnce);
   const fetch = async (offset: number, length: number, blockBytes?: number): Promise<Buffer> => {
-    if (isClosed) throw closed(descriptor);
     mustLieWithin(size, offset, length);
     const pieces = (await runsIn(offset, offset + length)).map((run): Piece => {
       if (run.kind === 'packed')
@@ -77,20 +79,12 @@ export async function openDisk(remote: Remote, descriptor: string): Promise<Disk
     });
     return await assemble(remote, descriptor, length, pieces, blockBytes);
   };
-  const untilClosed = (work: Promise<Buffer>): Promise<Buffer> =>
-    new Promise((resolve, reject) => {
-      pending.add(reject);
-      void work.then(resolve, reject).finally(() => pending.delete(reject));
-    });
   return {
     size,
-    read: (offset, length) => untilClosed(fetch(offset, length)),
-    hashes: (offset, length, blockBytes) => untilClosed(fetch(offset, length, blockBytes)),
+    read: (offset, length, into) => reads.add(() => fetch(offset, length), into),
+    hashes: (offset, length, blockBytes) => reads.add(() => fetch(offset, length, blockBytes)),
     allocated: () => allocatedIn(runsIn, size),
-    close: async () => {
-      isClosed = true;
-      for (const reject of pending) reject(closed(descriptor));
-    },
+    close: async () => reads.close(),
   };
 }
 
@@ -125,9 +119,20 @@ export async function createDisk(
   await files.create(descriptor, 0);
   await files.create(path, size);
   await files.writeFile(descriptor, Buffer.from(descriptorText(posix.basename(path), size / 512)));
+  const inTurn = pLimit(callsAtOnce);
+  // After one failure the disk is incomplete, so the writes that wait need not try.
+  let failed: Error | undefined;
   const put = async (offset: number, data: Buffer, flush: boolean): Promise<void> => {
     mustLieWithin(size, offset, data.length);
-    await remote.bytes('put', [path, offset, flush], { what: `write ${path}`, data, timeoutMs: transferMs });
+    await inTurn(async () => {
+      if (failed !== undefined) throw failed;
+      await remote
+        .bytes('put', [path, offset, flush], { what: `write ${path}`, data, timeoutMs: transferMs })
+        .catch((error: Error) => {
+          failed ??= error;
+          throw error;
+        });
+    });
   };
   return { write: (offset, bytes) => put(offset, bytes, false), close: () => put(0, Buffer.alloc(0), true) };
 }

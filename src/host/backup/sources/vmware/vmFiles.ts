@@ -29,7 +29,12 @@ export interface VmFiles {
 
 /** Must be read before the snapshot, which rewrites the `.vmx`. */
 export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Promise<VmFiles> {
-  const vmx = await vmware.readFile(vm.vmx, limits.vmxFile.value);
+  const [vmx, descriptors] = await Promise.all([
+    vmware.readFile(vm.vmx, limits.vmxFile.value),
+    Promise.all(
+      vm.disks.map(({ file }) => vmware.readFile(file, limits.pointFile.value).catch(() => undefined)),
+    ),
+  ]);
   const machine = { ...machineOf(parseVmx(vmx)), uuid: vm.uuid, name: vm.name };
   const { xml, targets } = domainOf(machine, {
     networks: await networksOf(host),
@@ -51,10 +56,10 @@ export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Prom
     if (kind !== 'not-found' && machine.firmware === 'efi')
       warnings.push(`Its UEFI variables are not in this restore point. ${message}`);
   });
-  for (const { slot, file, uuid } of vm.disks) {
+  for (const [index, { slot, uuid }] of vm.disks.entries()) {
     const target = targets.get(slot);
     if (target === undefined) continue;
-    const descriptor = await vmware.readFile(file, limits.pointFile.value).catch(() => undefined);
+    const descriptor = descriptors[index];
     if (descriptor !== undefined) files.push({ path: vmwareFiles.descriptor(target), bytes: descriptor });
     if (uuid !== undefined && !identityIn(descriptor).has('uuid'))
       files.push({ path: vmwareFiles.diskUuid(target), bytes: Buffer.from(uuid) });

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import { failure, garbled, inTime, unreachable } from '../../wire/failures.ts';
@@ -34,6 +35,20 @@ function linkOver(stream: Duplex, service: string, destroy: () => void): Link {
     },
     destroy,
   };
+}
+
+/**
+ * After each TLS record of 16 KiB, the stream schedules a request for more, which a socket does not need. That is a tenth
+ * of the cost of reading a disk. Node's own way around it, `onread`, is ignored for TLS on an existing socket.
+ */
+export function passOnDirectly(socket: Socket): void {
+  const push = socket.push.bind(socket);
+  socket.push = (chunk: Buffer | null): boolean =>
+    (chunk !== null &&
+      socket.readableFlowing === true &&
+      socket.readableLength === 0 &&
+      socket.emit('data', chunk)) ||
+    push(chunk);
 }
 
 async function expectLine({ incoming }: Link, code: string, service: string): Promise<string> {
@@ -91,6 +106,7 @@ export async function connectNfc(
     earlier.incoming.release();
     const stream = await pinnedTls(socket, certificate, service);
     streams.push(stream);
+    passOnDirectly(stream);
     return linkOver(stream, service, destroy);
   };
   const steps = async (): Promise<{ link: Link; version: number }> => {

@@ -1,11 +1,14 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { PassThrough } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { unreachable } from '../../wire/failures.ts';
 import { Incoming } from '../../wire/incoming.ts';
-import { shakeHands } from './connect.ts';
+import { passOnDirectly, shakeHands } from './connect.ts';
 import { classic, framed, type Link, magic, payload, types } from './messages.ts';
 import { openNfcReader } from './nfcReader.ts';
 
@@ -161,4 +164,88 @@ test('any damaged message gives the right bytes, or a clear error', async () => 
     }),
     { numRuns: 300 },
   );
+});
+
+/** A host that keeps its answers to reads until the test sends them. */
+async function openHolding() {
+  const stream = new PassThrough();
+  const held: Buffer[] = [];
+  const link: Link = {
+    incoming: new Incoming(stream, () => unreachable(service, 'closed')),
+    send: async (message) => {
+      if (message.readUInt32LE(0) !== magic) return;
+      const answer = honestAnswer(message.readUInt32LE(4), message.readUInt32LE(12), message.subarray(16));
+      if (message.readUInt32LE(4) === types.read) held.push(answer);
+      else stream.write(answer);
+    },
+    destroy: () => undefined,
+  };
+  const connect = vi
+    .fn()
+    .mockResolvedValueOnce({ link, version: 11 })
+    .mockRejectedValue(unreachable(service, 'off'));
+  return {
+    stream,
+    held,
+    connect,
+    reader: await openNfcReader('[a] w/w.vmdk', { service, timeoutMs: 30_000, connect }),
+  };
+}
+
+test('fills shared memory from many reads, of which the host sees eight at a time', async () => {
+  const { stream, held, reader } = await openHolding();
+  const shared = Buffer.from(new SharedArrayBuffer(128 * 1024));
+  const reads = Array.from({ length: 128 }, (_, index) =>
+    reader.read(index * 1024, 1024, shared.subarray(index * 1024)),
+  );
+  for (let round = 0; round < 16; round++) {
+    await nextTurn();
+    expect(held).toHaveLength(8);
+    const answers = Buffer.concat(held.splice(0));
+    for (let at = 0; at < answers.length; at += 101) {
+      stream.write(answers.subarray(at, at + 101));
+      await nextTurn();
+    }
+  }
+  await Promise.all(reads);
+  expect(shared.equals(content.subarray(0, shared.length))).toBe(true);
+});
+
+test('leaves the buffer of a failed read alone', async () => {
+  const { stream, held, reader } = await openHolding();
+  const into = Buffer.alloc(512);
+  const failed = expect(reader.read(0, 512, into)).rejects.toMatchObject({ kind: 'cancelled' });
+  await nextTurn();
+  stream.write(held[0].subarray(0, 60));
+  await nextTurn();
+  await Promise.all([reader.close(), failed]);
+  stream.write(held[0].subarray(60));
+  await nextTurn();
+  expect(into).toEqual(Buffer.alloc(512));
+});
+
+test('many reads share one attempt to connect again', async () => {
+  const { stream, connect, reader } = await openHolding();
+  stream.destroy();
+  await nextTurn();
+  await Promise.all(
+    Array.from({ length: 128 }, () =>
+      expect(reader.read(0, 512)).rejects.toMatchObject({ kind: 'unreachable' }),
+    ),
+  );
+  expect(connect).toHaveBeenCalledTimes(2);
+});
+
+test('a socket that passes data on directly still pauses, resumes and ends', async () => {
+  const server = createServer((other) => other.end(Buffer.concat([content, content]))).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const socket = createConnection((server.address() as AddressInfo).port, '127.0.0.1');
+  passOnDirectly(socket);
+  const incoming = new Incoming(socket, () => unreachable(service, 'closed'));
+  for (let round = 0; round < 2; round++) {
+    await expect.poll(() => socket.readableLength).toBeGreaterThan(0);
+    expect((await incoming.take(content.length)).equals(content)).toBe(true);
+  }
+  await expect(incoming.take(1)).rejects.toMatchObject({ kind: 'unreachable' });
+  server.close();
 });

@@ -45,9 +45,10 @@ export class NfcDisk {
     this.#link = link;
     this.#service = service;
     this.#file = file;
-    this.#requests = new Requests({ ms: timeoutMs, error: () => tooSlow(service, timeoutMs) }, () =>
-      link.destroy(),
-    );
+    this.#requests = new Requests({ ms: timeoutMs, error: () => tooSlow(service, timeoutMs) }, (error) => {
+      link.incoming.abandon(error);
+      link.destroy();
+    });
     this.#receive().catch((error: Error) => this.#requests.fail(error));
   }
 

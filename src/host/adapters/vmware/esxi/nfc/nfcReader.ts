@@ -9,6 +9,7 @@ import type { Link } from './messages.ts';
 import { NfcDisk, Refusal } from './nfcDisk.ts';
 
 const largestRead = 2 ** 20;
+/** A host allows 32 for all its connections, and four backups may run at once. */
 const readsInFlight = 8;
 const chunk = 2 ** 16;
 const chunksAtOnce = 2 ** 17;
@@ -61,13 +62,17 @@ export async function openNfcReader(file: string, options: NfcOptions): Promise<
   const inFlight = pLimit(readsInFlight);
   const inTurn = oneAtATime();
   let isClosed = false;
+  // Reads share one attempt. Otherwise each would wait for a dead host in turn.
+  let attempt: Promise<NfcDisk> | undefined;
   const current = (): Promise<NfcDisk> =>
-    inTurn(async () => {
+    (attempt ??= inTurn(async () => {
       if (disk.isBroken && !isClosed) disk = await openDisk(file, options);
       if (isClosed) throw closed(options.service);
       if (disk.size === size) return disk;
       throw failure('conflict', `${file} has changed its size while it was read.`, 'Try again.');
-    });
+    }).finally(() => {
+      attempt = undefined;
+    }));
   return {
     size,
     async read(offset, length, into) {

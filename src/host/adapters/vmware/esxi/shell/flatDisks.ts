@@ -8,11 +8,13 @@ import type { DiskReader, DiskWriter } from '../../../../ports/vmware.ts';
 import type { Shell } from '../../ssh/shell.ts';
 import { mustLieWithin } from '../../wire/areas.ts';
 import { closed, failure } from '../../wire/failures.ts';
+import { queuedReads } from '../../wire/queuedReads.ts';
 import { must, mustBeNew, pathWord, readFile } from './files.ts';
 import { type RemoteFile, Sftp } from './sftp.ts';
 
 const createMs = 300_000;
 const closeMs = 5000;
+const readsAtOnce = 16;
 
 /** Disks whose data is one raw file. All that are open share one channel. */
 export class FlatDisks {
@@ -30,24 +32,21 @@ export class FlatDisks {
   async open(descriptor: string): Promise<DiskReader> {
     const { path, size } = await this.#extentOf(descriptor);
     const file = await this.#open(path, 'read');
-    const pending = new Set<(error: Error) => void>();
+    const reads = queuedReads(descriptor, readsAtOnce);
     let closing: Promise<unknown> | undefined;
     return {
       size,
-      read: (offset, length) =>
-        new Promise((resolve, reject) => {
-          if (closing !== undefined) throw closed(descriptor);
-          mustLieWithin(size, offset, length);
+      read: async (offset, length, into) => {
+        mustLieWithin(size, offset, length);
+        return await reads.add(async () => {
           const bytes = Buffer.allocUnsafe(length);
-          pending.add(reject);
-          void file
-            .read(bytes, offset)
-            .then(() => resolve(bytes), reject)
-            .finally(() => pending.delete(reject));
-        }),
+          await file.read(bytes, offset);
+          return bytes;
+        }, into);
+      },
       allocated: async () => [{ start: 0, length: size }],
       close: async () => {
-        for (const reject of pending) reject(closed(descriptor));
+        reads.close();
         closing ??= settle(file.close(), closeMs);
         await closing;
       },

@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import pLimit from 'p-limit';
 import type { MinimeError } from '../../../../../contract/errors.ts';
-
+import { copyBytes } from '../../../../util/copyBytes.ts';
 import { inParts } from '../../wire/areas.ts';
 import { closed, garbled, inTime, tooSlow, unreachable } from '../../wire/failures.ts';
 import { Incoming } from '../../wire/incoming.ts';
@@ -146,7 +146,13 @@ export class Sftp {
   #ask(type: number, fields: Buffer[], target?: Buffer): Promise<Answer> {
     return this.#requests.add({ target }, (id) => {
       const size = fields.reduce((sum, { length }) => sum + length, 5);
-      this.#input.write(Buffer.concat([u32(size), Buffer.of(type), u32(id), ...fields]));
+      const message = Buffer.allocUnsafe(4 + size);
+      let at = 0;
+      for (const field of [u32(size), Buffer.of(type), u32(id), ...fields]) {
+        copyBytes(field, message, at);
+        at += field.length;
+      }
+      this.#input.write(message);
     });
   }
 

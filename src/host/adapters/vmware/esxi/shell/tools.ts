@@ -20,13 +20,14 @@ export async function outcomeOf(shell: Shell, script: string, options?: RunOptio
 
 /** A command that goes on without its caller, and takes up no channel meanwhile. */
 export interface Job {
-  /** `code` is undefined while it runs. */
-  poll(): Promise<{ code: number | undefined; said: string }>;
+  /** `code` is undefined while it runs. `waitMs`: the host waits about so long for its end, which takes up a channel. */
+  poll(waitMs?: number): Promise<{ code: number | undefined; said: string }>;
   kill(): Promise<void>;
   /** Removes its output from the host. Never rejects. */
   forget(): Promise<void>;
 }
 
+const lookMs = 25;
 const ending = /\nminime-exit (\d{1,3})\n$/;
 
 /** Jobs keep their output and process ID in `/tmp`, so that no ID outlives a boot. */
@@ -42,15 +43,16 @@ export class Jobs {
   /** `group`: by which any process can end it. */
   async start(command: string, group = ''): Promise<Job> {
     const path = `${this.#pathOf(group)}-${randomBytes(6).toString('hex')}`;
-    const job = `${command} & echo $! >${path}.pid; wait $!; code=$?; rm -f ${path}.pid; printf '\\nminime-exit %s\\n' $code`;
+    const job = `${command} & echo $! >${path}.pid; wait $!; printf '\\nminime-exit %s\\n' $?; rm -f ${path}.pid`;
     const { code, said } = await outcomeOf(
       this.#shell,
       `trap '' HUP; : >${path}.pid && : >${path} || exit; (${job}) >>${path} 2>&1 </dev/null &`,
     );
     if (code !== 0) throw cannot(this.#shell.name, 'write to its /tmp', said);
     return {
-      poll: async () => {
-        const { code: failed, stdout, stderr } = await this.#shell.run(`cat ${path}`);
+      poll: async (waitMs = 0) => {
+        const wait = `n=${Math.ceil(waitMs / lookMs)}; while [ $n -gt 0 ] && [ -e ${path}.pid ] && usleep ${lookMs * 1000}; do n=$((n - 1)); done`;
+        const { code: failed, stdout, stderr } = await this.#shell.run(`${wait}; cat ${path}`);
         if (failed !== 0)
           throw cannot(
             this.#shell.name,

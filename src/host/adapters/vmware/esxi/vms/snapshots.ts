@@ -14,6 +14,7 @@ const snapshotMs = 900_000;
 const quiesceMs = 900_000;
 /** A removal that the host refuses fails within this time. */
 const refusalMs = 3000;
+const usualMs = 2000;
 
 export async function snapshot(
   context: Context,
@@ -28,6 +29,7 @@ export async function snapshot(
     command: vimCmd('vmsvc/snapshot.create', argument(id), argument(name), '', '0', quiesce ? '1' : '0'),
     kind: /createSnapshot/i,
     limitMs: snapshotMs + (quiesce ? quiesceMs : 0),
+    usualMs,
     isDone: ({ snapshots }, hasEnded) => {
       made =
         snapshots.find((one) => one.name === name && !before.snapshots.some((old) => old.id === one.id))
@@ -66,15 +68,17 @@ export async function removeSnapshot(context: Context, id: string, snapshotId: s
       kind: 'not-permitted',
       message: `The snapshot ${found.name} of ${name} was not made by this cluster, so Minime does not remove it.`,
     });
-  let firstPoll: number | undefined;
+  let looks = 0;
   await runTask(context, id, {
     what: `remove the snapshot ${found.name} of ${name}`,
     command: vimCmd('vmsvc/snapshot.remove', argument(id), argument(found.number)),
     kind: /snapshot\.remove|removeSnapshot/i,
     limitMs: snapshotMs,
-    isDone: ({ snapshots }) => {
-      firstPoll ??= performance.now();
-      return !snapshots.some((one) => one.id === snapshotId) || performance.now() - firstPoll > refusalMs;
+    usualMs,
+    isDone: ({ snapshots }, _hasEnded, ranMs) => {
+      // On a slow host even the first look may be late, and it must still report a refusal.
+      looks++;
+      return !snapshots.some((one) => one.id === snapshotId) || (looks > 1 && ranMs > refusalMs);
     },
   });
 }

@@ -13,8 +13,10 @@ export interface VmTask {
   /** Matches the `descriptionId` of the host's task. */
   kind: RegExp;
   limitMs: number;
-  /** `hasEnded`: the command. */
-  isDone(vm: VmwareVm, hasEnded: boolean): Promise<boolean> | boolean;
+  /** The first look waits so long for the end of the command. Not for work that is done for many VMs at once. */
+  usualMs?: number;
+  /** `hasEnded`: the command. `ranMs`: since its start. */
+  isDone(vm: VmwareVm, hasEnded: boolean, ranMs: number): Promise<boolean> | boolean;
   /** More about a failure of which neither the command nor a task tells. */
   explain?(): Promise<string>;
 }
@@ -32,14 +34,16 @@ export async function runTask(context: Context, id: string, task: VmTask): Promi
     return cannot(name, task.what, said, mentionsLock(said) ? 'busy' : troubleIn(said, fault));
   };
   const job = await jobs.start(task.command);
+  const began = performance.now();
+  const ranMs = (): number => performance.now() - began;
   let outcome: Outcome | undefined;
   try {
     const isDone = await until(task.limitMs, async () => {
       if (outcome === undefined) {
-        const { code, said } = await job.poll();
+        const { code, said } = await job.poll(Math.max(0, (task.usualMs ?? 0) - ranMs()));
         if (code !== undefined) outcome = { code, said };
       }
-      if (await task.isDone(await vmOf(context, id), outcome !== undefined)) return true;
+      if (await task.isDone(await vmOf(context, id), outcome !== undefined, ranMs())) return true;
       const failure = outcome === undefined ? undefined : await failureAfter(outcome);
       if (failure !== undefined) throw failure;
       return false;
