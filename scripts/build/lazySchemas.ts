@@ -8,7 +8,7 @@ const helper = `import { onFirstUse as schemaOnFirstUse } from ${JSON.stringify(
 
 /**
  * Makes each `const nameSchema = z.…` at the top of a module when it is first used. A command imports hundreds of schemas,
- * and uses few.
+ * and uses few. Such a schema parses and composes as usual, but zod's registries and `toJSONSchema` do not know it.
  */
 export const lazySchemas: Plugin = {
   name: 'lazy-schemas',
@@ -16,7 +16,10 @@ export const lazySchemas: Plugin = {
     plugin.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       const source = await readFile(path, 'utf8');
       // With a second name, the end of the expression need not be found.
-      const lazy = source.replace(declaration, '$1 = /* @__PURE__ */ schemaOnFirstUse(() => $2Maker()), $2Maker = () => ');
+      const lazy = source.replace(
+        declaration,
+        '$1 = /* @__PURE__ */ schemaOnFirstUse(() => $2Maker()), $2Maker = () => ',
+      );
       return lazy === source ? undefined : { contents: helper + lazy, loader: 'ts' };
     }),
 };
