@@ -21,4 +21,6 @@ export interface BackupWork {
     params: BackupWorkParams<K>,
     options?: BackupWorkOptions,
   ): Promise<BackupWorkResult<K>>;
+  /** Reports how many backups run or wait, so that the process of the next one can start ahead. */
+  expectBackups?(count: number): void;
 }

@@ -1,8 +1,7 @@
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
 import { z } from 'zod';
 import {
   type BackupWorkName,
@@ -13,6 +12,7 @@ import {
 import { errorInfoSchema, MinimeError } from '../../../contract/errors.ts';
 import type { BackupWork, BackupWorkOptions } from '../../ports/backupWork.ts';
 import { parseJson } from '../../util/json.ts';
+import { type Child, SpareProcess } from './spareProcess.ts';
 
 /** Work that is quick unless the storage hangs, and its time limit. All other work monitors its storage itself. */
 const quickMs: { [K in BackupWorkName]?: number } = {
@@ -50,24 +50,42 @@ const lineSchema = z.union([
 ]);
 
 /** Runs each piece of work in its own process. `command`: this program and its first arguments. */
-export const workProcesses = (command: readonly string[]): BackupWork => ({
-  do: async (name, params, options = {}) => {
-    const result = await inProcess(command, { name, params }, options);
-    // The schema of `name` returns the matching type.
-    return backupWork[name].result.parse(result) as never;
-  },
-});
+export function workProcesses(command: readonly string[]): BackupWork {
+  const spare = new SpareProcess(command, () => start(command, 'back-up'));
+  const backups = { expected: 0, running: 0 };
+  const backUp = async (params: unknown, options: BackupWorkOptions): Promise<unknown> => {
+    const working = inProcess(spare.take(), { name: 'back-up', params }, options);
+    if (backups.expected > ++backups.running) spare.prepare();
+    return await working.finally(() => backups.running--);
+  };
+  return {
+    do: async (name, params, options = {}) => {
+      const result = await (name === 'back-up'
+        ? backUp(params, options)
+        : inProcess(start(command, name), { name, params }, options));
+      // The schema of `name` returns the matching type.
+      return backupWork[name].result.parse(result) as never;
+    },
+    expectBackups: (count) => {
+      backups.expected = count;
+      if (count <= backups.running) spare.dismiss();
+    },
+  };
+}
 
-type Child = ChildProcessByStdio<Writable, Readable, null>;
+function start([program = '', ...args]: readonly string[], name: BackupWorkName): Child {
+  const child = spawn(program, [...args, name], { stdio: ['pipe', 'pipe', 'inherit'] });
+  if (child.pid !== undefined) yieldToOthers(child.pid, name);
+  return child;
+}
 
 function inProcess(
-  [program = '', ...args]: readonly string[],
+  child: Child,
   request: { name: BackupWorkName; params: unknown },
   { signal, onProgress }: BackupWorkOptions,
 ): Promise<unknown> {
   const limitMs = quickMs[request.name];
   return new Promise((resolve, reject) => {
-    const child: Child = spawn(program, [...args, request.name], { stdio: ['pipe', 'pipe', 'inherit'] });
     const lines = createInterface({ input: child.stdout });
     let timer: NodeJS.Timeout | undefined;
     // A process stuck on dead storage cannot even be killed: its last line counts, and we do not wait for its
@@ -105,7 +123,6 @@ function inProcess(
       else if ('error' in said) settle(() => reject(new MinimeError(said.error)));
       else settle(() => resolve(said.result));
     });
-    if (child.pid !== undefined) yieldToOthers(child.pid, request.name);
     child.stdin.write(`${JSON.stringify(request)}\n`);
     if (limitMs !== undefined) timer = setTimeout(giveUp, limitMs);
     signal?.addEventListener('abort', callOff, { once: true });
