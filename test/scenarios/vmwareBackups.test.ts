@@ -4,6 +4,7 @@ import { type ErrorInfo, toErrorInfo } from '../../src/contract/errors.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { readBackupsSection } from '../../src/host/api/sections/backups.ts';
+import { readCapacity } from '../../src/host/backup/schedule/capacity.ts';
 import { setBackupSettings } from '../../src/host/backup/schedule/settings.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import { askForProbe, removeVmwareHost } from '../../src/host/vmware/admin.ts';
@@ -71,6 +72,8 @@ describe('backups of VMware VMs', () => {
       const settings = { repositories: [{ name: 'Main', folder: repository }], jobs: [job] };
       await site.outcome(setBackupSettings(site.host(), settings, { revision: 1, by: 'admin' }));
       await site.wait(120);
+      const { onVmware } = await site.outcome(readCapacity(site.host()));
+      expect(new Set(onVmware.get(ofWeb.vm)).size).toBe(2);
       site.cluster.kill('n1');
       await site.wait(600);
       const sections = await Promise.all(['n2', 'n3'].map((name) => readBackupsSection(site.host(name))));

@@ -106,7 +106,7 @@ export type ChosenVms = z.infer<typeof chosenVmsSchema>;
 
 /** How a VM is backed up. A job has these options, and they reach `backUp` as they are. */
 export const backupOptionsSchema = z.object({
-  /** Maximum read rate of a backup in MiB per second. 0 means no limit. */
+  /** Maximum read rate in MiB per second, which the backups of a host share. 0 means no limit. */
   limit: count.max(100_000),
   /** False: guest agents do not freeze the file systems, so restore points are as after a power cut. */
   freeze: z.boolean().optional(),
@@ -167,12 +167,16 @@ export type RepositorySettings = z.infer<typeof repositorySchema>;
 const distinct = (names: readonly { name: string }[]): boolean =>
   new Set(names.map(({ name }) => name)).size === names.length;
 
+export const mostPerHost = 16;
+
 export const backupSettingsSchema = z
   .object({
     /** Where restore points are stored. */
     repositories: z.array(repositorySchema).max(20),
     /** Which VMs are backed up, where to and when. */
     jobs: z.array(backupJobSchema).max(50),
+    /** How many VMs each host backs up at a time. Absent: one for every two of its cores, at least 2 and at most 4. */
+    perHost: z.number().int().min(1).max(mostPerHost).optional(),
   })
   .refine(({ repositories }) => distinct(repositories), 'Two repositories have the same name.')
   .refine(({ jobs }) => distinct(jobs), 'Two jobs have the same name.')

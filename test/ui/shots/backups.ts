@@ -24,6 +24,15 @@ export const backupsShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/backups`,
     act: (page) => page.getByText('ssh://').scrollIntoViewIfNeeded(),
   },
+  {
+    name: 'backups-per-host',
+    scenario: 'backedUp',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: async (page) => {
+      await page.getByRole('button', { name: 'at a time on each host' }).click();
+      await page.getByRole('dialog').getByRole('checkbox').uncheck();
+    },
+  },
   { name: 'backups-fail', scenario: 'backupsFail', hash: `#/clusters/${CLUSTER}/backups` },
   { name: 'backups-none', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/backups` },
   {

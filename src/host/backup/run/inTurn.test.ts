@@ -36,11 +36,26 @@ describe.each([
     repository = await open(folder);
     return () => rm(folder, { recursive: true });
   });
+  /** Skips the short waits. */
+  const hasty: Pick<Clock, 'sleep'> = { sleep: (ms, stop) => systemClock.sleep(ms < 1000 ? 0 : ms, stop) };
   const backUp = (number: number, work = async (): Promise<void> => undefined): Promise<void> =>
-    inTurn(repository, vm(number), { clock: systemClock, writer: one, signal, maxConcurrent: 2 }, work);
+    inTurn(repository, vm(number), { clock: hasty, writer: one, signal, maxConcurrent: 2 }, work);
   /** The places in the queue, without the files of those that write. */
   const queue = async (): Promise<string[]> =>
     (await readdir(join(folder, '.queue'))).filter((name) => /^\d+_/.test(name));
+
+  it('take a place that becomes free within seconds, and leave the queue if they are cancelled', async () => {
+    await repository.takeTurn(vm(1));
+    const options = { clock: hasty, writer: one, signal: AbortSignal.abort(), maxConcurrent: 1 };
+    await expect(inTurn(repository, vm(2), options, async () => 'made')).rejects.toThrow('aborted');
+    expect(await queue()).toEqual([`1_${vm(1)}`]);
+    let waits = 0;
+    const sleep: Clock['sleep'] = (ms, stop) =>
+      ++waits === 5 ? repository.endTurn(vm(1)) : hasty.sleep(ms, stop);
+    expect(
+      await inTurn(repository, vm(2), { ...options, clock: { sleep }, signal }, async () => 'made'),
+    ).toBe('made');
+  });
 
   it('run a few at a time, and those that wait keep their order', async () => {
     const [first, second] = [held(), held()];

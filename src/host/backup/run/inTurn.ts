@@ -10,7 +10,9 @@ const renewMs = 20_000;
 const goneMs = 180_000;
 const settleMs = 10_000;
 /** Who joins at the same moment has its number by then. */
-const joinMs = 500;
+const lookMs = 500;
+/** Many backups take only seconds. One that gives up is asked again much later, and its place stays unused until then. */
+const looks = 20;
 
 interface Options {
   clock: Pick<Clock, 'sleep'>;
@@ -45,8 +47,11 @@ export async function inTurn<T>(
 ): Promise<T> {
   const { clock, writer } = options;
   let { ahead } = await repository.takeTurn(vm);
-  if (ahead >= maxConcurrent) {
-    await clock.sleep(joinMs);
+  for (let look = 0; ahead >= maxConcurrent && look < looks; look++) {
+    await clock.sleep(lookMs, options.signal).catch(async (error: unknown) => {
+      await settle(repository.endTurn(vm), settleMs);
+      throw error;
+    });
     ({ ahead } = await repository.takeTurn(vm));
   }
   if (ahead >= maxConcurrent) throw queued(repository, ahead);

@@ -119,6 +119,28 @@ describe('the backup keeper', () => {
     expect((await shown()).vms).toMatchObject([{ name: 'web', points: 2, failures: 0, late: false }]);
   });
 
+  it('backs up more VMs at a time as soon as an admin allows it', async () => {
+    for (const digit of ['1', '2']) fake.define(uuid.replace('6', digit), `db-${digit}`);
+    const work = fake.backupWork;
+    let end = (): void => undefined;
+    const ended = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    fake.backupWork = async (name, params) => {
+      if (name === 'back-up') await ended;
+      return await work(name, params);
+    };
+    const running: number[] = [];
+    for (const perHost of [1, undefined]) {
+      const { settings, revision } = await readBackupSettings(fake.host);
+      await setBackupSettings(fake.host, { ...settings, perHost }, { revision, by: 'anna' });
+      await keeper.look();
+      running.push((await shown()).tasks.filter(({ state }) => state === 'running').length);
+    }
+    end();
+    expect(running).toEqual([1, 2]);
+  });
+
   it('imports a VM as a task that no restore has to wait for', async () => {
     const work = fake.backupWork;
     const vm = { uuid: '11111111-2222-4333-8444-555555555555', name: 'db' };
@@ -206,13 +228,15 @@ describe('the backup keeper', () => {
   it('makes no backup that an admin has taken out of the job while it waited', async () => {
     const db = '11111111-2222-4333-8444-555555555555';
     fake.define(db, 'db');
+    const inTurn = { ...(await readBackupSettings(fake.host)).settings, perHost: 1 };
+    await setBackupSettings(fake.host, inTurn, { revision: 1, by: 'anna' });
     const work = fake.backupWork;
     const begun: unknown[] = [];
     fake.backupWork = async (name, params) => {
       if (name === 'back-up' && begun.push((params as { vm: string }).vm) === 1) {
         const vms = { kind: 'only' as const, vms: [uuid] };
-        const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [{ ...job, vms }] };
-        await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
+        const settings = { ...inTurn, jobs: [{ ...job, vms }] };
+        await setBackupSettings(fake.host, settings, { revision: 2, by: 'anna' });
         await keeper.takeRequests();
       }
       return await work(name, params);

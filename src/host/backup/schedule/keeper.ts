@@ -5,6 +5,8 @@ import { coalesce } from '../../../util/queue.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { type BackupStatus, backupStatusFile, tasksOfPreviousAgent } from '../../run-files/backupStatus.ts';
 import type { StatusFile } from '../../run-files/statusFile.ts';
+import { admission, type Capacity } from './admission.ts';
+import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
 import { BackupMemory } from './memory.ts';
@@ -16,7 +18,7 @@ import { Repositories } from './repositories.ts';
 import { dropRequest, readRequests } from './requests.ts';
 import { RestoreJournal } from './restoreJournal.ts';
 import { readBackupSettings } from './settings.ts';
-import { Tasks, type TaskWork } from './tasks.ts';
+import { Tasks, type TasksOptions, type TaskWork } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
 
 /** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
@@ -38,6 +40,7 @@ export class BackupKeeper {
   readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
   #self = '';
   #settings: BackupSettings = { repositories: [], jobs: [] };
+  #capacity: Capacity = { cores: 1, freeMemory: 0, hosts: 1, onVmware: new Map() };
   #vms: OwnVm[] = [];
   /** When we began to read them, by `clock.elapsed`. */
   #vmsAt = 0;
@@ -62,7 +65,9 @@ export class BackupKeeper {
     this.#works = new TaskFactory(host, memory, () => this.#settings);
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
-    this.#tasks = new Tasks({ clock: host.clock, onChange }, left);
+    const admit: TasksOptions['admit'] = (backup, running) =>
+      admission(backup, running, { ...this.#situation(), capacity: this.#capacity });
+    this.#tasks = new Tasks({ clock: host.clock, onChange, admit }, left);
   }
 
   static async begin(host: Host): Promise<BackupKeeper> {
@@ -210,6 +215,8 @@ export class BackupKeeper {
     try {
       this.#self = await nodeNameOf(this.#host);
       this.#settings = (await readBackupSettings(this.#host)).settings;
+      if (this.#settings.repositories.length > 0) this.#capacity = await readCapacity(this.#host);
+      this.#tasks.advance();
       return !this.#stopped;
     } catch (error) {
       if (toErrorInfo(error).kind !== 'unreachable') throw error;
@@ -269,6 +276,7 @@ export class BackupKeeper {
   }
 
   async #show(): Promise<void> {
+    this.#host.backupWork.expectBackups?.(this.#tasks.openBackups);
     await Promise.all([
       this.#display.show(this.#shown()),
       this.#journal.save(this.#tasks.all(), this.#stopped),

@@ -8,7 +8,7 @@ import { Tasks, type TaskWork } from './tasks.ts';
 const vm = (name: string) => ({ uuid: name, name });
 const backup = (name: string) => ({ kind: 'back-up' as const, vm: vm(name), repository: 'Main' });
 const begin = (left: BackupTask[] = []): Tasks =>
-  new Tasks({ clock: systemClock, onChange: () => undefined }, left);
+  new Tasks({ clock: systemClock, onChange: () => undefined, admit: () => 'next' }, left);
 const states = (tasks: Tasks): string[] => tasks.all().map((task) => `${task.vm.name} ${task.state}`);
 
 /** Work that ends when the test calls `end`. */

@@ -3,12 +3,13 @@ import type { BackupTask } from '../../../contract/backups/backup.ts';
 import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { type Admission } from './admission.ts';
 
 /** `waitsFor`: why the task does not make progress now. */
 export type TaskProgress = WorkProgress | { waitsFor: string };
 
 /**
- * Lets tasks for other repositories run during `wait`. Resolves when none of them runs any more. Rejects if `wait`
+ * Lets tasks for other repositories run during `wait`. Resolves when there is room for this one again. Rejects if `wait`
  * does, or if the task is cancelled.
  */
 export type StepAside = (wait: () => Promise<void>) => Promise<void>;
@@ -24,6 +25,8 @@ export interface TasksOptions {
   clock: Clock;
   /** Called on every change. `progress`: only the progress of a task has changed. */
   onChange: (what: 'tasks' | 'progress') => void;
+  /** Whether a backup may begin beside those that run. */
+  admit: (backup: BackupTask, running: readonly BackupTask[]) => Admission;
 }
 
 type NewTask = Pick<BackupTask, 'kind' | 'vm' | 'repository' | 'isImport' | 'by'>;
@@ -51,7 +54,7 @@ const keptTasks = 30;
 const rateMs = 5000;
 
 /**
- * The backup tasks of this host. Those of one kind run one at a time to spare the guests. While one waits for a busy
+ * The backup tasks of this host. Except for backups, those of one kind run one at a time. While one waits for a busy
  * repository, those for other repositories run. Verifications run beside backups, since an admin may wait for one,
  * and so do copies, since other storage may be slow to reach. A restore waits for neither: a VM may be down until it
  * is done. Copying the disks of a VM that runs from its restore point waits for nothing.
@@ -61,6 +64,7 @@ export class Tasks {
   readonly #entries: Entry[] = [];
   /** Newest first. */
   #ended: BackupTask[];
+  #isStopped = false;
 
   /** `before`: tasks of the previous agent. Those it did not finish count as interrupted. */
   constructor(options: TasksOptions, before: readonly BackupTask[]) {
@@ -76,6 +80,11 @@ export class Tasks {
 
   get isIdle(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** How many backups wait or run. */
+  get openBackups(): number {
+    return this.#entries.filter(({ task }) => task.kind === 'back-up').length;
   }
 
   /** True if such a task is waiting or running. */
@@ -95,7 +104,7 @@ export class Tasks {
     const entry = { ...task, id, state: 'waiting' as const, askedAt };
     this.#entries.push({ task: entry, work, stop: new AbortController(), over, ended });
     this.#options.onChange('tasks');
-    this.#begin();
+    this.advance();
     return over;
   }
 
@@ -110,40 +119,55 @@ export class Tasks {
   /** Resolves when no task is running any more. */
   async stop(): Promise<void> {
     const entries = [...this.#entries];
+    this.#isStopped = true;
     for (const { task } of [...entries].reverse()) this.cancel(task.id);
     await Promise.all(entries.map(({ over }) => over));
   }
 
-  #begin(): void {
-    for (const kinds of lanes) {
-      const lane = this.#entries.filter(({ task }) =>
-        kinds.includes(task.isImport === true ? 'import' : task.kind),
-      );
-      if (lane.some(({ task, aside }) => task.state === 'running' && aside === undefined)) continue;
-      const back = lane.find(({ aside }) => aside?.goOn !== undefined);
-      if (back !== undefined) {
-        const goOn = back.aside?.goOn;
-        delete back.aside;
-        goOn?.();
-        continue;
+  /** Begins the tasks for which there is room. Call it when `admit` may decide otherwise than before. */
+  advance(): void {
+    if (this.#isStopped) return;
+    for (const kinds of lanes)
+      for (let next = this.#next(kinds); next !== undefined; next = this.#next(kinds)) {
+        const goOn = next.aside?.goOn;
+        delete next.aside;
+        if (goOn === undefined) void this.#run(next);
+        else goOn();
       }
-      const busy = lane.flatMap(({ task, aside }) => (aside === undefined ? [] : [task.repository]));
-      const next = lane.find(({ task }) => task.state === 'waiting' && !busy.includes(task.repository));
-      if (next !== undefined) void this.#run(next);
+  }
+
+  /** Those that have stepped aside come first: their place in the repository is waiting for them. */
+  #next(kinds: (typeof lanes)[number]): Entry | undefined {
+    const lane = this.#entries.filter(({ task }) =>
+      kinds.includes(task.isImport === true ? 'import' : task.kind),
+    );
+    const running = lane.flatMap(({ task, aside }) =>
+      task.state === 'running' && aside === undefined ? [task] : [],
+    );
+    const busy = lane.flatMap(({ task, aside }) => (aside === undefined ? [] : [task.repository]));
+    const candidates = [
+      ...lane.filter(({ aside }) => aside?.goOn !== undefined),
+      ...lane.filter(({ task }) => task.state === 'waiting' && !busy.includes(task.repository)),
+    ];
+    if (running.length === 0) return candidates[0];
+    for (const entry of kinds.includes('back-up') ? candidates : []) {
+      const admission = this.#options.admit(entry.task, running);
+      if (admission !== 'later') return admission === 'now' ? entry : undefined;
     }
+    return undefined;
   }
 
   async #stepAside(entry: Entry, wait: () => Promise<void>): Promise<void> {
     const { signal } = entry.stop;
     const aside: Entry['aside'] = {};
     entry.aside = aside;
-    this.#begin();
+    this.advance();
     await wait();
     await new Promise<void>((resolve, reject) => {
       aside.goOn = resolve;
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
       if (signal.aborted) reject(signal.reason as Error);
-      else this.#begin();
+      else this.advance();
     });
   }
 
@@ -185,7 +209,7 @@ export class Tasks {
     this.#ended = [ended, ...this.#ended].slice(0, keptTasks);
     this.#options.onChange('tasks');
     entry.ended();
-    this.#begin();
+    this.advance();
   }
 }
 

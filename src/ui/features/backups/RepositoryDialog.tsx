@@ -143,6 +143,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       revision,
     } = backups;
     const settings = {
+      ...backups.settings,
       repositories: [...repositories, { name: trimmed, folder }],
       jobs: read === null ? jobs : [...jobs, read.value],
     };

@@ -86,7 +86,7 @@ async function idleJobs(host: Host, { jobs }: BackupSettings): Promise<string[]>
     .map(({ name }) => name);
 }
 
-function describe({ repositories, jobs }: BackupSettings): string {
+function describe({ repositories, jobs, perHost }: BackupSettings): string {
   if (repositories.length === 0) return 'Backups are not set up.';
   return [
     ...repositories.map(({ name, folder }) => `repository ${name}: ${shownPlace(folder)}`),
@@ -94,5 +94,6 @@ function describe({ repositories, jobs }: BackupSettings): string {
       ({ name, repository, schedule: { days, times } }) =>
         `job ${name}: to ${repository}, on ${days.length} of 7 days, at ${times.join(', ')}`,
     ),
+    ...(perHost === undefined ? [] : [`backups at a time on each host: ${perHost}`]),
   ].join('\n');
 }

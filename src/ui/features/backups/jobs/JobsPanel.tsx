@@ -14,6 +14,7 @@ import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
 import { HeldPointsDialog, heldOf } from './HeldPointsDialog.tsx';
 import { JobDialog } from './JobDialog.tsx';
+import { PerHostDialog } from './PerHostDialog.tsx';
 
 const words = texts.jobs;
 const { columns } = words;
@@ -27,6 +28,7 @@ interface JobsPanelProps {
 type Open =
   | { kind: 'edit'; job: BackupJob | undefined }
   | { kind: 'remove' | 'review'; job: BackupJob }
+  | { kind: 'per-host' }
   | null;
 
 /** What is backed up when, and for how long it is kept. */
@@ -38,6 +40,16 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
   return (
     <Panel
       title={words.title}
+      summary={
+        <Button
+          variant="link"
+          isInline
+          isDisabled={!backups.live}
+          onClick={() => setOpen({ kind: 'per-host' })}
+        >
+          {texts.perHost.open(backups.settings.perHost)}
+        </Button>
+      }
       actions={
         <Button
           variant="secondary"
@@ -124,6 +136,9 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
       )}
       {open?.kind === 'edit' ? (
         <JobDialog clusterId={clusterId} backups={backups} job={open.job} vms={vms} close={close} />
+      ) : null}
+      {open?.kind === 'per-host' ? (
+        <PerHostDialog clusterId={clusterId} backups={backups} close={close} />
       ) : null}
       {open?.kind === 'review' ? (
         <HeldPointsDialog clusterId={clusterId} backups={backups} job={open.job} close={close} />

@@ -35,3 +35,15 @@ it('does not overwrite what another admin changed while the dialog was open', as
   await act(async () => fireEvent.click(save));
   expect(bridge.calls.at(-1)).toMatchObject({ name: 'backups.set', input: { revision: before.revision } });
 });
+
+it('sets how many VMs each host backs up at a time', async () => {
+  const { bridge } = await act(() =>
+    renderConsole(<Shown />, backedUp(), { 'backups.set': () => ({ revision: 0 }) }),
+  );
+  fireEvent.click(screen.getByRole('button', { name: '2 to 4 VMs at a time on each host' }));
+  const dialog = within(screen.getByRole('dialog'));
+  fireEvent.click(dialog.getByRole('checkbox'));
+  fireEvent.change(dialog.getByRole('spinbutton'), { target: { value: '1' } });
+  await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Save' })));
+  expect(bridge.calls.at(-1)).toMatchObject({ name: 'backups.set', input: { settings: { perHost: 1 } } });
+});

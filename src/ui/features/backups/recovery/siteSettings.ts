@@ -75,6 +75,7 @@ function jobsOfSite(then: BackupSettings, names: Map<string, string>, now: Backu
 }
 
 export const withJobs = (settings: BackupSettings, jobs: readonly RecoveredJob[]): BackupSettings => ({
+  ...settings,
   repositories: [...settings.repositories, ...new Set(jobs.flatMap(({ adds }) => adds))],
   jobs: [...settings.jobs, ...jobs.map(({ job }) => job)],
 });

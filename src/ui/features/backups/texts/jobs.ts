@@ -1,5 +1,8 @@
 import type { BackupJob, ChosenVms, Retention } from '../../../../contract/backups/backup.ts';
+import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { count, firstOf } from '../../../../util/words.ts';
+
+const { least, most } = backupDefaults.perHost;
 
 export const jobs = {
   title: 'Jobs',
@@ -22,6 +25,17 @@ export const jobs = {
   removeJob: (job: string) => `Remove ${job}`,
   removalTitle: (job: string) => `Remove the backup job ${job}?`,
   removalMeaning: 'Its VMs are no longer backed up on a schedule. Their restore points are kept.',
+};
+
+export const perHost = {
+  open: (chosen: number | undefined) =>
+    `${chosen === undefined ? `${least} to ${most} VMs` : count(chosen, 'VM')} at a time on each host`,
+  title: 'Backups at a time on each host',
+  meaning:
+    'They share the speed limit of their job. A host runs fewer if it is short of memory, or if the limits of the repository allow no more.',
+  automatic: `Follow the host's cores: one VM for every two, from ${least} to ${most}`,
+  number: 'VMs at a time',
+  save: 'Save',
 };
 
 export const job = {
@@ -78,7 +92,7 @@ export const job = {
     'The most recent restore points, plus the last one of each day, week, month and year, for as many as you enter. Nothing is deleted while backups fail.',
   speed: 'Speed',
   limit: 'Maximum MiB that a backup reads per second; 0 for no limit',
-  limitUnit: 'MiB per second at most, so that VMs stay responsive; 0 for no limit',
+  limitUnit: 'MiB per second at most on each host, to spare the VMs; 0 for no limit',
   check: 'Weekly check of the latest restore point',
   checks: {
     no: 'None',

@@ -179,7 +179,7 @@ export const limits = {
   open: 'Limits',
   ofRepository: (repository: string) => `Limits of ${repository}`,
   meaning:
-    'For the backups and copies of all hosts together. Others wait for their turn. Each host backs up one VM at a time.',
+    'For the backups and copies of all hosts together. Others wait for their turn. No host takes more than its share of this number.',
   atOnce: 'Backups at a time, of all hosts',
   together: 'Rate of all together',
   unit: 'MiB per second at most; 0 for no limit but that of each job',
