@@ -41,7 +41,51 @@ test('each kind of disk is backed up as the guest sees it, off and running', asy
   expect((await expectTruePoint(vm)).disks[0]?.read).toEqual({ what: 'changes' });
   await vm.stop();
   await expectTruePoint(vm);
+  const whole = (await expectTruePoint(vm)).disks.filter(({ read }) => read.what === 'all');
+  expect(whole.map(({ target }) => vm.kinds.get(target))).toEqual(['vmdk', 'nbd', 'shareable']);
   await vm.remove();
+});
+
+const readingsOf = async (vm: PausedVm) => (await expectTruePoint(vm)).disks.map(({ read }) => read.what);
+
+test('a VM that is off is read again only where its files have changed', async () => {
+  const vm = await PausedVm.define(site, 'resting', ['raw', 'overlay']);
+  await site.backUp(vm.name);
+  expect(await site.backUp(vm.name)).toMatchObject({ read: 0, stored: 0 });
+  const base = `${vm.pathOf('vdb')}.base`;
+  await site.shell(
+    `set -e; touch -r ${base} /run/time; qemu-io -f raw -c 'write -P 7 5M 512' ${base}; touch -r /run/time ${base}`,
+  );
+  vm.sees.get('vdb')?.fill(7, 5 * mib, 5 * mib + 512);
+  expect(await readingsOf(vm)).toEqual(['changes', 'all']);
+  await vm.write('vda', mib, 4096, 8);
+  await vm.stop();
+  expect(await readingsOf(vm)).toContain('all');
+  await vm.write('vdb', mib, 4096, 9);
+  expect(await readingsOf(vm)).toEqual(['all', 'all']);
+  await vm.remove();
+});
+
+test('a raw disk that is converted as the guide says continues its points, and tracks its changes', async () => {
+  const vm = await PausedVm.define(site, 'converted', ['raw']);
+  await site.backUp(vm.name);
+  const [raw, qcow2] = [vm.pathOf('vda'), `${into}/converted.qcow2`];
+  await site.shell(`set -e; qemu-img convert -p -f raw -O qcow2 ${raw} ${qcow2}; chmod --reference=${raw} ${qcow2}
+    EDITOR="sed -i -e /driver/s/raw/qcow2/ -e s,${raw},${qcow2}," virsh edit ${vm.name}; rm ${raw}`);
+  await vm.start();
+  expect(await site.backUp(vm.name)).toMatchObject({ stored: 0 });
+  await vm.write('vda', mib, 4096, 7);
+  expect(await readingsOf(vm)).toEqual(['changes']);
+  await vm.remove();
+});
+
+test('two backups at once share one limit', async () => {
+  const vms = [await PausedVm.define(site, 'left', ['raw']), await PausedVm.define(site, 'right', ['raw'])];
+  for (const vm of vms) await site.shell(`head -c 40M /dev/urandom >${vm.pathOf('vda')}`);
+  const start = performance.now();
+  await Promise.all(vms.map(({ name }) => site.backUp(name, '--limit', '10')));
+  expect(performance.now() - start).toBeGreaterThan(7500);
+  for (const vm of vms) await vm.remove();
 });
 
 test('what is left out is named, costs the other disks nothing, and is not given to a copy', async () => {

@@ -152,6 +152,7 @@ it('a backup of a running VM sends only the blocks that have changed, and is res
   await tidy();
   for (const vm of [copy, uuid]) await site.vmcl('vmware', 'force-off', vm);
   expect(await site.backUp(uuid)).toMatchObject({ read: 0, consistency: 'clean' });
+  expect((await site.backUp(uuid)).disks).toMatchObject([{ read: { what: 'changes' } }]);
 });
 
 it('the VM switches to KVM, and goes back', async () => {

@@ -53,6 +53,8 @@ describe('backups of VMware VMs', () => {
       expect((await lastDisk(site))?.readAll).toBeUndefined();
       await expectExactPoint(site);
       expect((await lastDisk(site))?.readAll).toBeUndefined();
+      await site.wait(5);
+      expect(await site.backUp('web')).toMatchObject({ read: 0 });
       expect(site.leftovers()).toEqual([]);
     }));
 

@@ -1,6 +1,7 @@
 import type { Board } from '../../contract/vmware/board.ts';
 import type { VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
 import type { AutostartEntry, VmwareDisk, VmwareState } from '../../contract/vmware/vmwareState.ts';
+import { type DiskFiles } from './diskFiles.ts';
 
 /** Bytes of a disk. */
 export interface Area {
@@ -124,6 +125,8 @@ export interface VmwareHost {
   changedAreas(vm: string, snapshot: string | undefined, disk: VmwareDisk, changeId: string): Promise<Area[]>;
   /** Over NFC, or on Workstation over SSH: a frozen disk of that VM, or any of its disks while it is off. */
   openDisk(vm: string, file: string): Promise<DiskReader>;
+  /** Only for Workstation, whose file systems are those of Linux: the files of a disk and its parents. `file`: its descriptor. */
+  diskFiles?(file: string): Promise<DiskFiles>;
   /** Copies a frozen disk, with its chain, into one thin disk. `onShare`: 0 to 1. */
   cloneDisk(
     file: string,

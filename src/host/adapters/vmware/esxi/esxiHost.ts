@@ -49,7 +49,7 @@ export interface EsxiOptions {
 }
 
 /** All of the port that talks to the host's SSH, API and NFC. */
-export type Esxi = Omit<VmwareHost, 'signsOfLife' | 'takeOver'>;
+export type Esxi = Omit<VmwareHost, 'signsOfLife' | 'takeOver' | 'diskFiles'>;
 
 /** The ways into one host, and what is open on it. */
 class Connections implements Context {

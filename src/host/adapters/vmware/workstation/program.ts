@@ -76,6 +76,15 @@ def stamp(path):
     found = unless_gone(os.stat, path, None)
     return '%d-%d-%d' % (found.st_ino, found.st_mtime_ns, found.st_size) if found else ''
 
+def states(paths):
+    def state(path, kind):
+        # Only opening a file makes NFS ask its server.
+        with opened(path) as file: found = os.fstat(file.fileno())
+        return {'fileSystem': int(kind, 16), 'changedNs': str(found.st_ctime_ns),
+            'identity': '%s %d %d %d' % (os.path.realpath(path), found.st_ino, found.st_size, found.st_mtime_ns)}
+    kinds = subprocess.check_output(['stat', '-f', '-c', '%t'] + paths, stdin=subprocess.DEVNULL).split()
+    return {'bootId': read('/proc/sys/kernel/random/boot_id', 100).decode(), 'files': list(map(state, paths, kinds))}
+
 def vm(path):
     return {'vmx': path, 'stamp': stamp(path) + '/' + stamp(path[:-4] + '.vmsd'), 'locks': locks([path + '.lck'])}
 
@@ -101,7 +110,7 @@ def machine():
 calls = {'read': read, 'write': write, 'create': create, 'put': put, 'rename': rename, 'assemble': assemble, 'run': run,
     'locks': locks, 'folder': folder, 'machine': machine, 'list': os.listdir, 'mkdir': os.mkdir, 'size': os.path.getsize,
     'vm': lambda path: vm(os.path.realpath(path)), 'unlink': lambda path: unless_gone(os.unlink, path, None),
-    'rmtree': lambda path: unless_gone(shutil.rmtree, path, None)}
+    'states': states, 'rmtree': lambda path: unless_gone(shutil.rmtree, path, None)}
 source, sink, turn = sys.stdin.buffer, sys.stdout.buffer, threading.Lock()
 
 def answer(number, name, given):

@@ -11,7 +11,7 @@ export const withWorkstation = (esxi: VmwareHosts, folder: string): VmwareHosts 
     let host: Promise<WorkstationHost> | undefined;
     return {
       ...forwarding(
-        [...plainCalls, 'takeOver', 'cloneDisk', 'openDisk', 'openFlatDisk', 'createDisk'],
+        [...plainCalls, 'takeOver', 'diskFiles', 'cloneDisk', 'openDisk', 'openFlatDisk', 'createDisk'],
         async (name, given) => {
           host ??= import('./workstationHost.ts').then(({ shellOf, workstationHost }) =>
             workstationHost(address, login, shellOf(address, login, folder)),

@@ -9,6 +9,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  statfsSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -216,6 +217,19 @@ it('tells the UUID of a disk below its snapshot, and why that snapshot stays', a
   await expect(a.removeSnapshot(vmxOf('web'), id)).rejects.toMatchObject({
     info: { cause: expect.stringContaining('not enough space') },
   });
+});
+
+it('shows a write to any file of a disk, also below a snapshot and with the old mtime', async () => {
+  await newVm(vms, 'web', { content: Buffer.alloc(MiB), subformat: 'monolithicFlat' });
+  const a = await added('a');
+  a.vmrun('snapshot', vmxOf('web'), 'mine');
+  const { file } = (await a.state()).vms[0].disks[0];
+  const before = await a.diskFiles(file);
+  expect(before.files[0].fileSystem).toBe(statfsSync(file).type);
+  expect(await a.diskFiles(file)).toEqual(before);
+  const write = 'set -- *-flat.vmdk; touch -r "$1" time; printf x 1<>"$1"; touch -r time "$1"';
+  execFileSync('sh', ['-ec', write], { cwd: `${vms}/web` });
+  expect(await a.diskFiles(file)).not.toEqual(before);
 });
 
 it('says which program is missing', async () => {

@@ -10,6 +10,7 @@ import type { VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
 import { privateKeyOf, publicKeyOf } from '../ssh/credentials.ts';
 import { Shell } from '../ssh/shell.ts';
 import { failure } from '../wire/failures.ts';
+import { diskFiles } from './diskFiles.ts';
 import { createDisk, openDisk } from './disks.ts';
 import { type Files, filesOf } from './files.ts';
 import { Folders } from './folders.ts';
@@ -114,6 +115,7 @@ export function workstationHost(
         );
       return await openDisk(remote, file);
     },
+    diskFiles: (file) => diskFiles(remote, file),
     openFlatDisk: (file) => openDisk(remote, file),
     createDisk: (file, size) => createDisk(remote, files, file, size),
     answer: lacks('questions that Minime can answer'),

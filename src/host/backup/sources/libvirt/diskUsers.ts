@@ -1,15 +1,6 @@
 import { readFile, stat, statfs } from 'node:fs/promises';
 import { withTimeout } from '../../../../util/time.ts';
-
-/** By their numbers in statfs(2). This kernel knows all locks on them. */
-const localFileSystems = {
-  ext4: 0xef53,
-  xfs: 0x58465342,
-  btrfs: 0x9123683e,
-  zfs: 0x2fc12fc1,
-  tmpfs: 0x01021994,
-  overlay: 0x794c7630,
-};
+import { localFileSystems } from '../fileSystems.ts';
 
 /** Each QEMU that reads an image locks this byte of it. */
 const readerByte = 100;

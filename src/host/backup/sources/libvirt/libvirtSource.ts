@@ -28,7 +28,7 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
   return {
     ...hypervisorVms(host.hypervisor),
     snapshot: async ({ uuid, name, state }, options) => {
-      if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name }, options.excluded);
+      if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name }, options);
       const folder = scratch.folder ?? (await scratchDisk(host));
       await mustHaveRoom(folder ?? libvirtPaths.state, reserve);
       const begin = async (): Promise<DiskSnapshot> => {

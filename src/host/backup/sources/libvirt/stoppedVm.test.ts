@@ -25,7 +25,11 @@ it('the backup of a VM that is off ends if its storage or the repository hangs',
     let elapsed = 0;
     host.clock.elapsed = () => elapsed;
     host.clock.sleep = async (ms) => void (elapsed += ms);
-    const job = await readStopped({ host, runner, virsh: new Virsh(runner) }, { uuid, name: 'web' });
+    const job = await readStopped(
+      { host, runner, virsh: new Virsh(runner) },
+      { uuid, name: 'web' },
+      { excluded: [], tracked: new Map() },
+    );
     await expect(job.watch(() => 0, new AbortController().signal)).rejects.toMatchObject({ kind: 'timeout' });
   } finally {
     await rm(folder, { recursive: true });

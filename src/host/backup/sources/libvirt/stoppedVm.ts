@@ -9,10 +9,11 @@ import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
 import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
-import type { DiskSnapshot } from '../source.ts';
+import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { directDisks } from './directDisks.ts';
 import { otherStorage } from './otherStorage.ts';
+import { stoppedStamp } from './stoppedStamp.ts';
 
 /** Other hosts are asked only every so many looks. No VM boots, writes and stops in less time. */
 const looksPerQuestion = 8;
@@ -25,13 +26,13 @@ interface Deps {
 
 /**
  * Reads the disks of a VM that is off, and locks them against its start until the last one is read. Locks do not reach every
- * host, nor the device nodes that libvirt makes for each VM, so `watch` and `confirm` also reject if it was started. The point gets no checkpoint, so the next backup reads
- * everything: an earlier checkpoint would miss that the disk was reverted to a state before this point.
+ * host, nor the device nodes that libvirt makes for each VM, so `watch` and `confirm` also reject if it was started. The point gets no checkpoint, since an earlier one
+ * would miss that the disk was reverted to a state before this point. So the next backup reads each disk whole, unless its stamp is the same.
  */
 export async function readStopped(
   { host, runner, virsh }: Deps,
   vm: { uuid: string; name: string },
-  excluded: readonly string[] = [],
+  { excluded, tracked: last }: Pick<SnapshotOptions, 'excluded' | 'tracked'>,
 ): Promise<DiskSnapshot> {
   const { uuid } = vm;
   const definition = await virsh.run(['dumpxml', uuid, '--inactive']);
@@ -54,6 +55,13 @@ export async function readStopped(
   };
   await mustBeOffElsewhere();
   const before = await stamps();
+  const tracked = new Map<string, string>();
+  await Promise.all(
+    disks.map(async (disk) => {
+      const stamp = await stoppedStamp({ host, runner, virsh }, disk);
+      if (stamp !== undefined) tracked.set(disk.target, stamp);
+    }),
+  );
   const state = await virsh.run(['domstate', uuid, '--reason']);
   const mark = new ColdBackupMark(host.paths.run, uuid);
   await mark.set();
@@ -63,19 +71,23 @@ export async function readStopped(
   return {
     disks: disks.map(sourceDiskOf),
     leftOut: [...leftOut, ...otherStorage(definition, excluded)],
-    incremental: new Set(),
-    doubt: 'the VM is off',
+    incremental: new Set([...tracked.keys()].filter((target) => tracked.get(target) === last.get(target))),
+    doubt: 'the VM is off, and the disk may have changed since the last point',
     checkpoint: null,
-    tracked: new Map(),
+    tracked,
     consistent: state.includes('(shutdown)'),
-    open: async (target) => {
+    open: async (target, what) => {
       const disk = disks.find((each) => each.target === target);
       if (disk === undefined) throw new Error(`the VM has no disk ${target}`);
-      return await direct.open(disk).catch(async (error: unknown) => {
+      const view = await direct.open(disk).catch(async (error: unknown) => {
         unread.add(disk);
         if (toErrorInfo(error).kind === 'conflict') await mustBeUnshared(host, uuid, disk);
         throw error;
       });
+      // An unchanged disk is opened all the same, for its lock and for the sample.
+      return what === 'all'
+        ? view
+        : { ...view, extents: async (_offset, length) => [{ length, wanted: false }] };
     },
     watch: async (lastProgress, signal) => {
       for (let look = 1; ; look++) {

@@ -3,6 +3,7 @@ import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmw
 import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
 import { ownName, ownSnapshots, removeClones } from '../../../vmware/hosts/ownThings.ts';
 import { type Reached, stateOnce, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
+import { withStamp } from './tracking.ts';
 
 /** The disks of a VM at one moment. */
 export interface Frozen {
@@ -57,7 +58,10 @@ export async function withoutOurs(
 
 /** If it rejects, the caller must `thaw`: a snapshot may exist all the same. */
 export async function freeze(reached: Reached, vm: VmwareVm, mayQuiesce: boolean): Promise<Frozen> {
-  if (vm.power === 'off') return { vm, snapshot: undefined, disks: vm.disks, consistent: true };
+  if (vm.power === 'off') {
+    const disks = await Promise.all(vm.disks.map((disk) => withStamp(reached, disk)));
+    return { vm, snapshot: undefined, disks, consistent: true };
+  }
   const take = async (quiesce: boolean): Promise<Frozen> => {
     const { id, disks, quiesced } = await reached.vmware.snapshot(
       vm.id,

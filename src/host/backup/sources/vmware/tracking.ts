@@ -3,11 +3,21 @@ import { hasPassed } from '../../../../contract/vmware/probe.ts';
 import type { VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import type { Area } from '../../../ports/vmware.ts';
 import type { Reached } from '../../../vmware/hosts/reach.ts';
+import { diskStamp, stampPrefix } from '../diskStamp.ts';
 import { joined } from './areas.ts';
 
 /** What a restore point keeps of a disk's changed block tracking, as its `trackedImage`. */
 export const trackedOf = ({ uuid = '', changeId }: VmwareDisk): string | undefined =>
   changeId ? `vmware:${uuid}:${changeId}` : undefined;
+
+/** A disk of a VM that is off, with its `diskStamp` as its change ID if the host can show its files. */
+export async function withStamp({ host, vmware, known }: Reached, disk: VmwareDisk): Promise<VmwareDisk> {
+  if (known.workstation === undefined || disk.shared) return disk;
+  // The disk is read then, which reports what is wrong.
+  const files = await vmware.diskFiles?.(disk.file).catch(() => undefined);
+  const stamp = files && (await diskStamp(host.clock, files));
+  return stamp === undefined ? disk : { ...disk, changeId: stamp };
+}
 
 /** A change ID is a number after a `/`. The part before it changes when the tracking is reset. */
 const epochOf = (tracked: string): string => tracked.replace(/\/[^/]*$/, '');
@@ -20,6 +30,7 @@ export async function changesOf(
   before: string | undefined,
 ): Promise<Area[] | string> {
   const now = trackedOf(disk);
+  if (now === before && disk.changeId?.startsWith(stampPrefix) === true) return [];
   if (known.workstation !== undefined)
     return `Workstation tracks no changes; ${known.name} compares the blocks, and sends only those that differ`;
   if (!hasPassed(known.probe, 'tracking'))
