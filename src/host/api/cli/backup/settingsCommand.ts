@@ -32,6 +32,8 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
       if (flags.set === true) {
         const { settings, revision } = readEdit(await readInput(terminal.input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
+        // Otherwise the agent notices it within a minute, as those of other hosts do.
+        await host.agent.lookAtBackups().catch(() => undefined);
         await allTold(host);
         for (const name of await idleJobs(host, settings))
           terminal.error.write(
