@@ -257,6 +257,9 @@ export interface DiskLayer {
   above: string;
 }
 
+/** What is known of a VM without its definition. */
+export type ListedVm = Pick<VmRecord, 'uuid' | 'name' | 'state' | 'off' | 'autostart'>;
+
 /** Total CPU time in nanoseconds since the VM started, and resident memory in bytes. */
 export interface VmUsage {
   uuid: string;
@@ -305,7 +308,10 @@ export interface Hypervisor {
   readonly snapshots: VmSnapshots;
   readonly trials: VmTrials;
   version(): Promise<string>;
-  vms(): Promise<VmRecord[]>;
+  /** `wanted`: a name or UUID. All other VMs may be left out then, which saves reading their definitions. */
+  vms(wanted?: string): Promise<VmRecord[]>;
+  /** Only where it costs less than `vms`. */
+  states?(): Promise<ListedVm[]>;
   content(uuid: string): Promise<VmContent>;
   /** Running VMs only. */
   usage(): Promise<VmUsage[]>;

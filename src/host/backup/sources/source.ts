@@ -5,7 +5,8 @@ import type { JobSource } from '../images/jobs/transfer.ts';
 
 /** Where backups come from: the libvirt of this host, an embedded host, or VMware hosts. */
 export interface BackupSource {
-  vms(): Promise<SourceVm[]>;
+  /** `wanted`: a name or UUID. All other VMs may be left out then. */
+  vms(wanted?: string): Promise<SourceVm[]>;
   /** What is needed to create the VM again. */
   definition(vm: SourceVm): Promise<Definition>;
   /**

@@ -68,6 +68,16 @@ const vmsOf = (vms: Record<string, Scripted>) => new LibvirtHypervisor(virsh(vms
 const running = ['state.state=1', 'state.reason=1'];
 
 describe('the list of VMs', () => {
+  it('can be narrowed to one VM, or to the states of all', async () => {
+    const vms = {
+      [web]: { name: 'web', xml: domain(web, 'web'), stats: running },
+      [broken]: { name: 'db', xml: undefined, stats: running },
+    };
+    const hypervisor = new LibvirtHypervisor(virsh(vms), '/run/none');
+    for (const wanted of [web, 'web']) expect(await hypervisor.vms(wanted)).toMatchObject([{ uuid: web }]);
+    expect(await hypervisor.states()).toMatchObject([{ uuid: broken, state: 'running' }, { name: 'web' }]);
+  });
+
   it('includes a VM whose uuid matches no version of RFC 9562', async () => {
     const xml = await readFile(new URL('fixtures/any-uuid.xml', import.meta.url), 'utf8');
     const [vm] = await vmsOf({ [ledger]: { name: 'ledger', xml: xml.trim(), stats: running } });

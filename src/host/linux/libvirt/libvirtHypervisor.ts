@@ -7,6 +7,7 @@ import type {
   Hypervisor,
   HypervisorEvent,
   HypervisorFacts,
+  ListedVm,
   MigrationOptions,
   PullOptions,
   VmContent,
@@ -115,11 +116,11 @@ export class LibvirtHypervisor implements Hypervisor {
     return `libvirt ${library}, ${emulator}`.replace(/, $/, '');
   }
 
-  async vms(): Promise<VmRecord[]> {
-    // A query could start a libvirt that was stopped.
-    if (this.#watch.isLost) throw unreachable('The connection to it was closed.');
-    const listed = await this.#list();
-    const definitions = await this.#contents.definitions([...listed.keys()]);
+  async vms(wanted?: string): Promise<VmRecord[]> {
+    const listed = [...(await this.#list())].filter(([uuid, { name }]) =>
+      [undefined, uuid, name].includes(wanted),
+    );
+    const definitions = await this.#contents.definitions(listed.map(([uuid]) => uuid));
     const owners = await this.#contents.snapshotOwners();
     const records: VmRecord[] = [];
     for (const [uuid, vm] of listed) {
@@ -143,7 +144,15 @@ export class LibvirtHypervisor implements Hypervisor {
     return records.sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
+  async states(): Promise<ListedVm[]> {
+    return [...(await this.#list())]
+      .map(([uuid, vm]) => ({ uuid, ...vm }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
   async #list(): Promise<Map<string, Listed>> {
+    // A query could start a libvirt that was stopped.
+    if (this.#watch.isLost) throw unreachable('The connection to it was closed.');
     if (!this.#watch.isActive) this.#listing.invalidate();
     const listed = await this.#listing.get();
     // Not every end of a transition causes an event.

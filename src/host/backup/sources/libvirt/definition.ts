@@ -25,8 +25,8 @@ export const filesOf = ({ xml, nvram, tpm, devices }: VmContent): PointFile[] =>
 
 /** The VMs that this host runs itself. Embedded hosts describe theirs in libvirt's XML too. */
 export const hypervisorVms = (hypervisor: Hypervisor): Omit<BackupSource, 'snapshot'> => ({
-  vms: async () =>
-    (await hypervisor.vms()).map(({ uuid, name, state, spec }) => ({
+  vms: async (wanted) =>
+    (await hypervisor.vms(wanted)).map(({ uuid, name, state, spec }) => ({
       uuid,
       name,
       state,

@@ -20,8 +20,8 @@ const isVmware = (vm: SourceVm): vm is VmwareSourceVm => 'vmwareHost' in vm;
 export function withVmware(host: Host, own: BackupSource): BackupSource {
   const definitions = new Map<string, Definition>();
   return {
-    vms: async () => {
-      const [here, kept] = await Promise.all([own.vms(), keptVms(host)]);
+    vms: async (wanted) => {
+      const [here, kept] = await Promise.all([own.vms(wanted), keptVms(host)]);
       const others = kept.map(({ uuid, name, vmx, power, host: vmwareHost, findings }): VmwareSourceVm => {
         const twin = findings.find(({ id }) => id === 'vmware-same-uuid');
         const refusal =
