@@ -29,7 +29,10 @@ const shownAtFirst = 5;
 export function TasksPanel({ clusterId, tasks }: { clusterId: string; tasks: readonly TaskRow[] }) {
   const now = useNow();
   const [all, setAll] = useState(false);
-  const open = tasks.filter(({ endedAt }) => endedAt === undefined);
+  // Those that run come first, or a night's queue would hide them.
+  const open = tasks
+    .filter(({ endedAt }) => endedAt === undefined)
+    .sort((one, other) => Number(other.state === 'running') - Number(one.state === 'running'));
   const told = tasks.filter(
     ({ endedAt, by, state }) =>
       endedAt !== undefined && (by !== undefined || state === 'failed') && now - endedAt < keptMs,

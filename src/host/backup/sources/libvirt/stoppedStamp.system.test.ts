@@ -43,7 +43,7 @@ it('stays when the disk is read, and changes with anything that a guest could se
   ]) {
     shell(change);
     const now = await stampOf();
-    expect([before, undefined], change).not.toContain(now);
+    expect([before, undefined]).not.toContain(now);
     before = now;
   }
 });
