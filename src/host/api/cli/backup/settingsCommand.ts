@@ -32,6 +32,8 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
       if (flags.set === true) {
         const { settings, revision } = readEdit(await readInput(terminal.input));
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
+        // Otherwise the agent notices it within a minute, as those of other hosts do.
+        await host.agent.lookAtBackups().catch(() => undefined);
         await allTold(host);
         for (const name of await idleJobs(host, settings))
           terminal.error.write(
@@ -86,7 +88,7 @@ async function idleJobs(host: Host, { jobs }: BackupSettings): Promise<string[]>
     .map(({ name }) => name);
 }
 
-function describe({ repositories, jobs }: BackupSettings): string {
+function describe({ repositories, jobs, perHost }: BackupSettings): string {
   if (repositories.length === 0) return 'Backups are not set up.';
   return [
     ...repositories.map(({ name, folder }) => `repository ${name}: ${shownPlace(folder)}`),
@@ -94,5 +96,6 @@ function describe({ repositories, jobs }: BackupSettings): string {
       ({ name, repository, schedule: { days, times } }) =>
         `job ${name}: to ${repository}, on ${days.length} of 7 days, at ${times.join(', ')}`,
     ),
+    ...(perHost === undefined ? [] : [`backups at a time on each host: ${perHost}`]),
   ].join('\n');
 }
