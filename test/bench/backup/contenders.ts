@@ -1,5 +1,6 @@
 import { cp } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { sharedMountPoint } from '../../lab/names.ts';
 import { type BenchHost, type BenchVm, ownProgram, type Timed } from './benchHost.ts';
 
@@ -18,7 +19,10 @@ export async function contendersFor(host: BenchHost, vm: BenchVm): Promise<Conte
   const beside = process.env.BENCH_BESIDE;
   if (beside === undefined) return both;
   await cp(dirname(beside), join(host.site.lab.sharedDirectory, 'beside'), { recursive: true });
-  return [...both, await build(host, vm, 'beside', `${sharedMountPoint}/beside/${basename(beside)}`)];
+  const program = `${sharedMountPoint}/beside/${basename(beside)}`;
+  // Otherwise each build would replace the code cache of the other.
+  await host.site.shell(`sed -i 's|${hostPaths.codeCache}|&-beside|g' ${program}`);
+  return [...both, await build(host, vm, 'beside', program)];
 }
 
 async function build(
@@ -28,8 +32,6 @@ async function build(
   program: string,
 ): Promise<Contender> {
   const folder = await host.repository(name);
-  // On a real host, no backup is the first work of a program, which may fill a code cache.
-  await host.work('points', { folder, vm: vm.uuid }, program);
   let point = '';
   return {
     name,
