@@ -7,10 +7,10 @@ import { lastSeenVms, listedHosts } from '../../copies/vmLists.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { viewNotifications } from '../../notify/settings.ts';
 import { policyOf, readPolicyInForce } from '../../policy/policy.ts';
-import { type ContentFile } from '../../ports/hypervisor.ts';
+import type { ContentFile } from '../../ports/hypervisor.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
-import { type Images } from '../images/images.ts';
+import type { Images } from '../images/images.ts';
 import { libvirtFiles } from '../sources/libvirt/definition.ts';
 import { siteFiles } from '../targets/repository/points/siteFiles.ts';
 import { ownerOf } from './inTurn.ts';
@@ -57,7 +57,8 @@ async function siteNow(host: Host, writtenTo: SiteRecord['writtenTo']): Promise<
   const vms = new Map<string, SiteRecord['vms'][number]>();
   for (const { uuid, name, wanted, autostart, host: on } of listed.values())
     if (on !== self && members.includes(on)) vms.set(uuid, { uuid, name, isOn: wanted, autostart });
-  for (const { uuid, name, state, off, autostart } of await host.hypervisor.vms()) {
+  for (const { uuid, name, state, off, autostart } of await (host.hypervisor.states?.() ??
+    host.hypervisor.vms())) {
     const isOn = isActive(state) || off === 'crashed' || vms.get(uuid)?.isOn === true;
     // In a cluster, Minime holds the autostart in libvirt's place.
     vms.set(uuid, { uuid, name, isOn, autostart: autostart || listed.get(uuid)?.autostart === true });
