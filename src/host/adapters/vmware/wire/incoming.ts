@@ -71,12 +71,6 @@ export class Incoming {
   }
 
   readonly #onData = (chunk: Buffer): void => {
-    const wanted = this.#wanted;
-    // Most chunks are from the middle of a read. While one waits, nothing is unread.
-    if (wanted !== undefined && wanted.filled + chunk.length < wanted.target.length) {
-      put(wanted, chunk);
-      return;
-    }
     this.#chunks.push(chunk);
     this.#unread += chunk.length;
     this.#serve();

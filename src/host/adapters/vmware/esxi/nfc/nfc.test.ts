@@ -181,7 +181,7 @@ async function openHolding() {
     destroy: () => undefined,
   };
   const connect = vi
-    .fn()
+    .fn<() => Promise<{ link: Link; version: number }>>()
     .mockResolvedValueOnce({ link, version: 11 })
     .mockRejectedValue(unreachable(service, 'off'));
   return {
@@ -214,11 +214,11 @@ test('fills shared memory from many reads, of which the host sees eight at a tim
 test('leaves the buffer of a failed read alone', async () => {
   const { stream, held, reader } = await openHolding();
   const into = Buffer.alloc(512);
-  const failed = expect(reader.read(0, 512, into)).rejects.toMatchObject({ kind: 'cancelled' });
+  const read = reader.read(0, 512, into);
   await nextTurn();
   stream.write(held[0].subarray(0, 60));
   await nextTurn();
-  await Promise.all([reader.close(), failed]);
+  await Promise.all([reader.close(), expect(read).rejects.toMatchObject({ kind: 'cancelled' })]);
   stream.write(held[0].subarray(60));
   await nextTurn();
   expect(into).toEqual(Buffer.alloc(512));

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
-import { codeCacheSuffix, hostPaths, programFolder } from '../contract/hostPaths.ts';
+import { codeCacheSuffix, hostPaths, programFolder } from '../../../contract/hostPaths.ts';
 
 /**
  * Each backup is a new process, which would spend half of its start on compiling. So the first one saves what V8 has
