@@ -71,6 +71,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
       'src/host/host.ts',
       'src/host/linuxCommands.ts',
       'src/host/linuxHost.ts',
+      'src/host/processLog.ts',
       'src/host/main.ts',
       'src/host/tools.ts',
       'src/host/vmcl.ts',
