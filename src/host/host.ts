@@ -51,6 +51,7 @@ export type ExclusiveWork =
   | 'history'
   | 'trial'
   | 'copies'
+  | 'import'
   | `order-${string}`
   | `power-on-${string}`
   | 'test-boot'

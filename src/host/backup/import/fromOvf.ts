@@ -7,10 +7,16 @@ import { firstOf } from '../../../util/words.ts';
 import { parseManifest } from '../../../vmware/ovf/manifest.ts';
 import { parseOvf } from '../../../vmware/ovf/ovf.ts';
 import type { OvfDisk } from '../../../vmware/ovf/storage.ts';
-import { cannotBeRead, openVmdk, type SourceDisk } from '../../adapters/vmware/vmdk/openVmdk.ts';
+import {
+  cannotBeRead,
+  descriptorOf,
+  openVmdk,
+  type SourceDisk,
+} from '../../adapters/vmware/vmdk/openVmdk.ts';
 import {
   damagedFile,
   lastPart,
+  nameFor,
   type SourceFile,
   type SourceFiles,
 } from '../../adapters/vmware/vmdk/sourceFile.ts';
@@ -74,13 +80,20 @@ const ready = (content: SourceDisk): Content => ({
   use: (_reading, work) => work(content),
 });
 
-/** The preview could not list the files that a packed descriptor names. */
-const packedVmdk = (file: SourceFile): Promise<SourceDisk> =>
-  openVmdk(file, () =>
-    Promise.reject(
-      cannotBeRead(file.name, 'It is packed with gzip, and needs other files.', 'Unpack it first.'),
-    ),
-  );
+/** Opens the parents of a packed VMDK at once, so that the preview lists them, and the manifest is asked about them. */
+async function packedVmdk({ files, used }: Package, begun: SourceFile): Promise<UsedFiles['vmdk']> {
+  const before = used.opened.length;
+  // What is wrong with the descriptor shows when the disk is opened.
+  const { parent } = (await descriptorOf(begun).catch(() => undefined)) ?? {};
+  if (parent !== undefined) await used.vmdk(await used.partOfVmdk(parent.file));
+  const below = used.opened.slice(before);
+  return (whole) =>
+    openVmdk(whole, async (wanted) => {
+      const file = below.find(({ name }) => name === nameFor(files, wanted));
+      if (file !== undefined) return file;
+      throw cannotBeRead(whole.name, 'It is packed with gzip, and needs other files.', 'Unpack it first.');
+    });
+}
 
 /** Checks the format and the header before anything is unpacked. */
 async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boolean): Promise<Content> {
@@ -97,17 +110,19 @@ async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boo
     // Nothing in a raw file shows that its end is missing.
     if (!isPacked) file.mustHave(0, disk.fileSize);
   }
-  const open = async (whole: SourceFile): Promise<SourceDisk> => {
+  const open = async (whole: SourceFile, vmdk = used.vmdk.bind(used)): Promise<SourceDisk> => {
     if (format === 'raw') return openRaw(whole);
     if (format === 'qcow2') return await openQcow2(whole);
-    return await (isPacked ? packedVmdk(whole) : used.vmdk(whole));
+    return await vmdk(whole);
   };
   const mayBeCut = format === 'raw' && disk.fileSize === 0 && file.size < disk.capacity;
   if (!isPacked) return { ...ready(await open(file)), mayBeCut };
   if (format === 'VMDK' && markIn(head) === undefined && head.length < packedHeadBytes)
     return ready(await used.vmdk(beginningWith(head, file.name, head.length)));
   const most = isMedium ? limits.packedMedium.value : Math.ceil(1.1 * disk.capacity) + GiB;
-  const begun = await open(beginningWith(head, file.name, most)).catch((error: unknown) => {
+  const beginning = beginningWith(head, file.name, most);
+  const vmdk = format === 'VMDK' ? await packedVmdk(from, beginning) : undefined;
+  const begun = await open(beginning, vmdk).catch((error: unknown) => {
     if (error instanceof NotYetUnpacked) return undefined;
     if (!(error instanceof MinimeError) || error.kind !== 'invalid-input') throw error;
     // Its own text may name a size that the file does not have.
@@ -116,7 +131,8 @@ async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boo
   return {
     content: undefined,
     size: format === 'raw' ? undefined : begun?.size,
-    use: (reading, work) => unpacked(file, most, reading, async (whole) => await work(await open(whole))),
+    use: (reading, work) =>
+      unpacked(file, most, reading, async (whole) => await work(await open(whole, vmdk))),
   };
 }
 

@@ -37,6 +37,13 @@ const makeVmdk = (name: string, subformat: string): string =>
 const descriptor = (type: string, extent: string, more = 'CID=1\nparentCID=ffffffff'): string =>
   `# Disk DescriptorFile\nversion=1\n${more}\ncreateType="${type}"\nRW 16384 ${extent}\n`;
 
+function withFooter(stream: Buffer): Buffer {
+  const footer = Buffer.concat([Buffer.alloc(512), stream.subarray(0, 512), Buffer.alloc(512)]);
+  footer.writeUInt32LE(3, 12);
+  stream.writeBigInt64LE(-1n, 56);
+  return Buffer.concat([stream, Buffer.alloc(-stream.length & 511), footer]);
+}
+
 const imported = (wanted: Partial<VmImport> = {}, options: Partial<ImportOptions> = {}) =>
   importVm(
     { host: fake.host, images },
@@ -309,11 +316,7 @@ describe('an export', () => {
   });
 
   it('is read as VMware writes it, with the place of its directory at the end', async () => {
-    const stream = get(disk);
-    const footer = Buffer.concat([Buffer.alloc(512), stream.subarray(0, 512), Buffer.alloc(512)]);
-    footer.writeUInt32LE(3, 12);
-    stream.writeBigInt64LE(-1n, 56);
-    put(disk, Buffer.concat([stream, Buffer.alloc(-stream.length & 511), footer]));
+    put(disk, withFooter(get(disk)));
     await imported();
     expectSameAs(disk);
     put(disk, gzipSync(get(disk)));
@@ -453,6 +456,34 @@ describe('the disk of a package', () => {
     expectSameAs('../raw');
   });
 
+  it.each([false, true])(
+    'may be a packed snapshot of another file (with a footer: %s)',
+    async (hasFooter) => {
+      makeVmdk('base.vmdk', 'monolithicFlat');
+      run(
+        'qemu-img',
+        'create',
+        '-f',
+        'vmdk',
+        '-o',
+        'subformat=streamOptimized',
+        '-F',
+        'vmdk',
+        '-b',
+        'base.vmdk',
+        'disk',
+      );
+      run('qemu-io', '-c', 'write -P 7 64k 64k', 'disk');
+      put('../raw', get('../raw').fill(7, 65_536, 131_072));
+      put('disk', gzipSync(hasFooter ? withFooter(get('disk')) : get('disk')));
+      put('web.mf', `SHA1(base-flat.vmdk)= ${'0'.repeat(40)}\n`);
+      await expectRefusal('not the one in the manifest');
+      fs.rmSync(join(from, 'web.mf'));
+      expect((await imported()).disks[0]?.files).toEqual(['disk', 'base.vmdk', 'base-flat.vmdk']);
+      expectSameAs('../raw');
+    },
+  );
+
   it('is not read where it only grows', async () => {
     convert('-O', 'qcow2');
     put(
@@ -467,11 +498,31 @@ describe('the disk of a package', () => {
     expect(shares.at(-1)).toBe(1);
   });
 
-  it("makes a copy when VirtualBox's export is imported again", async () => {
+  function exportFromVirtualBox(): void {
     const VirtualSystem = `<vbox:Machine uuid="{7c1f0a52-3d6e-4b19-9a40-52e8c1d07b33}"><Hardware><Network>
       <Adapter enabled="true" MACAddress="080027010203"/></Network></Hardware></vbox:Machine>`;
     put('web.ovf', ovfWith({ VirtualSystem }, get('web.ovf').toString()));
     makeVmdk('disk', 'streamOptimized');
+  }
+
+  it('makes a copy of the second of two imports that were previewed before either began', async () => {
+    exportFromVirtualBox();
+    const newUuid = (await imported({}, { preview: true })).vm.uuid;
+    for (const name of ['one', 'two']) await imported({ name }, { newUuid });
+    expect(fake.vms.size).toBe(2);
+  });
+
+  it('makes a copy of the later of two imports that run side by side', async () => {
+    exportFromVirtualBox();
+    let turn: Promise<unknown> = Promise.resolve();
+    fake.host.exclusively = (what, work) => (what === 'import' ? (turn = turn.then(work)) : work());
+    const both = await Promise.all(['one', 'two'].map((name) => imported({ name })));
+    expect(both.flatMap(({ cards }) => cards[0]?.mac ?? [])).toEqual(['08:00:27:01:02:03']);
+    expect(new Set(both.map(({ vm }) => vm.uuid))).toEqual(new Set(fake.vms.keys()));
+  });
+
+  it("makes a copy when VirtualBox's export is imported again", async () => {
+    exportFromVirtualBox();
     expect((await imported()).cards).toMatchObject([{ mac: '08:00:27:01:02:03' }]);
     const second = imported({ name: 'two' });
     expect(await said(second)).toContain('two gets a new UUID and new MAC addresses');

@@ -16,7 +16,7 @@ import type { Seen } from './firmware.ts';
 import type { FolderFiles } from './folderFiles.ts';
 import { defineImported, mustBeNew } from './mustBeNew.ts';
 import { withSource } from './openSource.ts';
-import { type Place, type Plan, planOf } from './plan.ts';
+import { identityOf, type Place, type Plan, planOf } from './plan.ts';
 
 export interface ImportOptions {
   signal: AbortSignal;
@@ -26,6 +26,9 @@ export interface ImportOptions {
   /** For a VM that does not keep one of its own. Default: a random one. */
   newUuid?: string | undefined;
 }
+
+/** Giving up costs the copied disks, and the import before may wait for silent hosts. */
+const turnS = 600;
 
 /** An `.ovf` that was put beside the disks of other VMs could name one of them. */
 async function mustTakeNoDisk({ host, images }: Place, from: FolderFiles): Promise<void> {
@@ -118,14 +121,22 @@ export async function importVm(place: Place, wanted: VmImport, options: ImportOp
     }
     await images.forVms?.mustReach(plan.outcome(undefined).xml, images.at(plan.folder));
     const { seen, findings: changes } = await copyDrives(images, from, plan, options);
-    const { result, xml } = plan.outcome(seen);
+    let { result, xml } = plan.outcome(seen);
     const paths = plan.files.map(({ path }) => path);
-    await handOverFor(place, { uuid: result.vm.uuid, xml, paths, before: [] }, async () => {
-      signal.throwIfAborted();
-      // Again after hours of copying: a definition would replace one with the same UUID.
-      await mustBeNew(host, result.vm);
-      await defineImported(host, result.vm, xml);
-    });
+    await handOverFor(place, { uuid: () => result.vm.uuid, xml, paths, before: [] }, () =>
+      host.exclusively(
+        'import',
+        async () => {
+          signal.throwIfAborted();
+          // Again after hours of copying: a definition would replace one with the same UUID.
+          if (result.vm.uuid !== source.machine.uuid) await mustBeNew(host, result.vm);
+          else
+            ({ result, xml } = plan.outcome(seen, await identityOf(host, source.machine, wanted, newUuid)));
+          await defineImported(host, result.vm, xml);
+        },
+        turnS,
+      ),
+    );
     const { obstacles, notes } = await trialStart(host, result.vm.uuid, signal);
     const untried = notes.map((title): Finding => ({ id: 'vm-not-proved', severity: 'info', title }));
     return { ...result, findings: [...result.findings, ...changes, ...untried], obstacles };

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
@@ -25,7 +26,39 @@ export interface Plan {
   files: { disk: ForeignDisk; target: string; path: string; isMedium: boolean }[];
   /** A packed disk shows which firmware it needs only while it is copied. */
   firmware: (seen: Seen) => Machine['firmware'];
-  outcome: (seen: Seen) => { result: ImportedVm; xml: string };
+  outcome: (seen: Seen, identity?: Identity) => { result: ImportedVm; xml: string };
+}
+
+interface Identity {
+  vm: ImportedVm['vm'];
+  cards: Machine['cards'];
+  findings: Finding[];
+}
+
+/** Who the VM is if it is defined now. Rejects if another VM is in its way. */
+export async function identityOf(
+  host: Host,
+  original: Machine,
+  wanted: VmImport,
+  newUuid: string,
+): Promise<Identity> {
+  const isRepeated =
+    wanted.asCopy !== true &&
+    original.mayBeCopied === true &&
+    original.uuid !== undefined &&
+    (await isUuidInUse(host, original.uuid));
+  const asCopy = wanted.asCopy === true || isRepeated;
+  // A console passes on the UUID of its preview, at which that of the files may still have been free.
+  const other = newUuid === original.uuid ? randomUUID() : newUuid;
+  const vm = {
+    uuid: (asCopy ? undefined : original.uuid) ?? other,
+    name: domainName(wanted.name ?? original.name),
+  };
+  return {
+    vm,
+    cards: original.cards.map((card) => (asCopy ? { ...card, mac: undefined } : card)),
+    findings: [...(await mustBeNew(host, vm)), ...(isRepeated ? [becomesCopy(vm.name)] : [])],
+  };
 }
 
 /** What the VM becomes on this host. Changes nothing. */
@@ -36,33 +69,17 @@ export async function planOf(
   newUuid: string,
 ): Promise<Plan> {
   const { folder, unconnected = [] } = wanted;
-  const original = source.machine;
-  const isRepeated =
-    wanted.asCopy !== true &&
-    original.mayBeCopied === true &&
-    original.uuid !== undefined &&
-    (await isUuidInUse(host, original.uuid));
-  const asCopy = wanted.asCopy === true || isRepeated;
-  const vm = {
-    uuid: (asCopy ? undefined : original.uuid) ?? newUuid,
-    name: domainName(wanted.name ?? original.name),
-  };
-  const machine: Machine = {
-    ...original,
-    uuid: vm.uuid,
-    name: wanted.name ?? original.name,
-    cards: original.cards.map((card) => (asCopy ? { ...card, mac: undefined } : card)),
-  };
+  const machine: Machine = { ...source.machine, name: wanted.name ?? source.machine.name };
   const obstacle = machine.findings.find(({ severity }) => severity === 'error');
   if (obstacle !== undefined)
     throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
   mustHavePortGroups(machine, [...Object.keys(wanted.networks ?? {}), ...unconnected]);
-  const ofOtherCopies = [...(await mustBeNew(host, vm)), ...(isRepeated ? [becomesCopy(vm.name)] : [])];
+  const planned = await identityOf(host, machine, wanted, newUuid);
+  const { name } = planned.vm;
   const drives = [...source.disks, ...source.media];
   const [format, targets] = [images.vmFormat, targetsOf({ disks: drives })];
   const isMedium = (slot: string): boolean => source.media.some((one) => one.slot === slot);
-  const fileOf = (slot: string): string =>
-    `${vm.name}-${targets.get(slot)}.${isMedium(slot) ? 'iso' : format}`;
+  const fileOf = (slot: string): string => `${name}-${targets.get(slot)}.${isMedium(slot) ? 'iso' : format}`;
   const pathOf = (slot: string): string => join(folder, fileOf(slot));
   const present = await readdir(images.at(folder)).catch(noFolder(folder));
   const taken = drives.find(({ slot }) => present.includes(fileOf(slot)));
@@ -76,10 +93,10 @@ export async function planOf(
   const shown = ({ slot, size, snapshots, files }: ForeignDisk): ImportedVm['disks'][number] => {
     return { slot, target: targets.get(slot) ?? '', path: pathOf(slot), size, snapshots, files };
   };
-  const outcome: Plan['outcome'] = (seen) => {
+  const outcome: Plan['outcome'] = (seen, { vm, cards, findings: ofOtherCopies } = planned) => {
     const { firmware, findings: ofFirmware } = firmwareFor(machine, wanted.firmware, seen);
     const secureBoot = machine.secureBoot && firmware === 'efi';
-    const { xml, findings } = domainOf({ ...machine, firmware, secureBoot }, options);
+    const { xml, findings } = domainOf({ ...machine, uuid: vm.uuid, cards, firmware, secureBoot }, options);
     const result: ImportedVm = {
       vm,
       memory: machine.memory,
@@ -87,7 +104,7 @@ export async function planOf(
       firmware,
       disks: source.disks.map(shown),
       ...(source.media.length === 0 ? {} : { media: source.media.map(shown) }),
-      cards: machine.cards.map(({ network, mac }) => {
+      cards: cards.map(({ network, mac }) => {
         return { network, mac, to: Object.hasOwn(networks, network) ? networks[network] : undefined };
       }),
       findings: [...ofOtherCopies, ...ofFirmware, ...findings, ...source.findings],
@@ -98,7 +115,7 @@ export async function planOf(
     .map((disk) => ({ ...shown(disk), disk, isMedium: isMedium(disk.slot) }))
     .sort((a, b) => Number(b.slot === machine.bootDisk) - Number(a.slot === machine.bootDisk));
   return {
-    name: vm.name,
+    name,
     folder,
     files,
     outcome,

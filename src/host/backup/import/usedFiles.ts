@@ -56,12 +56,14 @@ export class UsedFiles {
     const mark = markIn(await headOf(top)) ?? 'VMDK';
     if (mark !== 'VMDK')
       throw cannotBeRead(top.name, `Its format is ${mark}, not VMDK.`, 'Unpack it, or convert it to VMDK.');
-    const open = async (written: string): Promise<SourceFile> => {
-      const file = await this.open(written);
-      this.mustEndIn(file.name, '.vmdk');
-      return file;
-    };
-    return await openVmdk(top, open, this.#count);
+    return await openVmdk(top, (written) => this.partOfVmdk(written), this.#count);
+  }
+
+  /** An extent or a parent. */
+  async partOfVmdk(written: string): Promise<SourceFile> {
+    const file = await this.open(written);
+    this.mustEndIn(file.name, '.vmdk');
+    return file;
   }
 
   /** Names the files that were not opened. `listed`: those that a package says it has. */

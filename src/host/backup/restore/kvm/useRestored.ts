@@ -85,7 +85,7 @@ export async function useRestored(
     await restoreFiles(source, files, onProgress);
     await handOverFor(
       { host, images },
-      { uuid: vm.uuid, xml, paths, before, onKept, mustStay: () => isRefused },
+      { uuid: () => vm.uuid, xml, paths, before, onKept, mustStay: () => isRefused },
       () => work(define),
     );
   } catch (error) {
@@ -95,7 +95,8 @@ export async function useRestored(
 }
 
 interface NewDisks {
-  uuid: string;
+  /** Asked once the work has failed: an import settles it only at the end. */
+  uuid: () => string;
   xml: string;
   paths: readonly string[];
   /** The files that the VM had until now. */
@@ -118,7 +119,7 @@ export async function handOverFor(
   } catch (error) {
     if (mustStay?.() === true) throw error;
     // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
-    const now = await diskFilesOf(host, uuid).catch(() => undefined);
+    const now = await diskFilesOf(host, uuid()).catch(() => undefined);
     if (now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))) onKept?.();
     else for (const path of paths) await rm(images.at(path), { force: true });
     throw error;
