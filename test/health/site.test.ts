@@ -153,3 +153,21 @@ it('reports a VM that libvirt fails to start when a single host boots', () =>
       expect(await find(site, 'vms-not-autostarted')).toBeUndefined();
     },
   ));
+
+it('counts no VM as protected that the other hosts never get to try, and warns of it', () =>
+  VmwareSite.run({ linux, hosts: [], vms: [] }, async (site) => {
+    const others = ['n1', 'n3'].map((name) => site.cluster.host(name));
+    const { ownMemory } = others[0];
+    await site.wait(240);
+    for (const host of others) Object.assign(host, { ownMemory: host.memory });
+    await site.outcome(site.host('n2').hypervisor.start(uuidOf('billing')));
+    const series = async () =>
+      /^minime_vm_protected.*billing.* (\d)$/m.exec(metricsOf(await site.health('n2')))?.[1];
+    await site.wait(600);
+    expect([await series(), await find(site, 'vms-untried')]).toEqual(['0', undefined]);
+    await site.wait(1560);
+    expect(await find(site, 'vms-untried')).toMatchObject({ severity: 'warning', host: 'n2' });
+    Object.assign(others[1], { ownMemory });
+    await site.wait(420);
+    expect([await series(), await find(site, 'vms-untried')]).toEqual(['1', undefined]);
+  }));

@@ -44,7 +44,7 @@ export interface SiteVm {
   isRunning: boolean | undefined;
   /** True if it runs, or would but for a fault. False if an admin has stopped or paused it. */
   isWanted: boolean;
-  /** Only for an active VM on KVM, in a cluster of several hosts, and not before its first trial. */
+  /** Only for an active VM on KVM, in a cluster of several hosts. False before its first trial. */
   isProtected?: boolean;
   coverage: Coverage;
   /** For `passed-over`. */
@@ -86,7 +86,7 @@ function onKvm(row: VmRow, hasOtherHosts: boolean): Found {
     ...{ uuid, name, reporter: (left?.holder ?? host).name },
     isRunning: isKnown ? state === 'running' : undefined,
     isWanted: state === 'running' || state === 'crashed' || (vm.pause !== undefined && isStuck(vm.pause)),
-    ...(hasOtherHosts && isActive(state) && !isUntried(row) ? { isProtected: row.protected } : {}),
+    ...(hasOtherHosts && isActive(state) ? { isProtected: row.protected && !isUntried(row) } : {}),
     on: instances.map((one) => one.host).filter(({ freshness }) => freshness === 'live'),
   };
 }

@@ -10,6 +10,7 @@ import { PeriodicLoop } from './periodicLoop.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
+import { reportUntriedVms, untriedLookMs } from './untriedVms.ts';
 
 export interface WatchOptions {
   /** May answer from its last known state. */
@@ -78,6 +79,7 @@ export function beginWatches(
     every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
+    every(untriedLookMs, 'check that other hosts have tried its VMs', () => reportUntriedVms(host, self)),
     ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),
   ];
 }

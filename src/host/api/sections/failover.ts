@@ -9,12 +9,13 @@ import { readActivity } from '../../run-files/activity.ts';
 import { readAutostarts } from '../../run-files/autostarts.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
+import { readUntriedVms } from '../../run-files/untriedVms.ts';
 import { findingOf } from '../../util/findingOf.ts';
 
 const answerMs = 5000;
 
 export async function readFailoverSection(host: Host): Promise<FailoverSection> {
-  const [away, own, twice, copies, rejoined, moved, moves, autostarts] = await Promise.all([
+  const [away, own, twice, copies, rejoined, moved, moves, autostarts, untried] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
     readActivity(host, 'runs-twice'),
@@ -23,6 +24,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
     readMovedAway(host),
     readMoves(host),
     readAutostarts(host),
+    readUntriedVms(host),
   ]);
   return {
     rejoined,
@@ -33,6 +35,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
       ...own.problems,
       ...moved.problems,
       ...(autostarts?.problems ?? []),
+      ...untried.problems,
     ],
     movedAway: moved.vms,
     moves,
