@@ -47,6 +47,8 @@ export const systemSectionSchema = z.object({
   kernel: z.string(),
   /** The time zone of its schedules and its retention. Absent up to 0.3.0. */
   timeZone: z.string().optional(),
+  /** The folders that deployment proved to be the same on all hosts. Absent up to 0.3.0. */
+  sharedFolders: z.array(z.string()).optional(),
   /** When the host booted. */
   bootedAt: epochMs,
   /** Version of the host program. */
@@ -375,6 +377,8 @@ export const hostStatusSchema = z.object({
   sections: knownSectionsSchema,
   /** Why sections are missing. If there are any, `vmcl status` exits with 6. */
   errors: z.array(findingSchema),
+  /** With `--problems`: those of the whole cluster that no admin has acknowledged, the worst first. */
+  problems: z.array(findingSchema).optional(),
 });
 
 export type HostStatus = z.infer<typeof hostStatusSchema>;

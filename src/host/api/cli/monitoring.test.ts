@@ -124,6 +124,15 @@ describe('vmcl check', () => {
   });
 });
 
+it('adds the problems of the whole cluster to the status for programs', async () => {
+  // The load is measured over a moment.
+  fake.host.clock.sleep = (ms) => (ms <= 1000 ? Promise.resolve() : never());
+  fake.reachable = false;
+  const { problems, sections } = JSON.parse((await run('status', '--json', '--problems')).out);
+  expect(problems).toContainEqual(expect.objectContaining({ id: 'hypervisor-unreachable' }));
+  expect(sections.system).toBeDefined();
+});
+
 describe('vmcl metrics', () => {
   const renew = () => renewTextfile(fake.host, sectionReaders(fake.host));
   const kept = () => readFile(join(folder, 'minime.prom'), 'utf8');

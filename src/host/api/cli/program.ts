@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
@@ -56,10 +57,19 @@ export function vmclProgram(
     .command('status')
     .description('the state of this host and its cluster')
     .option('--json', 'all of it, for programs')
-    .action(async ({ json }: { json?: boolean }) => {
-      const judged = json === true ? undefined : await readHealth(host, { read: statusReader(host) });
+    .option('--problems', 'with --json: ask the other hosts, and add the problems of the whole cluster')
+    .action(async ({ json = false, problems = false }: { json?: boolean; problems?: boolean }) => {
+      const read = statusReader(host);
+      const judged =
+        json && !problems
+          ? undefined
+          : await readHealth(host, { read: json ? () => read(sectionNames) : read });
       const status = judged?.status ?? (await readStatus(host, sectionReaders(host)));
-      print(judged === undefined ? JSON.stringify(status) : statusText(judged));
+      print(
+        json || judged === undefined
+          ? JSON.stringify({ ...status, problems: judged?.problems })
+          : statusText(judged),
+      );
       finish(status.errors.some(isUnread) ? exitCodes.partly : exitCodes.done);
     });
 

@@ -6,7 +6,7 @@ import { judgeLocks } from '../../../provision/nfs.ts';
 import { newerBackupMemory } from '../../backup/schedule/memory.ts';
 import { newerJournal } from '../../history/journal.ts';
 import { newerRecords } from '../../history/store.ts';
-import type { Host } from '../../host.ts';
+import { configIfGood, type Host } from '../../host.ts';
 import { deliveryProblems } from '../../notify/problems.ts';
 import { newerPolicyCopy } from '../../policy/policyInForce.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
@@ -60,6 +60,7 @@ export async function readSystem(
     distribution: identity.distribution,
     kernel: identity.kernel,
     timeZone: hostTimeZone(),
+    sharedFolders: (await configIfGood(host))?.sharedFolders,
     bootedAt: identity.bootedAt,
     vmclVersion: host.version,
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
