@@ -42,6 +42,7 @@ export async function restore(
   const isWholeVm = to.kind === 'new-vm' || (to.kind === 'in-place' && options.disks === undefined);
   // First, since the disks may go to the folder of a pool.
   const { notes = [], lacking = [] } = isWholeVm ? await recreateObjects(source, { recreate, preview }) : {};
+  if (preview && to.folder !== undefined) await mustBeThere(source, to.folder, lacking);
   const { result, carryOut } = await (to.kind === 'images'
     ? planImages(source, to.folder, options)
     : to.kind === 'new-vm'
@@ -53,6 +54,19 @@ export async function restore(
     notes: [...notes, ...result.notes],
     ...(preview && lacking.length > 0 ? { lacking } : {}),
   };
+}
+
+/** Unless a pool may bring the folder, which a preview neither creates nor mounts. */
+async function mustBeThere(
+  { images }: Source,
+  folder: string,
+  lacking: readonly OfferedObject[],
+): Promise<void> {
+  const mayCome = lacking.some(
+    ({ kind, isProposed, summary }) =>
+      kind === 'pool' && (!isProposed || summary.includes(join(folder, '.'))),
+  );
+  if (!mayCome) await readdir(images.at(folder)).catch(noFolder(folder));
 }
 
 /** Restores disks of a point to a folder, and overwrites nothing there. */
