@@ -55,6 +55,8 @@ export interface SiteDescription
   extends EsxiDescription,
     Partial<Pick<EmbeddedClusterOptions, 'onEvent' | 'onLog' | 'diskBytes'>> {
   linux?: {
+    /** Decides the ID and the key of the cluster. */
+    name?: string;
     /** Default: n1 to n3. */
     hosts?: string[];
     /** Further machines, without Minime. */
@@ -104,6 +106,7 @@ export class VmwareSite {
     this.cluster = new EmbeddedCluster({
       description: clusterDescriptionSchema.parse({
         hosts: [...hosts, ...spare].map((name) => ({ name })),
+        name: description.linux?.name,
         spare,
         single,
         vms,

@@ -111,6 +111,27 @@ export const backupsShots: readonly Shot[] = [
     },
   },
   {
+    name: 'recovery-found',
+    scenario: 'afterLoss',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: (page) => page.getByText('Restore settings…').scrollIntoViewIfNeeded(),
+  },
+  {
+    name: 'recovery-settings',
+    scenario: 'afterLoss',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: (page) => page.getByText('Restore settings…').click(),
+  },
+  {
+    name: 'recovery-all',
+    scenario: 'afterLoss',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: async (page) => {
+      await page.getByText('Restore all…').click();
+      await page.getByText('Checked 4 of 4').waitFor();
+    },
+  },
+  {
     name: 'backups-job',
     scenario: 'backedUp',
     hash: `#/clusters/${CLUSTER}/backups`,

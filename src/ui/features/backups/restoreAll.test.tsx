@@ -4,8 +4,9 @@ import { afterEach, expect, it } from 'vitest';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
+import { GiB } from '../../../util/units.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
-import { backedUp, restorePoints, storedIn } from '../../testing/fixtures/backups.ts';
+import { afterLoss, backedUp, restorePoints, storedIn } from '../../testing/fixtures/backups.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { BackupsScreen } from './BackupsScreen.tsx';
 import { RestoreDialog } from './points/RestoreDialog.tsx';
@@ -42,6 +43,89 @@ it('leaves a retired VM unticked, and offers basic hardware for one that the hos
   await waitFor(() =>
     expect(asked).toMatchObject([{ vm: { name: 'dc-2022' }, to: { basicHardware: true } }]),
   );
+});
+
+/** Three lost VMs of 7 GiB, and hosts with this many free. Resolves with a function that submits the dialog. */
+async function ontoCluster(
+  free: number[],
+  change = (_snapshot: ReturnType<typeof backedUp>): void => undefined,
+) {
+  const snapshot = backedUp();
+  for (const [at, { sections }] of snapshot.hosts.entries()) {
+    Object.assign(sections.load, { memoryFree: free[at] * GiB });
+    Object.assign(sections.system, { sharedFolders: ['/mnt/san'] });
+    Object.assign(sections.vms, { vms: [] });
+  }
+  change(snapshot);
+  const last = { ...restorePoints(1).points[0], needs: { memory: 7 * GiB, vcpus: 1 } };
+  const vms = ['a', 'b', 'c'].map((name) => ({
+    name,
+    uuid: `4a7d1e90-52c3-4f6b-9e28-0c1b3d5f202${name}`,
+    points: 1,
+    last,
+  }));
+  const asked: string[] = [];
+  await act(() =>
+    renderConsole(<Shown />, snapshot, {
+      'backups.stored': ({ folder }) => ({ ...storedIn(folder), vms }),
+      'backups.points': () => ({ points: [last], damaged: [] }),
+      'backups.previewRestore': () => ({ notes: [] }),
+      'backups.ask': ({ node }) => ({ id: String(asked.push(node)) }),
+    }),
+  );
+  fireEvent.click(await screen.findByText('Restore all…'));
+  await screen.findByText(/^Checked/);
+  return async (): Promise<string[]> => {
+    fireEvent.click(screen.getByText('Restore 3 VMs').closest('button'));
+    await waitFor(() => expect(asked).toHaveLength(3));
+    return asked;
+  };
+}
+
+it.each([
+  [
+    [15, 15, 15],
+    ['kvm1', 'kvm2', 'kvm3'],
+  ],
+  [
+    [15, 64, 15],
+    ['kvm2', 'kvm2', 'kvm2'],
+  ],
+])('restores onto hosts with %j GiB free where there is room', async (free, hosts) => {
+  const submit = await ontoCluster(free);
+  expect(await submit()).toEqual(hosts);
+});
+
+it('passes over hosts in maintenance or without the repository, and names the VMs without room', async () => {
+  const submit = await ontoCluster([64, 64, 15], ({ hosts }) => {
+    for (const { sections } of hosts) Object.assign(sections.policy, { maintenance: { kvm1: { since: 0 } } });
+    const { backups } = hosts[1].sections;
+    const error = { kind: 'not-found', message: 'It is not mounted.' };
+    Object.assign(backups, {
+      repositories: backups?.repositories.map(({ name, folder }) => ({ name, folder, error })),
+    });
+  });
+  await screen.findByText(/too little free memory to start c\./);
+  expect(await submit()).toEqual(['kvm3', 'kvm3', 'kvm3']);
+});
+
+it('proposes shared storage in a cluster, and takes the host and folder that the admin chooses', async () => {
+  const submit = await ontoCluster([15, 15, 15]);
+  expect(screen.queryByText(/cannot fail over/)).toBeNull();
+  fireEvent.change(screen.getByDisplayValue('/mnt/san'), { target: { value: '/mnt/sandbox' } });
+  expect(screen.getByText(/cannot fail over/)).toBeTruthy();
+  fireEvent.change(screen.getByLabelText('Host'), { target: { value: 'kvm2' } });
+  expect(await submit()).toEqual(['kvm2', 'kvm2', 'kvm2']);
+});
+
+it('restores last what was off, and says beside its button that settings come along', async () => {
+  await act(() =>
+    renderConsole(<Shown />, afterLoss(), { 'backups.stored': ({ folder }) => storedIn(folder) }),
+  );
+  fireEvent.click(await screen.findByText('Restore all…'));
+  const names = screen.getAllByText(/, as of /).map(({ textContent }) => textContent?.split(',')[0]);
+  expect(names).toEqual(['crm', 'ledger', 'shop', 'archive', 'old-crm']);
+  expect(screen.getByText(/also restores the settings/)).toBeTruthy();
 });
 
 it('offers a single VM the network that its host lacks', async () => {

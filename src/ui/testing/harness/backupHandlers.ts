@@ -1,6 +1,6 @@
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
-import { restorePoints, sharedDisks, storedIn } from '../fixtures/backups.ts';
+import { foundAt, restorePoints, sharedDisks, storedIn } from '../fixtures/backups.ts';
 import { importPreview } from '../fixtures/vmware.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 import { guestScreen } from './guestScreen.ts';
@@ -41,8 +41,9 @@ export const backupHandlers: Handlers = {
   'backups.stored': ({ folder }) => moveToNow(storedIn(folder)),
   'backups.ask': () => ({ id: 'task' }),
   'backups.cancel': () => ({}),
-  'backups.points': ({ vm }) => {
+  'backups.points': ({ vm, folder }) => {
     const { points, ...rest } = restorePoints(nights[vm]);
+    if (folder === foundAt) for (const point of points) point.needs = { memory: 2 ** 33, vcpus: 2 };
     return moveToNow({
       ...{ ...rest, points: points.map((point) => ({ ...point, ofVmware: vm === 'uuid-phones' })) },
       ...(vm === 'uuid-old-shop' ? { name: 'old-shop' } : {}),

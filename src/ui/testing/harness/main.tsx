@@ -36,6 +36,7 @@ const known: Record<string, () => Snapshot> = {
   vmsDown: failovers.vmsDown,
   silentHost: failovers.silentHost,
   backedUp: backups.backedUp,
+  afterLoss: backups.afterLoss,
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
   troubled: scenarios.troubled,

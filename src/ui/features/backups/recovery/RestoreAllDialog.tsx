@@ -7,7 +7,7 @@ import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { type Doubt, mayStillRun, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
 import {
@@ -21,6 +21,7 @@ import {
   type Ticks,
   useTicks,
 } from './Tick.tsx';
+import { usePlacement } from './usePlacement.tsx';
 import { type Preview, usePreviews } from './usePreviews.ts';
 import { type NewSite, useSiteSettings } from './useSiteSettings.tsx';
 
@@ -38,10 +39,9 @@ const startChoice = (isUnsure: boolean): Choice => ({
   isProposed: !isUnsure,
 });
 
-/** Brings back a lost site on one host: its VMs, what they need of libvirt, and its settings. */
+/** Brings back a lost site: its VMs, what they need of libvirt, and its settings. */
 export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const { clusterId, backups, close } = props;
-  const node = backups.from.name;
   const [call, now, ticks, id] = [useCall(), useNow(), useTicks(), useId()];
   const [found] = useState({ ...props.found, now });
   const [siteId, setSiteId] = useState<string>();
@@ -49,10 +49,12 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const { site, sites, vms, withoutBackup } = proposal;
   const start = startChoice(mayStillRun(proposal));
   const settings = useSiteSettings(props, proposal, ticks);
-  const [folder, setFolder] = useState('/var/lib/libvirt/images');
+  const { folder, setFolder, warning } = useFolder(props);
   const [problem, setProblem] = useState<string>();
   const read = folderSchema.safeParse(folder);
   const chosen = vms.filter((vm) => isTicked(ticks, vmChoice(vm, now)));
+  const { isSettled, hostOf, withoutRoom, field } = usePlacement(props, chosen);
+  const hosts = isSettled ? [...new Set(chosen.map(({ uuid }) => hostOf(uuid)))].sort() : [];
   const objects = objectsOf(chosen);
   const starting = chosen.flatMap((vm) => (vm.autostart ? vm.name : []));
   const autostart = {
@@ -60,7 +62,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
     label: words.autostart(starting),
     isProposed: isTicked(ticks, start),
   };
-  const requests = (read.success ? chosen : []).map((vm) =>
+  const requests = (read.success && isSettled ? chosen : []).map((vm) =>
     restoreOf(vm, {
       folder: read.data ?? '',
       starts: isTicked(ticks, start),
@@ -74,7 +76,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const { previews, again } = usePreviews(
     requests.map(({ vm, repository, point, to }) => ({
       clusterId,
-      node,
+      node: hostOf(vm.uuid),
       folder: placeOf(repository),
       vm: vm.uuid,
       point,
@@ -86,28 +88,42 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
     setProblem(read.error?.issues[0]?.message);
     if (!read.success || !(await settings.apply())) return false;
     for (const request of requests) {
-      await call('backups.ask', { clusterId, node, request });
+      await call('backups.ask', { clusterId, node: hostOf(request.vm.uuid), request });
       // If a later request fails, the next try must not repeat this one.
       ticks.set(request.vm.uuid, false);
     }
     return true;
   };
+  const warnings = [
+    withoutRoom.length === 0 ? [] : words.withoutRoom(withoutRoom),
+    warning ?? [],
+    settings.lacksSecrets ? words.lacksSecrets : [],
+  ].flat();
   const checked = (
     <>
-      <Status tone={previews.size < requests.length ? 'working' : refused.length > 0 ? 'warning' : 'ok'}>
-        {words.checked(node, previews.size, requests.length, refused)}
+      <Status
+        tone={
+          !isSettled || previews.size < requests.length ? 'working' : refused.length > 0 ? 'warning' : 'ok'
+        }
+      >
+        {isSettled ? words.checked(hosts, previews.size, requests.length, refused) : words.placing}
       </Status>
-      {settings.lacksSecrets ? <Status tone="warning">{words.lacksSecrets}</Status> : null}
+      {settings.isAnyTicked ? <p className="mm-dim">{words.withSettings}</p> : null}
+      {warnings.map((text) => (
+        <div key={text}>
+          <Status tone="warning">{text}</Status>
+        </div>
+      ))}
     </>
   );
   return (
     <FormDialog
       title={words.title}
-      description={words.what(node)}
+      description={words.what(hosts)}
       action={words.action(chosen.length)}
-      isDisabled={chosen.length === 0}
+      isDisabled={chosen.length === 0 || !isSettled}
       size="medium"
-      notice={{ label: texts.restore.notes, content: requests.length === 0 ? null : checked }}
+      notice={{ label: texts.restore.notes, content: requests.length === 0 && isSettled ? null : checked }}
       submit={submit}
       close={close}
     >
@@ -129,7 +145,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
           <VmTick
             key={vm.uuid}
             ticks={ticks}
-            choice={vmChoice(vm, now)}
+            choice={vmChoice(vm, now, hosts.length > 1 && chosen.includes(vm) ? hostOf(vm.uuid) : undefined)}
             preview={previews.get(vm.uuid)}
             again={again}
           />
@@ -138,6 +154,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
           <Status tone="warning">{words.withoutBackup(withoutBackup)}</Status>
         )}
       </TickGroup>
+      {field}
       <TextField label={words.folder} isRequired value={folder} problem={problem} onChange={setFolder} />
       <Tick ticks={ticks} choice={start} />
       {starting.length === 0 ? null : <Tick ticks={ticks} choice={autostart} />}
@@ -147,9 +164,18 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   );
 }
 
-const vmChoice = ({ uuid, name, last, doubt, wasOff }: ProposedVm, now: number): Choice => ({
+/** In a cluster, only VMs on shared storage can fail over. */
+function useFolder({ cluster, backups }: NewSite) {
+  const told = useConsole((state) => state.sections.system[backups.from.id]?.sharedFolders);
+  const shared = cluster.hosts.length > 1 ? (told ?? []) : [];
+  const [folder, setFolder] = useState(shared[0] ?? '/var/lib/libvirt/images');
+  const isShared = shared.some((one) => `${folder.trim()}/`.startsWith(one.replace(/\/*$/, '/')));
+  return { folder, setFolder, warning: isShared || cluster.hosts.length < 2 ? undefined : words.notShared };
+}
+
+const vmChoice = ({ uuid, name, last, doubt, wasOff }: ProposedVm, now: number, host?: string): Choice => ({
   key: uuid,
-  label: words.vm(name, momentWord(last?.at ?? 0, now)),
+  label: words.vm(name, momentWord(last?.at ?? 0, now), host),
   description: doubt === undefined ? (wasOff ? words.wasOff : undefined) : doubtText(doubt, now),
   isProposed: doubt === undefined,
 });

@@ -80,15 +80,15 @@ describe('with a record', () => {
       [vm('web'), vm('gone', 1), vm('template', 400), unlisted],
       [site(['web', 'template', 'scratch'])],
     );
-    expect(said(found)).toBe('on-n2 template web gone:deleted');
+    expect(said(found)).toBe('on-n2 web template gone:deleted');
     expect(found.withoutBackup).toEqual(['scratch']);
     expect(
       found.vms
         .slice(1, 3)
         .map((one) => restoreOf(one, { folder: '/', starts: true, autostart: true, objects: [] }).to),
     ).toMatchObject([
-      { start: 'no', autostart: false },
       { start: 'when-complete', autostart: true },
+      { start: 'no', autostart: false },
     ]);
   });
 

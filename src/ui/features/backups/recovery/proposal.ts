@@ -35,7 +35,7 @@ export interface Proposal {
   site: SiteRecord | undefined;
   policy: Policy | undefined;
   notifications: NotificationView | undefined;
-  /** Each once, from the repository with its latest point, in its order of priority. Those with a doubt come last. */
+  /** Each once, from the repository with its latest point, in its order of priority. Those that were off follow, then those with a doubt. */
   vms: ProposedVm[];
   /** Names of VMs that the site had, and that neither a host nor a repository has. */
   withoutBackup: string[];
@@ -104,6 +104,7 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
   proposed.sort(
     (one, other) =>
       Number(one.doubt !== undefined) - Number(other.doubt !== undefined) ||
+      Number(one.wasOff) - Number(other.wasOff) ||
       rankOf(one) - rankOf(other) ||
       compareText(one.name, other.name),
   );

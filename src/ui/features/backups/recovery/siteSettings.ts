@@ -45,9 +45,13 @@ function namesNow(site: SiteRecord, vms: readonly StoredVm[], now: BackupSetting
       names.set(then, name);
   };
   const first = repositories.find(({ folder }) => folder === site.writtenTo.folder)?.name;
-  match(first, vms.find(({ repositoryId }) => repositoryId === site.writtenTo.id)?.repository);
+  const written = vms.find(({ repositoryId }) => repositoryId === site.writtenTo.id)?.repository;
+  match(first, written);
   for (const { name, folder } of repositories)
     match(name, now.repositories.find((one) => shownPlace(one.folder) === shownPlace(folder))?.name);
+  // A backup from a shell may have reached the repository by another path.
+  const [target, second] = new Set(jobs.flatMap(({ from, repository }) => from ?? repository));
+  if (second === undefined) match(target, written);
   const [copy, another] = new Set(
     jobs.flatMap(({ from, repository }) => (from === undefined ? [] : repository)),
   );

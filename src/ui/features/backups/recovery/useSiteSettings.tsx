@@ -41,7 +41,7 @@ export function useSiteSettings(
   { cluster, clusterId, backups }: NewSite,
   proposal: Proposal,
   ticks: Ticks,
-): { fields: ReactNode; lacksSecrets: boolean; apply: () => Promise<boolean> } {
+): { fields: ReactNode; isAnyTicked: boolean; lacksSecrets: boolean; apply: () => Promise<boolean> } {
   const call = useCall();
   const set = useSettings(clusterId, backups);
   const inForce = useConsole((state) => selectPolicies(state)[cluster.key]);
@@ -120,5 +120,5 @@ export function useSiteSettings(
       view?.webhook && !secrets.webhook,
       view?.ping && !secrets.ping,
     ].includes(true);
-  return { fields, lacksSecrets, apply };
+  return { fields, isAnyTicked: choices.some((one) => isTicked(ticks, one)), lacksSecrets, apply };
 }

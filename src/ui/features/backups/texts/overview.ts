@@ -78,10 +78,19 @@ export const singleHost = {
 export const recovery = {
   all: 'Restore all…',
   title: 'Restore all VMs',
-  what: (host: string) =>
-    `They come back on ${host} from their latest restore points, in their order of priority.`,
+  what: (hosts: readonly string[]) =>
+    hosts.length === 1
+      ? `They come back on ${hosts[0]} from their latest restore points, in their order of priority.`
+      : 'They come back from their latest restore points. Each host takes its own in their order of priority.',
+  host: 'Host',
+  anyHost: 'Where there is room',
+  placing: 'Reading how much memory they need. To skip that, choose a host.',
+  withoutRoom: (names: readonly string[]) =>
+    `There may be too little free memory to start ${firstOf(names, 5)}.`,
+  notShared: 'Unless all hosts share the folder for their disks, these VMs cannot fail over.',
   action: (vms: number) => `Restore ${count(vms, 'VM')}`,
-  vm: (name: string, moment: string) => `${name}, as of ${moment}`,
+  vm: (name: string, moment: string, host?: string) =>
+    `${name}, as of ${moment}${host === undefined ? '' : `, on ${host}`}`,
   ofVmware: 'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
@@ -99,8 +108,8 @@ export const recovery = {
   otherSite: (site: string) => `It belonged to ${site}, and may still run there.`,
   withoutBackup: (names: readonly string[]) => `These repositories have no backup of ${firstOf(names, 20)}.`,
   autostart: (names: readonly string[]) => `Start with the host, as before: ${firstOf(names, 8)}`,
-  checked: (host: string, done: number, all: number, refused: readonly string[]) =>
-    `Checked ${done} of ${count(all, 'VM')} on ${host}.${refused.length === 0 ? '' : ` See the problem of ${firstOf(refused, 5)} above.`}`,
+  checked: (hosts: readonly string[], done: number, all: number, refused: readonly string[]) =>
+    `Checked ${done} of ${count(all, 'VM')} on ${firstOf(hosts, 5)}.${refused.length === 0 ? '' : ` See the problem of ${firstOf(refused, 5)} above.`}`,
   basic: 'Basic hardware',
   basicMeaning:
     'For a host that refuses the VM. It keeps its disks, network cards and firmware, and loses tuning and special devices.',
@@ -126,6 +135,7 @@ export const recovery = {
     webhook: (server: string) => `Address of the webhook at ${server}`,
     ping: (server: string) => `Address of the ping at ${server}`,
   },
+  withSettings: 'This also restores the settings that are ticked at the end of this form.',
   onlySettings: 'Restore settings',
   settingsOf: (site: string) => `Settings of ${site}`,
   settingsFound: 'The repository also holds its jobs, priorities and notifications.',
