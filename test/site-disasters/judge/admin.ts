@@ -18,7 +18,15 @@ const noAlarm =
 /** These name a VM that runs just as well. */
 const isAboutSomethingElse = ({ id }: Finding): boolean =>
   id === 'copy-outdated' ||
-  isOfFamily(id, 'backup', 'vms-not-backed-up', 'vms-unprotected', 'vmware-no-point', 'vmware-vm-untracked');
+  isOfFamily(
+    id,
+    'backup',
+    'vms-not-backed-up',
+    'vms-unprotected',
+    'vms-untried',
+    'vmware-no-point',
+    'vmware-vm-untracked',
+  );
 
 export const refusal = (message: string): MinimeError => new MinimeError({ kind: 'conflict', message });
 

@@ -114,7 +114,7 @@ export const backupsShots: readonly Shot[] = [
     name: 'recovery-found',
     scenario: 'afterLoss',
     hash: `#/clusters/${CLUSTER}/backups`,
-    act: (page) => page.getByText('Restore settings…').scrollIntoViewIfNeeded(),
+    act: (page) => page.getByText('The repository also holds').scrollIntoViewIfNeeded(),
   },
   {
     name: 'recovery-settings',
