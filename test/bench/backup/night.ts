@@ -88,12 +88,12 @@ class Job {
     this.#folder = folder;
   }
 
-  /** Resolves with the seconds from that edit to the end of the last backup. */
+  /** Resolves with the seconds from the agent's look at what is due to the end of the last backup. */
   async run(limit: number): Promise<number> {
     // Its time must be after the last restore points.
     await sleep(Math.max(0, Math.ceil(this.#endedAt / minuteMs) * minuteMs - Date.now()) + 100);
     await this.#site.shell('touch /run/night');
-    await this.#makeDue(limit);
+    const toldAt = await this.#makeDue(limit);
     // Asking the agent all the time would take the processor from it.
     const published = (): Promise<string> =>
       this.#site.shell(
@@ -117,14 +117,13 @@ class Job {
       );
       return done.length === count;
     });
-    console.error(
-      `night: the first backup was queued after ${Math.min(...done.map(({ askedAt }) => askedAt)) - editedAt} ms`,
-    );
     this.#endedAt = Math.max(...done.map(({ endedAt = Number.NaN }) => endedAt));
-    return (this.#endedAt - editedAt) / 1000;
+    // It may have looked by itself just before.
+    return (this.#endedAt - Math.min(toldAt, ...done.map(({ askedAt }) => askedAt))) / 1000;
   }
 
-  async #makeDue(limit: number): Promise<void> {
+  /** Also tells the agent, as the console does: by itself it looks once a minute. Resolves with that time. */
+  async #makeDue(limit: number): Promise<number> {
     const site = this.#site;
     const job: BackupJob = {
       name: 'Nightly',
@@ -138,7 +137,14 @@ class Job {
     };
     const settings = { repositories: [{ name: 'Backups', folder: this.#folder }], jobs: [job] };
     const stdin = JSON.stringify({ revision: (await this.#section()).revision, settings });
-    await site.lab.exec(site.host, ['vmcl', 'backup', 'settings', '--set'], { stdin });
+    const call = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'backup.due', params: {} });
+    // The end of its input would cancel the call.
+    const script = `out=$(mktemp)
+      { vmcl backup settings --set >&2; date +%s%3N >/run/told; printf %s "$0"
+        until grep -q '"id":1' $out; do sleep 0.2; done; } | vmcl serve >$out
+      grep -q '"result"' $out || { cat $out; exit 1; }; cat /run/told`;
+    const argv = ['bash', '-eo', 'pipefail', '-c', script, `Content-Length: ${call.length}\r\n\r\n${call}`];
+    return Number(await site.lab.exec(site.host, argv, { stdin }));
   }
 
   async #section(): Promise<BackupsSection> {
