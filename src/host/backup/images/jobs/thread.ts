@@ -4,7 +4,10 @@ import { parentPort } from 'node:worker_threads';
 import type { Known, Scanned, Span } from './job.ts';
 import { scan } from './scan.ts';
 
-export type Order = { data: Uint8Array } & ({ known: Known | undefined } | { fd: number; spans: readonly Span[] });
+export type Order = { data: Uint8Array } & (
+  | { known: Known | undefined }
+  | { fd: number; spans: readonly Span[] }
+);
 
 /** One for each order, in their sequence. */
 export interface Answer {
@@ -16,7 +19,8 @@ function carryOut(order: Order): Answer {
   if ('known' in order) return { scanned: scan(order.data, order.known) };
   for (const { at, length, position } of order.spans) {
     // On a disk that becomes full, a write stores only a part, and is no error.
-    for (let done = 0; done < length; ) done += writeSync(order.fd, order.data, at + done, length - done, position + done);
+    for (let done = 0; done < length; )
+      done += writeSync(order.fd, order.data, at + done, length - done, position + done);
   }
   return {};
 }

@@ -24,7 +24,11 @@ class Thread {
 
   constructor(code: string, onEnd: () => void) {
     // Its output is kept from ours, which may be a protocol.
-    this.#worker = new Worker(code, { eval: true, stdout: true, resourceLimits: { maxYoungGenerationSizeMb: 4 } });
+    this.#worker = new Worker(code, {
+      eval: true,
+      stdout: true,
+      resourceLimits: { maxYoungGenerationSizeMb: 4 },
+    });
     let cause: string | undefined;
     this.#worker.on('online', () => {
       this.isReady = true;
@@ -98,14 +102,20 @@ export class Threads {
   async scan(data: Buffer, known: Known | undefined): Promise<Scanned> {
     const { scanned } = (await this.#leastBusy()?.order({ data, known })) ?? {};
     if (scanned === undefined) return scan(data, known);
-    return { ...scanned, hashes: Buffer.from(scanned.hashes.buffer), entries: Buffer.from(scanned.entries.buffer) };
+    return {
+      ...scanned,
+      hashes: Buffer.from(scanned.hashes.buffer),
+      entries: Buffer.from(scanned.entries.buffer),
+    };
   }
 
   /** The caller keeps the file open until this has ended: a thread knows only its number. */
   async write(file: FileHandle, data: Buffer, spans: readonly Span[]): Promise<void> {
     const thread = spans.length > 2 ? this.#leastBusy() : undefined;
     if (thread !== undefined) await thread.order({ fd: file.fd, data, spans });
-    else for (const { at, length, position } of spans) await writeAll(file, position, data.subarray(at, at + length));
+    else
+      for (const { at, length, position } of spans)
+        await writeAll(file, position, data.subarray(at, at + length));
   }
 
   #leastBusy(): Thread | undefined {

@@ -75,7 +75,8 @@ export async function transfer(
       return await prepare();
     }
     return await threads.withBuffer(length, async (data) => {
-      if (isRead) await inTurn(() => (errors.length > 0 ? undefined : readBlocks(from, blocks, data).catch(fail)));
+      if (isRead)
+        await inTurn(() => (errors.length > 0 ? undefined : readBlocks(from, blocks, data).catch(fail)));
       else data.fill(0);
       if (errors.length > 0) throw errors[0];
       const job = { blocks, data, ...(await threads.scan(data, known)) };
@@ -116,7 +117,8 @@ async function readBlocks(from: JobSource, blocks: readonly number[], data: Buff
   const read = async ({ index, count, first }: Run): Promise<void> => {
     const into = data.subarray(index * blockBytes, (index + count) * blockBytes);
     const got = await from.read(first * blockBytes, into.length, into);
-    if (got.length !== into.length) throw new RangeError(`read ${got.length} bytes instead of ${into.length}`);
+    if (got.length !== into.length)
+      throw new RangeError(`read ${got.length} bytes instead of ${into.length}`);
     if (got.buffer !== into.buffer) copyBytes(got, into, 0);
   };
   await allSucceed(runsOf(blocks, inRequest).map(read));
@@ -132,7 +134,9 @@ async function withoutSame({ size, hashes }: JobSource, to: JobTarget, next: Nex
     throw new RangeError(`got ${got.length} bytes of hashes for ${length} bytes`);
   };
   const there = Buffer.concat(await allSucceed(runsOf(next.blocks, inRequest).map(ask)));
-  const blocks = differentBlocks(next.known.hashes, there).flatMap(({ start, end }) => next.blocks.slice(start, end));
+  const blocks = differentBlocks(next.known.hashes, there).flatMap(({ start, end }) =>
+    next.blocks.slice(start, end),
+  );
   if (blocks.length === next.blocks.length) return next;
   return { ...next, blocks, known: blocks.length === 0 ? undefined : await to.known?.(blocks) };
 }

@@ -14,7 +14,7 @@ it('the error of an early flush is kept, since the kernel reports it only once',
 });
 
 it('a file is closed only after its writes, and takes no more', async () => {
-  const counted = vi.fn(write);
+  const counted = vi.fn<typeof write>(write);
   let writesAtClose = 0;
   const file = new OutputFile({
     write: counted,
