@@ -19,15 +19,20 @@ export interface OwnVm extends BackedUpVm {
 /**
  * The VMs that this host backs up: those that run here, and those that are off and belong here. If a VM has
  * moved away, its new host backs it up, so no two hosts back up the same VM. The keeper also has those of VMware.
+ * `wanted`: as for `Hypervisor.vms`.
  */
-export const ownVms = async (host: Host): Promise<OwnVm[]> => (await sortVms(host)).own;
+export const ownVms = async (host: Host, wanted?: string): Promise<OwnVm[]> =>
+  (await sortVms(host, wanted)).own;
 
 /** `why`: set if no job can take it here. */
 type SeenVm = OwnVm & { why: string | undefined };
 
 /** With the reason for each other VM, so that none is left out in silence. */
-export async function sortVms(host: Host): Promise<{ own: OwnVm[]; passedOver: Record<string, string> }> {
-  const [here, kept] = await Promise.all([vmsHere(host), keptVms(host)]);
+export async function sortVms(
+  host: Host,
+  wanted?: string,
+): Promise<{ own: OwnVm[]; passedOver: Record<string, string> }> {
+  const [here, kept] = await Promise.all([vmsHere(host, wanted), keptVms(host)]);
   const isTwice = ({ findings }: KeptVm): boolean => findings.some(({ id }) => id === 'vmware-vm-twice');
   const ofVmware = kept
     // A move makes the last backups itself.
@@ -52,9 +57,9 @@ const reasons = {
   twice: 'A VM that is on both VMware and KVM is backed up only on KVM.',
 };
 
-async function vmsHere(host: Host): Promise<SeenVm[]> {
+async function vmsHere(host: Host, wanted?: string): Promise<SeenVm[]> {
   const record = await knownCopies(host);
-  const vms = (await host.hypervisor.vms()).filter((vm) => !isOutdatedOnKvm(record, vm));
+  const vms = (await host.hypervisor.vms(wanted)).filter((vm) => !isOutdatedOnKvm(record, vm));
   // Each look at the quorum disk may have to start a process.
   const disk = vms.every(({ state }) => isActive(state))
     ? undefined

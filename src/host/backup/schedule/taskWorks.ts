@@ -209,7 +209,7 @@ export class TaskFactory {
    * The VM may have moved while its task waited, or the move may be why it was busy. What is here is then an old copy.
    */
   async #mustBeDue({ uuid, name }: BackedUpVm, isDue?: () => boolean): Promise<OwnVm> {
-    const vm = (await ownVms(this.#host)).find((each) => each.uuid === uuid);
+    const vm = (await ownVms(this.#host, uuid)).find((each) => each.uuid === uuid);
     if (vm === undefined) throw new HasMoved(name);
     if (isDue?.() === false) throw notDue(name);
     return vm;

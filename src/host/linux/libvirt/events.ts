@@ -29,13 +29,16 @@ export interface EventListener {
  * clock every 11 minutes.
  */
 const idleEvents = ['rtc-change', 'graphics', 'migration-iteration'];
+/** Nor does the end of a backup, which would cost a sync of all VMs for each one in a night. */
+const isOfBackup = (event: string, details: string): boolean =>
+  event === 'block-job' && details.startsWith('Backup for ');
 
 /**
  * The VM that an event has changed. Lines look like: event 'lifecycle' for domain 'a "b" c': Started Booted
  */
 export function domainOfEvent(line: string): string | undefined {
-  const [, event = '', name] = /event '([a-z-]+)' for domain '(.*)': /.exec(line) ?? [];
-  return idleEvents.includes(event) ? undefined : name;
+  const [, event = '', name, details = ''] = /event '([a-z-]+)' for domain '(.*)': (.*)/.exec(line) ?? [];
+  return idleEvents.includes(event) || isOfBackup(event, details) ? undefined : name;
 }
 
 /** Follows libvirt's events until stopped. Reconnects whenever they end. */

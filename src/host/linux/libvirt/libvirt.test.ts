@@ -158,6 +158,12 @@ describe('virsh', () => {
     expect(domainOfEvent('events received: 7')).toBeUndefined();
   });
 
+  it('ignores the end of a backup, but not that of a job which changes the disks', () => {
+    const ofJob = (details: string) => domainOfEvent(`event 'block-job' for domain 'web': ${details}`);
+    expect(ofJob('Backup for /srv/vms/web.qcow2 canceled')).toBeUndefined();
+    expect(ofJob('Block Pull for /srv/vms/web.qcow2 completed')).toBe('web');
+  });
+
   it('ignores that a guest sets its clock, which nothing here depends on', () => {
     const line = `2026-11-22 17:11:42.363+0000: event 'rtc-change' for domain 'web': 0`;
     expect(domainOfEvent(line)).toBeUndefined();

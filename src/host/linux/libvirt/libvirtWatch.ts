@@ -3,6 +3,7 @@ import type { HypervisorEvent } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
 import type { KnownDefinitions } from './definitions/knownDefinitions.ts';
+import { rewritesIn } from './definitions/rewrites.ts';
 import { followEvents } from './events.ts';
 import { libvirtPaths } from './paths.ts';
 import { isTrialFile, isTrialName } from './trial/mark.ts';
@@ -70,6 +71,7 @@ export class LibvirtWatch {
       this.#known.begin();
       tell({ kind: 'found' });
     };
+    const isRewrite = rewritesIn(definitionFolder);
     return followEvents(
       this.#runner,
       {
@@ -78,6 +80,7 @@ export class LibvirtWatch {
         },
         onFile: (folder, file) => {
           if (isTrialFile(file ?? '')) return;
+          if (folder === definitionFolder && isRewrite(file ?? '')) return;
           if (folder.startsWith(definitionFolder)) changed(file?.replace(/\.xml(\.new)?$/, ''));
           else tell({ kind: 'changed' });
         },
