@@ -9,6 +9,8 @@ import { libvirtPaths } from './paths.ts';
 import { isTrialFile, isTrialName } from './trial/mark.ts';
 
 const { definitions: definitionFolder } = libvirtPaths;
+/** A sync during a backup has saved its checkpoints, which are gone afterwards. All backups of this time share one report. */
+const afterRewriteMs = 10_000;
 
 /** Reports what changes in libvirt. Follows its events while there are listeners. */
 export class LibvirtWatch {
@@ -72,6 +74,13 @@ export class LibvirtWatch {
       tell({ kind: 'found' });
     };
     const isRewrite = rewritesIn(definitionFolder);
+    let later: NodeJS.Timeout | undefined;
+    const rewritten = (): void => {
+      later ??= setTimeout(() => {
+        later = undefined;
+        tell({ kind: 'changed' });
+      }, afterRewriteMs).unref();
+    };
     return followEvents(
       this.#runner,
       {
@@ -80,8 +89,10 @@ export class LibvirtWatch {
         },
         onFile: (folder, file) => {
           if (isTrialFile(file ?? '')) return;
-          if (folder === definitionFolder && isRewrite(file ?? '')) return;
-          if (folder.startsWith(definitionFolder)) changed(file?.replace(/\.xml(\.new)?$/, ''));
+          // libvirt renames such a file when it is complete, which is another event.
+          if (folder === definitionFolder && file?.endsWith('.xml.new') === true) return;
+          if (folder === definitionFolder && isRewrite(file ?? '')) rewritten();
+          else if (folder.startsWith(definitionFolder)) changed(file?.replace(/\.xml$/, ''));
           else tell({ kind: 'changed' });
         },
         onStart: found,

@@ -16,5 +16,5 @@ it('tells a definition that was only saved again from one that is changed, remov
     seen.push(isRewrite('web.xml'));
   }
   expect(seen).toEqual([true, false, true, false, false]);
-  expect(['web.xml.new', 'autostart', ''].map(isRewrite)).toEqual([true, false, false]);
+  expect(['autostart', ''].map(isRewrite)).toEqual([false, false]);
 });

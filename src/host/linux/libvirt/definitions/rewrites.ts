@@ -11,7 +11,7 @@ function unlessFailing<T>(read: () => T): T | undefined {
 
 /**
  * libvirt saves a VM's definition again after each backup, unchanged. Returns a test for each event of a file in its
- * folder of definitions: true if that is certainly no news. Its reads block, so that no change is reported late.
+ * folder of definitions: true if it has the same text as before. Its reads block, so that no change is reported late.
  */
 export function rewritesIn(folder: string): (file: string) => boolean {
   const textOf = (file: string): string | undefined =>
@@ -19,8 +19,7 @@ export function rewritesIn(folder: string): (file: string) => boolean {
   const files = unlessFailing(() => readdirSync(folder)) ?? [];
   const texts = new Map(files.filter((file) => file.endsWith('.xml')).map((file) => [file, textOf(file)]));
   return (file) => {
-    // libvirt renames such a file when it is complete, which is another event.
-    if (!file.endsWith('.xml')) return file.endsWith('.xml.new');
+    if (!file.endsWith('.xml')) return false;
     const [before, now] = [texts.get(file), textOf(file)];
     if (now === undefined) texts.delete(file);
     else texts.set(file, now);
