@@ -43,6 +43,13 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
   },
   {
+    name: 'backup-releases',
+    needs: ['lab'],
+    runs: [lab('backupReleases')],
+    minutes: 7,
+    guards: ['src/host/backup/targets/remote', 'src/host/backup/targets/repository', 'test/lab/chains'],
+  },
+  {
     name: 'self-test',
     needs: ['lab'],
     runs: [lab('selfTest')],
