@@ -43,6 +43,13 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
   },
   {
+    name: 'backup-faults',
+    needs: ['lab'],
+    runs: [lab('backupFaults')],
+    minutes: 6,
+    guards: ['src/host/backup/images', 'src/host/backup/targets/repository', 'test/lab/chains'],
+  },
+  {
     name: 'backup-releases',
     needs: ['lab'],
     runs: [lab('backupReleases')],
