@@ -319,7 +319,7 @@ export const repositoryViewSchema = z.object({
   size: bytes.optional(),
   /** Free space there. */
   free: bytes.optional(),
-  /** True if points are clones, and so as a rule complete by themselves; false if they build on earlier ones. */
+  /** True if each point is complete by itself, false if points build on earlier ones. */
   clones: z.boolean().optional(),
   /**
    * Bytes by which it grows per day: measured, or estimated from the latest backups while it has not been

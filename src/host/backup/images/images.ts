@@ -8,7 +8,6 @@ import type { Extent } from './blocks.ts';
 import type { Filling } from './fillImage.ts';
 import { fillImage } from './fillImage.ts';
 import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './image.ts';
-import type { MadeImage } from './makeImage.ts';
 import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
 import { openImage, serveImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
@@ -37,7 +36,7 @@ export interface Images {
   /** Prepares a folder for the images of a new point. Only needed if files there can share blocks. */
   prepare(folder: string): Promise<void>;
   /** Begins an image with the content of `before`, or an empty one, for `openWriter`. Uses almost no space. */
-  make(image: NewImage, before: ImageFile | undefined): Promise<MadeImage>;
+  make(image: NewImage, before: ImageFile | undefined): Promise<ImageFile>;
   /** Creates an empty disk at this path. */
   create(file: DiskImage, size: number): Promise<void>;
   /**

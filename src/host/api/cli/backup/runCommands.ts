@@ -56,7 +56,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       if (folder === undefined) throw notHere(place);
       const made = await makeRepository(platform.images, resolve(folder), flags.onSystemDisk === true);
       const kind = made.clones
-        ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time. Only those of a disk with very scattered changes build on each other.'
+        ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
         : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
       const beside = await vmsBeside(platform, folder);
       const found = { ...made, besideVms: beside, sameDisk: await onSameDisk(platform, resolve(folder)) };

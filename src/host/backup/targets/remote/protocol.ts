@@ -53,7 +53,6 @@ const storedDiskSchema = z.object({
   size,
   image: imageSchema,
   hashes: z.object({ path, sha256: sha256Schema, used: usedPagesSchema.optional() }),
-  slowClones: count.optional(),
 });
 
 const target = z.object({ target: targetSchema });

@@ -21,9 +21,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../ports/clock.ts';
 import { contentOf } from '../../restore/kvm/pointContent.ts';
 import { filesOf } from '../../sources/libvirt/definition.ts';
-import { images, mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
+import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
-import { openFolder } from './folder/folderRepository.ts';
 import { readme } from './folder/readme.ts';
 import type { Point } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
@@ -108,34 +107,6 @@ describe.each([
     for (const { manifest } of points) await site.place.repository.remove({ uuid, name: manifest.name });
     expect(await caches()).toEqual([]);
   });
-
-  it.each(onlyWith('clones'))(
-    'continues slow %s with overlays, and then with a clone that shares what stayed',
-    async () => {
-      let cloneMs = 5000;
-      const make: typeof images.make = async (...given) => {
-        const made = await images.make(...given);
-        return made.cloneMs === undefined ? made : { ...made, cloneMs };
-      };
-      site = await SampleRepository.create(site.folder, (there) => openFolder({ ...images, make }, there));
-      site.disk.write(0, randomBytes(3 * mib));
-      const made: [Point, Buffer][] = [];
-      for (let round = 0; round < 11; round++) {
-        if (round === 5) site.disk.grow(mib);
-        if (round === 9) cloneMs = 1;
-        site.disk.write(round * 70_000, randomBytes(10));
-        site.disk.write(mib + round * 2 ** 17, Buffer.alloc(2 ** 16));
-        made.push([await site.backUp('all', { longestChain: 3 }), Buffer.from(site.disk.content)]);
-      }
-      const disks = made.map(([point]) => point.manifest.disks[0]);
-      expect(disks.map((disk) => disk?.image.format).join(' ')).toBe(
-        'raw raw raw raw qcow2 qcow2 raw qcow2 qcow2 raw raw',
-      );
-      expect(disks[6]?.takes).toBeLessThan(32 * 1024);
-      for (const [point, content] of made) await mustHold(point, content);
-      expect(await site.verdicts()).not.toContain(false);
-    },
-  );
 
   it('stores 4 KiB for each change, whether the changes are tracked or not', async () => {
     site.disk.write(0, randomBytes(2 * mib));

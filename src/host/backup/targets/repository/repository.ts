@@ -113,8 +113,6 @@ export interface StoredDisk {
   size: number;
   image: ImageFile;
   hashes: { path: string } & Omit<ManifestDisk['hashes'], 'file'>;
-  /** See the manifest. */
-  slowClones?: number | undefined;
 }
 
 export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {

@@ -70,14 +70,12 @@ export const diskSchema = z.object({
    * later ones. Absent in points of an earlier Minime.
    */
   origin: z.number().int().positive().optional(),
-  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. On VMware: the disk's UUID and change ID. */
+  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. On VMware: the disk's UUID and change ID. Of a VM that is off: `off-` and a hash of the state of its files. */
   trackedImage: z.string().optional(),
   /** When a backup last read the whole disk, in Unix milliseconds. */
   wholeAt: z.number().optional(),
   /** Bytes that its image and its hashes take in the repository, beyond what they share with earlier points. */
   takes: z.number().int().nonnegative().optional(),
-  /** How many clones of its image in a row were slow. From three on, the next points are overlays. */
-  slowClones: z.number().int().positive().optional(),
   /** True if the hypervisor encrypts the disk. The image is not encrypted. */
   encrypted: z.boolean().optional(),
   /** Size of a sector as the guest sees it, if it is not 512. */
@@ -93,7 +91,6 @@ export const writtenDiskSchema = diskSchema.pick({
   stored: true,
   changed: true,
   takes: true,
-  slowClones: true,
 });
 export type WrittenDisk = z.infer<typeof writtenDiskSchema>;
 

@@ -124,7 +124,6 @@ export const storedDisk = (points: readonly Point[], point: Point, disk: Manifes
   size: disk.size,
   image: imageOf(points, point, disk),
   hashes: { path: join(point.folder, disk.hashes.file), sha256: disk.hashes.sha256, used: disk.hashes.used },
-  slowClones: disk.slowClones,
 });
 
 /**
