@@ -92,7 +92,7 @@ it.each([512, 2 ** 29 + 512, 2 ** 43])(
   },
 );
 
-it.each([32_764, 32_765, 32_766, 65_533])(
+it.each([32_765, 32_766, 32_767, 65_534])(
   'the reference counts cover %i clusters and themselves',
   async (clusters) => {
     const path = join(folder, 'a.qcow2');
@@ -116,7 +116,7 @@ it.each([32_764, 32_765, 32_766, 65_533])(
     );
     expect([report.corruptions, report.leaks, report['image-end-offset']]).toEqual([
       undefined,
-      clusters - 4,
+      clusters - 5,
       length,
     ]);
   },

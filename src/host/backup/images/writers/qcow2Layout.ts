@@ -32,6 +32,17 @@ export const placeIn = (table: Buffer, at: number): number =>
 export const tableEntryBytes = ({ hasSubclusters }: Qcow2Options): number => (hasSubclusters ? 16 : 8);
 const clustersFor = (bytes: number): number => Math.ceil(bytes / clusterBytes);
 
+const tableCountOf = (options: Qcow2Options): number =>
+  clustersFor(clustersFor(options.size) * tableEntryBytes(options));
+
+/** After the header and the first-level table. With that at the end, an overlay that was cut would read as its backing file. */
+export const firstFree = (options: Qcow2Options): number =>
+  (1 + clustersFor(8 * tableCountOf(options))) * clusterBytes;
+
+/** True if the file ends before the list of its reference counts, which is the last cluster of an image that Minime wrote. */
+export const isCut = (header: Buffer, fileBytes: number): boolean =>
+  placeIn(header, 48) + clusterBytes > fileBytes;
+
 /**
  * What completes an image whose clusters are all in use up to the byte `end`: the first-level table, the reference counts
  * and the header. `tables`: the places of the second-level tables, by their number.
@@ -41,30 +52,29 @@ export function closingParts(
   tables: ReadonlyMap<number, number>,
   end: number,
 ): { length: number; parts: { position: number; bytes: Buffer }[] } {
-  const tableCount = clustersFor(clustersFor(options.size) * tableEntryBytes(options));
+  const tableCount = tableCountOf(options);
   const first = Buffer.alloc(8 * tableCount);
   for (const [number, place] of tables) setPlace(first, 8 * number, place);
-  const listAt = end + clustersFor(first.length) * clusterBytes;
   // The counts also count their own clusters, and those of their list.
   let counters = 1;
-  const total = (): number => listAt / clusterBytes + clustersFor(8 * counters) + counters;
+  const total = (): number => end / clusterBytes + clustersFor(8 * counters) + counters;
   while (counters * countsInCluster < total()) counters++;
-  const list = Buffer.alloc(8 * counters);
+  const [list, listAt] = [Buffer.alloc(8 * counters), end + counters * clusterBytes];
   const ones = Buffer.alloc(clusterBytes, Buffer.from([0, 1]));
   const counts = Array.from({ length: counters }, (_, index) => ({
-    position: listAt + (clustersFor(list.length) + index) * clusterBytes,
+    position: end + index * clusterBytes,
     bytes: ones.subarray(0, 2 * (total() - index * countsInCluster)),
   }));
   for (const [index, { position }] of counts.entries()) setNumber(list, 8 * index, position);
   const header = headerOf(options);
   header.writeUInt32BE(tableCount, 36);
-  setNumber(header, 40, end);
+  setNumber(header, 40, clusterBytes);
   setNumber(header, 48, listAt);
   header.writeUInt32BE(clustersFor(list.length), 56);
   return {
     length: total() * clusterBytes,
     parts: [
-      { position: end, bytes: first },
+      { position: clusterBytes, bytes: first },
       { position: listAt, bytes: list },
       ...counts,
       { position: 0, bytes: header },

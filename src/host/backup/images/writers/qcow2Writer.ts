@@ -8,6 +8,7 @@ import type { OutputFile } from './outputFile.ts';
 import {
   closingParts,
   clusterBytes,
+  firstFree,
   placeIn,
   type Qcow2Options,
   setPlace,
@@ -34,14 +35,14 @@ export class Qcow2Writer implements ImageWriter {
   readonly #places = new Map<number, number>();
   readonly #tables = new Map<number, Buffer>();
   readonly #inTurn = oneAtATime();
-  /** The first cluster is the header. */
-  #end = clusterBytes;
+  #end: number;
   #length = 0;
 
   constructor(file: OutputFile, options: Qcow2Options, openBacking?: () => Promise<Image>) {
     this.size = options.size;
     this.#file = file;
     this.#options = options;
+    this.#end = firstFree(options);
     this.#entryBytes = tableEntryBytes(options);
     this.#openBacking = openBacking;
   }
@@ -77,7 +78,7 @@ export class Qcow2Writer implements ImageWriter {
 
   async close(): Promise<void> {
     await this.#file.close();
-    await (await this.#backing)?.close();
+    await (await this.#backing?.catch(() => undefined))?.close();
   }
 
   /** Notes a job in the tables. Resolves with the place of each block in the file. */

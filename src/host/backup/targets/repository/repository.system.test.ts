@@ -108,6 +108,40 @@ describe.each([
     expect(await caches()).toEqual([]);
   });
 
+  it.each([1, 200_000])('stores a disk anew whose last image has lost %i bytes', async (lost) => {
+    site.disk.write(0, randomBytes(3 * mib));
+    const path = imagePath(await site.backUp());
+    await truncate(path, (await stat(path)).size - lost);
+    const point = await site.backUp();
+    expect(point.manifest.disks[0]?.stored).toBe(3 * mib);
+    await mustHold(point);
+  });
+
+  it.each(onlyWith('overlays'))('builds no %s on an image that QEMU cannot open', async () => {
+    site.disk.write(0, randomBytes(mib));
+    // In the size of clusters, the place of the first table, and the features.
+    for (const byte of [23, 47, 72]) {
+      const path = imagePath(await site.backUp());
+      await site.backUp();
+      await writeFile(path, (await readFile(path)).fill(1, byte, byte + 1));
+      await mustHold(await site.backUp());
+    }
+  });
+
+  it.each(onlyWith('overlays'))(
+    'says so if the point below new %s is deleted before it is read',
+    async () => {
+      site.disk.write(0, randomBytes(mib));
+      const { folder } = await site.backUp();
+      await rm(join(site.folder, '.fingerprints'), { recursive: true });
+      const writer = await PointWriter.begin(site.place, { signal });
+      await rm(folder, { recursive: true });
+      site.disk.write(0, randomBytes(10));
+      await expect(site.fill(writer, 'changes')).rejects.toThrow('was deleted during this backup');
+      await writer.abandon();
+    },
+  );
+
   it('stores 4 KiB for each change, whether the changes are tracked or not', async () => {
     site.disk.write(0, randomBytes(2 * mib));
     site.disk.write(SampleRepository.diskSize - 5000, randomBytes(5000));

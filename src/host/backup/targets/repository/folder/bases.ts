@@ -1,12 +1,15 @@
 import pLimit from 'p-limit';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { stat } from '../../../../util/files.ts';
-import { checkedGraph, HandedFiles } from '../../../images/checkedFiles.ts';
 import type { ImageFile } from '../../../images/image.ts';
+import type { Images } from '../../../images/images.ts';
+import { RawImage } from '../../../images/rawImage.ts';
+import { isCut } from '../../../images/writers/qcow2Layout.ts';
 import { mustBeWhole } from '../images/hashList.ts';
 import { DamagedDisk, type Reading } from '../images/readChecked.ts';
 import { depthOf, reasonOf } from '../points/points.ts';
 import type { NoBase, StoredDisk } from '../repository.ts';
+import { isDamage } from '../trouble.ts';
 import { beginDisk, type NewDisk, type NewPlace } from './newDisk.ts';
 
 /**
@@ -21,7 +24,7 @@ export async function basesOf(
   // For all disks together: otherwise each point would have one that builds on the point before, and none could be deleted.
   const standsAlone = last.some(({ image }) => depthOf(image) >= longestChain) ? from : undefined;
   const begin = async (base: StoredDisk): Promise<NewDisk | NoBase> => {
-    const why = await whyUnfit(base);
+    const why = await whyUnfit(place.images, base);
     if (why !== undefined) return { why };
     return await beginDisk(place, { target: base.target, size: base.size, base, standsAlone }).catch(
       (error: unknown) => {
@@ -42,21 +45,35 @@ export async function basesOf(
   }
 }
 
-/** Looks at its hashes and at the headers of its images, not at their data. */
-async function whyUnfit(disk: StoredDisk): Promise<string | undefined> {
-  const opened = new HandedFiles();
+/** Looks at its hashes, and at whether its images are whole and open. With fingerprints, nothing else reads them. */
+async function whyUnfit(images: Images, disk: StoredDisk): Promise<string | undefined> {
+  const { image } = disk;
   try {
-    for (let each: ImageFile | undefined = disk.image; each !== undefined; each = each.backing) {
+    for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing) {
       if (!(await stat(each.path)).isFile()) return `${each.path} is no file`;
+      if (await isShort(each, each === image ? disk.size : 0)) return `${each.path} has lost its end`;
     }
-    if (disk.image.format === 'qcow2') await checkedGraph(disk.image, 'r', opened);
     await mustBeWhole(disk);
-    return undefined;
   } catch (error) {
     if (error instanceof MinimeError || (error as NodeJS.ErrnoException).code !== undefined)
       return reasonOf(error);
     throw error;
+  }
+  try {
+    if (image.format === 'qcow2') await (await images.open(image, 'r')).close();
+    return undefined;
+  } catch (error) {
+    if (isDamage(error)) return reasonOf(error);
+    throw error;
+  }
+}
+
+/** `least`: the bytes that it has if it is raw. */
+async function isShort({ path, format }: ImageFile, least: number): Promise<boolean> {
+  const file = await RawImage.open(path, 'r');
+  try {
+    return format === 'raw' ? file.size < least : isCut(await file.read(0, 512), file.size);
   } finally {
-    await opened.close();
+    await file.close();
   }
 }
