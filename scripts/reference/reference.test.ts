@@ -20,8 +20,9 @@ it('names the environment variables that the product uses, and no others', () =>
       .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8')),
   );
   const used = new Set(sources.flatMap((text) => text.match(/\b(MINIME|VMCL)_[A-Z_]+/g) ?? []));
-  // A constant that the build inserts.
+  // Constants that the build inserts.
   used.delete('VMCL_VERSION');
+  used.delete('VMCL_THREAD');
   expect([...used].sort()).toEqual(Object.keys(variables).sort());
 });
 

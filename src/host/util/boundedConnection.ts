@@ -6,7 +6,7 @@ import {
   StreamMessageReader,
 } from 'vscode-jsonrpc/node';
 import { limits } from '../../contract/limits.ts';
-import { WholeMessageWriter } from './wholeMessageWriter.ts';
+import { type Encoded, WholeMessageWriter } from './wholeMessageWriter.ts';
 
 /**
  * Enough for the largest definition allowed on a quorum disk (`readBounded.ts`) in base64, with its
@@ -16,7 +16,7 @@ const maximumWaiting = limits.peerMessages.value;
 
 /** Converts messages to bytes and back. */
 export interface Codec {
-  encode(message: Message): Buffer;
+  encode(message: Message): Encoded;
   decode(body: Buffer): Message;
 }
 
@@ -54,7 +54,7 @@ export function boundedConnection(
     waiting += chunk.length;
     if (waiting > maximum) input.destroy(new Error(`More than ${maximum} bytes came at once.`));
   });
-  const encode = (message: Message): Buffer => {
+  const encode = (message: Message): Encoded => {
     const { writableLength: unread = 0 } = output as Partial<Writable>;
     if (unread > mostUnread) input.destroy(new Error(`More than ${mostUnread} bytes were not read.`));
     return codec.encode(message);

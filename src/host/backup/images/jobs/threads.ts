@@ -15,7 +15,7 @@ declare const WebAssembly: {
 };
 
 /** For how many blocks a first, second and third thread pay: each takes as long to start as 1,000 blocks to hash. */
-const startsAt = [512, 8192, 32_768];
+const startsAt = [512, 6000, 32_768] as const;
 
 class Thread {
   isReady = false;
@@ -27,7 +27,7 @@ class Thread {
     this.#worker = new Worker(code, {
       eval: true,
       stdout: true,
-      resourceLimits: { maxYoungGenerationSizeMb: 4 },
+      resourceLimits: { maxYoungGenerationSizeMb: 4, codeRangeSizeMb: 16 },
     });
     let cause: string | undefined;
     this.#worker.on('online', () => {
@@ -78,12 +78,21 @@ export class Threads {
     this.#code = code;
   }
 
-  /** Announces this many more blocks. Half of the cores stay for QEMU and the guests. */
+  /** Announces this many more blocks. */
   expect(blocks: number): void {
     this.#blocks += blocks;
+    this.#startFor(this.#blocks);
+  }
+
+  /** Starts the first thread now if about so many blocks are likely to come. */
+  prepare(blocks: number): void {
+    this.#startFor(Math.min(blocks, startsAt[0]));
+  }
+
+  #startFor(blocks: number): void {
     const code = this.#code;
-    while (code !== undefined && this.#blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
-      if (this.#started++ >= availableParallelism() / 2) continue;
+    while (code !== undefined && blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
+      if (this.#started++ >= availableParallelism()) continue;
       const thread: Thread = new Thread(code, () => this.#running.delete(thread));
       this.#running.add(thread);
     }

@@ -1,9 +1,9 @@
 // Jobs as they cross the network: only what the other machine lacks.
 import { MinimeError } from '../../../../contract/errors.ts';
 import { copyBytes } from '../../../util/copyBytes.ts';
-import { hashBytes, isZero } from '../../images/blocks.ts';
+import { blockBytes, hashBytes, isZero } from '../../images/blocks.ts';
 import { entryBytes, seedBytes } from '../../images/jobs/fingerprints.ts';
-import { isChanged, type Job, type Known, marks, spansOf } from '../../images/jobs/job.ts';
+import { isChanged, type Job, jobBlocks, type Known, marks, spansOf } from '../../images/jobs/job.ts';
 
 /** The hashes of changed blocks, new entries for the cache, and the marked pieces. */
 function partsOf(job: Job): Buffer[] {
@@ -18,10 +18,12 @@ function partsOf(job: Job): Buffer[] {
 
 const lengthOf = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
-/** Leaves out the blocks of which there is nothing to say. */
-export function encodeJob(job: Job): { blocks: number[]; marks: number[]; bytes: Buffer } {
+export const mostJobBytes = jobBlocks * (blockBytes + hashBytes + entryBytes);
+
+/** Leaves out the blocks of which there is nothing to say. `into`: has `mostJobBytes`. */
+export function encodeJob(job: Job, into: Buffer): { blocks: number[]; marks: number[]; bytes: Buffer } {
   const parts = partsOf(job);
-  const bytes = Buffer.allocUnsafe(lengthOf(parts));
+  const bytes = into.subarray(0, lengthOf(parts));
   let at = 0;
   for (const part of parts) {
     copyBytes(part, bytes, at);

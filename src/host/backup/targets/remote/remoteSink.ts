@@ -2,8 +2,11 @@ import { allSucceed } from '../../../../util/queue.ts';
 import { blockBytes, blockCount, hashBytes, isZero } from '../../images/blocks.ts';
 import { type Job, marks, recordsOf, type Span, spansWith } from '../../images/jobs/job.ts';
 import type { BlockSink } from '../repository/repository.ts';
-import { decodeKnown, encodeJob, garbled } from './jobBytes.ts';
+import { decodeKnown, encodeJob, garbled, mostJobBytes } from './jobBytes.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
+
+/** For messages. New ones would pile up faster than they are collected. */
+const spare: Buffer[] = [];
 
 /** A disk of a point that another machine makes. `takesJobs`: false up to 0.3.0, which needs whole blocks. */
 export function remoteSink(
@@ -23,8 +26,10 @@ export function remoteSink(
       known: async (blocks) =>
         decodeKnown((await ask('draft.known', { ...disk, blocks: [...blocks] })).bytes, blocks.length),
       write: async (job) => {
-        const sent = encodeJob(job);
+        const buffer = spare.pop() ?? Buffer.allocUnsafeSlow(mostJobBytes);
+        const sent = encodeJob(job, buffer);
         if (sent.blocks.length > 0) await ask('draft.job', { ...disk, ...sent });
+        spare.push(buffer);
       },
     };
   }

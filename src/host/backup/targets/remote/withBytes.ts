@@ -5,6 +5,7 @@ import type { Codec } from '../../../util/boundedConnection.ts';
 type Carried = { bytes?: unknown } | undefined;
 
 const lengthBytes = 4;
+const mostCopied = 64 * 1024;
 
 /**
  * Encodes JSON-RPC messages that can carry bytes: the length of the JSON in four bytes, the JSON, then the
@@ -18,6 +19,7 @@ export const withBytes: Codec = {
     const json = Buffer.from(JSON.stringify(text));
     const length = Buffer.alloc(lengthBytes);
     length.writeUInt32BE(json.length);
+    if (bytes !== undefined && bytes.length > mostCopied) return [Buffer.concat([length, json]), bytes];
     return Buffer.concat([length, json, bytes ?? Buffer.alloc(0)]);
   },
   decode: (body) => {
