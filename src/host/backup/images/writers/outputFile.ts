@@ -1,25 +1,19 @@
-import { constants } from 'node:fs';
-import { type FileHandle, open, statfs } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 import { allSucceed } from '../../../../util/queue.ts';
 import { MiB } from '../../../../util/units.ts';
 import { blockBytes } from '../blocks.ts';
+import { DirectIo, suitsDirect } from '../directIo.ts';
 import type { Span } from '../jobs/job.ts';
 import { threads } from '../jobs/threads.ts';
 import { readAll, writeAll } from '../rawImage.ts';
 
 const flushEvery = 32 * MiB;
-const leastDirect = 4 * blockBytes;
-/** XFS and ext4, by statfs(2). With O_DIRECT, btrfs would not compress, and NFS would commit each write. */
-const directTypes = [0x5846_5342, 0xef53];
 
-/**
- * A large file that is being written. The disk works meanwhile, so little is left for the last flush, and large writes
- * go past the page cache, which guests need more.
- */
+/** A large file that is being written. The disk works meanwhile, so little is left for the last flush. */
 export class OutputFile {
   readonly #file: FileHandle;
   readonly #writes = new Set<Promise<unknown>>();
-  #direct: Promise<FileHandle | undefined> | undefined;
+  readonly #direct: DirectIo;
   /** Set once direct writes have stopped. Resolves when the last has ended. */
   #cached: Promise<unknown> | undefined;
   #unflushed = 0;
@@ -29,6 +23,7 @@ export class OutputFile {
 
   constructor(file: FileHandle) {
     this.#file = file;
+    this.#direct = new DirectIo(file, 'write');
   }
 
   async read(position: number, into: Buffer): Promise<Buffer> {
@@ -40,9 +35,8 @@ export class OutputFile {
 
   async write(data: Buffer, spans: readonly Span[]): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    const mayBeDirect = this.#cached === undefined && data.buffer instanceof SharedArrayBuffer;
     const isDirect = ({ length, position }: Span): boolean =>
-      mayBeDirect && length >= leastDirect && length % blockBytes === 0 && position % blockBytes === 0;
+      this.#cached === undefined && suitsDirect(data, position, length);
     const writing = allSucceed([
       this.#writeCached(
         data,
@@ -67,7 +61,7 @@ export class OutputFile {
   async close(): Promise<void> {
     this.#failure ??= new Error('the file is closed');
     await Promise.allSettled(this.#writes);
-    await (await this.#direct)?.close();
+    await this.#direct.close();
     await this.#file.close();
   }
 
@@ -88,20 +82,8 @@ export class OutputFile {
   }
 
   async #writeDirect(data: Buffer, span: Span): Promise<void> {
-    this.#direct ??= openDirect(`/proc/self/fd/${this.#file.fd}`).catch(() => undefined);
-    const direct = await this.#direct;
-    try {
-      if (direct !== undefined)
-        return await writeAll(direct, span.position, data.subarray(span.at, span.at + span.length));
-    } catch (error) {
-      // The device wants another alignment.
-      if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
-    }
-    await this.#writeCached(data, [span]);
+    const bytes = data.subarray(span.at, span.at + span.length);
+    if (!(await this.#direct.attempt((file) => writeAll(file, span.position, bytes))))
+      await this.#writeCached(data, [span]);
   }
 }
-
-const openDirect = async (path: string): Promise<FileHandle | undefined> =>
-  directTypes.includes((await statfs(path)).type)
-    ? await open(path, constants.O_WRONLY | constants.O_DIRECT)
-    : undefined;
