@@ -124,7 +124,7 @@ describe.each(fileSystems)('on %s', (type) => {
     const first = await prepare(type, 4);
     const { vm, chain } = first;
     await chain.backUp();
-    // On XFS, overlays would begin only once clones have become slow.
+    // XFS gets overlays only from a repository that was moved there.
     const detour = await first.storage.copiedTo('ext4');
     for (let points = 1; points < longestChain; points++) {
       if (points % 10 === 0) await vm.change();

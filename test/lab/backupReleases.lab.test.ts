@@ -60,7 +60,7 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit }) => {
     await chain.expectImages();
   });
 
-  test('is continued if it has overlays on a raw image, as after clones have become slow', async () => {
+  test('is continued if it has overlays on a raw image, as after a move from XFS', async () => {
     const { vm, chain, storage } = await begin('xfs', old);
     await chain.backUp(old);
     const detour = await storage.copiedTo('ext4');

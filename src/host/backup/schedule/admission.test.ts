@@ -8,14 +8,15 @@ import { admission, type Capacity } from './admission.ts';
 import type { Known } from './due.ts';
 import { Tasks } from './tasks.ts';
 
-type Given = Partial<Capacity & BackupSettings> & { failed?: Record<string, ErrorKind> };
+type Given = Partial<Capacity & BackupSettings> & { failed?: Record<string, ErrorKind>; long?: string };
 
 /** `backups`: each as `VM`, or `VM>REPOSITORY`. They run until they are cancelled. */
 function night(backups: string, given: Given = {}): { tasks: Tasks; begun: string[] } {
   const capacity = { cores: 64, freeMemory: 8 * GiB, hosts: 1, onVmware: new Map(), ...given };
   const known = (_repository: string, uuid: string): Known => {
     const kind = given.failed?.[uuid];
-    return { points: 1, failures: kind === undefined ? 0 : 1, error: kind && { kind, message: '' } };
+    const read = given.long?.includes(uuid) ? 200 * GiB : GiB;
+    return { read, points: 1, failures: kind === undefined ? 0 : 1, error: kind && { kind, message: '' } };
   };
   const situation = { settings: { ...noBackups, ...given }, capacity, known };
   const tasks = new Tasks(
@@ -49,6 +50,8 @@ it.each<[string, Given, string, string]>([
   ['four on many cores', { repositories: wide }, 'a b c d e', 'a b c d'],
   ['as many as the admin says', { cores: 2, perHost: 5, repositories: wide }, 'a b c d e f', 'a b c d e'],
   ['one if it is short of memory', { freeMemory: 100 * MiB }, 'a b', 'a'],
+  ['one of those that read much', { long: 'a b d' }, 'a b c d e', 'a c e'],
+  ['several of those if the admin says so', { long: 'a b', perHost: 2 }, 'a b c', 'a b'],
   ['one of each VM', {}, 'a a>Far b', 'a b'],
   ['its share of the places of a repository', { hosts: 3 }, 'a b c d>Far', 'a b d>Far'],
   ['one for each VMware host and datastore', { onVmware }, 'a b c d e', 'a d e'],

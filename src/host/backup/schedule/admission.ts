@@ -1,6 +1,6 @@
 import type { BackupSettings, BackupTask } from '../../../contract/backups/backup.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
-import { MiB } from '../../../util/units.ts';
+import { GiB, MiB } from '../../../util/units.ts';
 import type { Known } from './due.ts';
 
 /** What bounds the number of backups on a host. */
@@ -28,6 +28,9 @@ interface Situation {
 /** With the tools that it starts. */
 const memoryOfBackup = 256 * MiB;
 
+/** Takes minutes at the default limit. */
+const longReading = 20 * GiB;
+
 function placesOnHost({ perHost }: BackupSettings, { cores, freeMemory }: Capacity): number {
   const { least, most } = backupDefaults.perHost;
   const wanted = perHost ?? Math.min(most, Math.max(least, Math.floor(cores / 2)));
@@ -47,6 +50,10 @@ export function admission(
     return error !== undefined && error.kind !== 'busy';
   };
   if ([task, ...running].some(hasFailed)) return 'next';
+  // One of these uses up the limit. Two would only keep their snapshots open, and growing, for twice as long.
+  const isLong = ({ repository, vm }: Candidate): boolean =>
+    (known(repository, vm.uuid).read ?? 0) > longReading;
+  if (settings.perHost === undefined && isLong(task) && running.some(isLong)) return 'later';
   // On VMware, each snapshot or clone counts on the free space of its datastore as if it were the only one.
   const needsOf = ({ vm }: Candidate): string[] => [vm.uuid, ...(capacity.onVmware.get(vm.uuid) ?? [])];
   const taken = new Set(running.flatMap(needsOf));

@@ -20,6 +20,8 @@ export interface BackedUpVm {
 export interface Known {
   last?: PointSummary | undefined;
   points: number;
+  /** Bytes that the last backup has read, if this host made it. */
+  read?: number | undefined;
   /** Failed backups since the last good one, the time of the last failure, and its reason. */
   failures: number;
   failedAt?: number | undefined;

@@ -22,6 +22,7 @@ import { noteUse } from './use.ts';
 const knownSchema = z.object({
   last: pointSummarySchema.optional(),
   points: z.number().int().nonnegative(),
+  read: z.number().optional(),
   failures: z.number().int().nonnegative(),
   failedAt: z.number().optional(),
   failingSince: z.number().optional(),
@@ -117,13 +118,20 @@ export class BackupMemory {
   async succeeded(
     repository: string,
     uuid: string,
-    { last, points, copiedAt, held }: Pick<Known, 'points' | 'copiedAt' | 'held'> & { last: PointSummary },
+    {
+      last,
+      points,
+      read,
+      copiedAt,
+      held,
+    }: Pick<Known, 'points' | 'read' | 'copiedAt' | 'held'> & { last: PointSummary },
   ): Promise<void> {
     this.#madeAt.set(keyOf(repository, uuid), this.#host.clock.elapsed());
     const { verifiedAt = this.#host.clock.now(), damage, bootFailure } = this.known(repository, uuid);
     this.#content.known[keyOf(repository, uuid)] = {
       last,
       points,
+      read,
       failures: 0,
       copiedAt,
       held,

@@ -191,6 +191,7 @@ export class TaskFactory {
       await this.#memory.succeeded(repository, vm.uuid, {
         last: result.point,
         points: result.points,
+        read: result.read,
         held: result.held,
       });
       if (result.warnings !== undefined)
