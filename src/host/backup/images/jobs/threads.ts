@@ -27,7 +27,7 @@ class Thread {
     this.#worker = new Worker(code, {
       eval: true,
       stdout: true,
-      resourceLimits: { maxYoungGenerationSizeMb: 4, codeRangeSizeMb: 16 },
+      resourceLimits: { maxYoungGenerationSizeMb: 4 },
     });
     let cause: string | undefined;
     this.#worker.on('online', () => {
@@ -92,7 +92,8 @@ export class Threads {
   #startFor(blocks: number): void {
     const code = this.#code;
     while (code !== undefined && blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
-      if (this.#started++ >= availableParallelism()) continue;
+      // Under a limit of virtual memory, a thread that finds no room would abort the process.
+      if (this.#started++ >= availableParallelism() || alignedMemory() === undefined) continue;
       const thread: Thread = new Thread(code, () => this.#running.delete(thread));
       this.#running.add(thread);
     }
@@ -101,7 +102,8 @@ export class Threads {
   /** Lends a buffer for the `data` of a job. */
   async withBuffer<T>(length: number, work: (data: Buffer) => Promise<T>): Promise<T> {
     if (this.#code === undefined) return await work(Buffer.allocUnsafeSlow(length));
-    const buffer = this.#buffers.pop() ?? Buffer.from(sharedMemory());
+    const buffer =
+      this.#buffers.pop() ?? Buffer.from(alignedMemory() ?? new SharedArrayBuffer(jobBlocks * blockBytes));
     const result = await work(buffer.subarray(0, length));
     // Not after an error: a read that was given up may still fill it.
     this.#buffers.push(buffer);
@@ -133,12 +135,12 @@ export class Threads {
   }
 }
 
-/** That of WebAssembly begins at a page, as O_DIRECT needs. Its own pages have the size of a block. */
-function sharedMemory(): SharedArrayBuffer {
+/** That of WebAssembly begins at a page, as O_DIRECT needs. Its own pages have the size of a block. It reserves gigabytes of addresses. */
+function alignedMemory(): SharedArrayBuffer | undefined {
   try {
     return new WebAssembly.Memory({ initial: jobBlocks, maximum: jobBlocks, shared: true }).buffer;
   } catch {
-    return new SharedArrayBuffer(jobBlocks * blockBytes);
+    return undefined;
   }
 }
 
