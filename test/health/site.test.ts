@@ -171,3 +171,33 @@ it('counts no VM as protected that the other hosts never get to try, and warns o
     await site.wait(420);
     expect([await series(), await find(site, 'vms-untried')]).toEqual(['1', undefined]);
   }));
+
+it.each([true, false])('is not well while a restored VM does not start; on a single host: %s', (single) =>
+  VmwareSite.run(
+    {
+      linux: {
+        single,
+        hosts: single ? ['n1'] : undefined,
+        vms: [{ name: 'db', host: 'n1', running: false }],
+      },
+      hosts: [],
+      vms: [],
+    },
+    async (site) => {
+      const vm = { uuid: uuidOf('db'), name: 'db' };
+      const { point } = await site.backUp('db');
+      setStartFault(site.cluster, 'db', 'n1', { kind: 'fails' });
+      const to = { kind: 'in-place', start: 'when-complete' };
+      await site.task(
+        'n1',
+        await site.ask('n1', { kind: 'restore', vm, repository: 'Main', point: point.name, to }),
+      );
+      await site.wait(120);
+      expect(await find(site, 'restore-not-started')).toMatchObject({ severity: 'error' });
+      setStartFault(site.cluster, 'db', 'n1', undefined);
+      await site.outcome(site.host().hypervisor.start(vm.uuid));
+      await site.wait(15);
+      expect(await find(site, 'restore-not-started')).toBeUndefined();
+    },
+  ),
+);

@@ -2,6 +2,7 @@ import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Host } from '../host.ts';
 import { deliverWaiting } from '../notify/deliver.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
+import { forgetStarted } from '../run-files/failedStarts.ts';
 import type { SelfTestSchedule } from '../self-test/schedule.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
 import { CopiesWatch } from './copiesWatch.ts';
@@ -75,6 +76,9 @@ export function beginWatches(
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),
+    ),
+    every(10_000, 'check whether restored VMs have started', () =>
+      forgetStarted({ ...host, hypervisor: shown.hypervisor }),
     ),
     every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),

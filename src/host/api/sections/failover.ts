@@ -7,6 +7,7 @@ import { ownOnly, readMoved } from '../../quorum-disk/movedVms.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { readActivity } from '../../run-files/activity.ts';
 import { readAutostarts } from '../../run-files/autostarts.ts';
+import { readFailedStarts } from '../../run-files/failedStarts.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { readMoves } from '../../run-files/moves.ts';
 import { readUntriedVms } from '../../run-files/untriedVms.ts';
@@ -15,17 +16,20 @@ import { findingOf } from '../../util/findingOf.ts';
 const answerMs = 5000;
 
 export async function readFailoverSection(host: Host): Promise<FailoverSection> {
-  const [away, own, twice, copies, rejoined, moved, moves, autostarts, untried] = await Promise.all([
-    readActivity(host, 'failover'),
-    readActivity(host, 'rejoin'),
-    readActivity(host, 'runs-twice'),
-    readActivity(host, 'copies'),
-    hasFlag(host, 'rejoined'),
-    readMovedAway(host),
-    readMoves(host),
-    readAutostarts(host),
-    readUntriedVms(host),
-  ]);
+  const [away, own, twice, copies, rejoined, moved, moves, autostarts, untried, restored] = await Promise.all(
+    [
+      readActivity(host, 'failover'),
+      readActivity(host, 'rejoin'),
+      readActivity(host, 'runs-twice'),
+      readActivity(host, 'copies'),
+      hasFlag(host, 'rejoined'),
+      readMovedAway(host),
+      readMoves(host),
+      readAutostarts(host),
+      readUntriedVms(host),
+      readFailedStarts(host),
+    ],
+  );
   return {
     rejoined,
     problems: [
@@ -36,6 +40,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
       ...moved.problems,
       ...(autostarts?.problems ?? []),
       ...untried.problems,
+      ...restored,
     ],
     movedAway: moved.vms,
     moves,

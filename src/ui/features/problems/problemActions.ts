@@ -44,7 +44,7 @@ const places: readonly {
   tab: Extract<Route, { screen: 'cluster' }>['tab'];
 }[] = [
   { ids: ['host-failed'], text: words.openOverview, tab: 'overview' },
-  { ids: ['vms-unprotected', 'vms-untried'], text: words.showVms, tab: 'vms' },
+  { ids: ['vms-unprotected', 'vms-untried', 'restore-not-started'], text: words.showVms, tab: 'vms' },
   { ids: ['backup', 'vms-not-backed-up', 'restore'], text: words.openBackups, tab: 'backups' },
   { ids: ['vmware'], text: words.openVmware, tab: 'vmware' },
   { ids: ['notifications'], text: words.openNotifications, tab: 'notifications' },

@@ -4,6 +4,7 @@ import { startOnKvm } from '../../../copies/gate.ts';
 import type { HeldOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
+import { noteFailedStart } from '../../../run-files/failedStarts.ts';
 import type { Images } from '../../images/images.ts';
 
 /**
@@ -68,7 +69,11 @@ export async function whileOff(
 /** The agent keeps trying to start a VM that should run, and may come first. */
 export const startUnlessOn = (host: Host, vm: Vm): Promise<void> =>
   host.exclusively(`start-${vm.uuid}`, async () => {
-    if (await isDown(host, vm.uuid).catch(() => true)) await startOnKvm(host, vm);
+    if (!(await isDown(host, vm.uuid).catch(() => true))) return;
+    await startOnKvm(host, vm).catch(async (error: unknown) => {
+      await noteFailedStart(host, vm, error);
+      throw error;
+    });
   });
 
 async function turnOff(host: Host, uuid: string): Promise<void> {
