@@ -99,7 +99,7 @@ export function backupDiskTests(site: () => Site): void {
     const quick = 'quick';
     const atOnce = ['--into', '/srv/vms', '--as', quick, '--at-once'];
     const restored = await vmcl(site(), 'restore', vm, '-r', place, ...atOnce);
-    expect(restored.exitCode, restored.stdout + restored.stderr).toBe(0);
+    expect(`${restored.exitCode}: ${restored.stdout}${restored.stderr}`).toMatch(/^0:/);
     await lab.exec(host, ['virsh', 'start', quick]);
     for (const node of ['n2', 'n3']) await moveTo(site(), node);
     expect(await vmcl(site(), 'finish', quick, '-r', place)).toMatchObject({ exitCode: 0 });

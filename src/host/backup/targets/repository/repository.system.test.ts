@@ -124,7 +124,9 @@ describe.each([
       const path = imagePath(await site.backUp());
       await site.backUp();
       await writeFile(path, (await readFile(path)).fill(1, byte, byte + 1));
-      await mustHold(await site.backUp());
+      const point = await site.backUp();
+      expect(point.manifest.disks[0]?.image.parent).toBeNull();
+      await mustHold(point);
     }
   });
 
