@@ -246,6 +246,8 @@ const afterwards = {
   notDeleted: z.string().optional(),
   /** Names of points that the retention does not keep either, but that no job of this cluster has made. */
   held: z.array(pointNameSchema).optional(),
+  /** Set if `clone-ahead` pays. */
+  isSlowToClone: z.boolean().optional(),
 };
 
 /** See `BackupJob`. */
@@ -304,6 +306,8 @@ export const backupWork = {
     }),
     result: z.object({ point: pointSummarySchema, read: bytes, made: z.boolean(), ...afterwards }),
   },
+  /** Clones the images of the latest point for the next one, which then need not wait for that. */
+  'clone-ahead': { params: ofVm, result: nothing },
   /** Keeps the place of a VM whose backup waits for others. `ahead`: how many these are. */
   queue: { params: ofVm, result: z.object({ ahead: count }) },
   /** Gives that place up, because the backup does not wait any more. */

@@ -8,17 +8,19 @@ import { inRounds, median, rounded } from './figures.ts';
 
 /** The parts that measure Minime without a rival. */
 
-/** Thirty increments of 1 %, all kept. The worst and the mean show what it costs to keep the last one quick. */
+/** Thirty increments of 1 %, all kept. As the agent does, it has images cloned between them, which is timed apart. */
 export async function aged(host: BenchHost, vm: BenchVm): Promise<object> {
   const folder = await host.repository('aged');
   const keepAll = { retention: { ...backupDefaults.retention, last: 100 } };
   await host.backUp(vm, folder, keepAll);
   const before = await host.settle();
-  let changed = 0;
+  let [changed, ahead] = [0, 0];
   const times = await inRounds(async () => {
     changed += await host.change(vm, 0.01);
     await host.settle();
-    return (await host.backUp(vm, folder, keepAll)).seconds;
+    const { seconds, result } = await host.backUp(vm, folder, keepAll);
+    if (result.isSlowToClone) ahead = (await host.work('clone-ahead', { folder, vm: vm.uuid })).seconds;
+    return seconds;
   }, 30);
   const stored = (await host.settle()) - before;
   await host.site.shell(`rm -r ${folder}`);
@@ -28,6 +30,7 @@ export async function aged(host: BenchHost, vm: BenchVm): Promise<object> {
     aged_worst_ratio: againstSecond(Math.max(...times)),
     aged_mean_ratio: againstSecond(times.reduce((sum, one) => sum + one) / times.length),
     aged_stored_ratio: rounded(stored / changed),
+    aged_ahead_s: rounded(ahead),
     aged_s: times.map(rounded),
   };
 }

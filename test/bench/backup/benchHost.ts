@@ -27,7 +27,7 @@ export interface Timed {
 }
 
 export interface TimedBackup extends Timed {
-  result: { point: { name: string; stored: number }; read: number };
+  result: { point: { name: string; stored: number }; read: number; isSlowToClone?: boolean };
 }
 
 /** Changes disks and times commands in the lab host. */

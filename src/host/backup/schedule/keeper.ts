@@ -101,6 +101,9 @@ export class BackupKeeper {
       );
     }
     this.#verifyIfIdle();
+    void this.#works.cloning.advance(() =>
+      this.#tasks.isIdle && !this.#stopped ? this.#settings : undefined,
+    );
     await this.#afterBackup();
     await this.#deleted.look(
       repositories.map(({ name, folder }) => ({ folder, users: this.#repositories.usersOf(name).uuids })),
@@ -119,6 +122,7 @@ export class BackupKeeper {
   /** Resolves when this host runs no backup task any more. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#works.cloning.cancel();
     await this.#tasks.stop();
   }
 

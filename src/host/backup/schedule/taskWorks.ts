@@ -17,6 +17,7 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import { backupWarningsMessage, olderPointsDamagedMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
+import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
@@ -52,11 +53,14 @@ interface Waiting {
 
 /** The work of each kind of backup task. It uses the current settings, also after it has waited. */
 export class TaskFactory {
+  /** What backups and copies leave for later. */
+  readonly cloning: CloningAhead;
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #settings: () => BackupSettings;
 
   constructor(host: Host, memory: BackupMemory, settings: () => BackupSettings) {
+    this.cloning = new CloningAhead(host);
     this.#host = host;
     this.#memory = memory;
     this.#settings = settings;
@@ -196,6 +200,7 @@ export class TaskFactory {
       });
       if (result.warnings !== undefined)
         notifyInBackground(this.#host, backupWarningsMessage(vm.name, result.warnings));
+      if (result.isSlowToClone) this.cloning.add(repository, vm.uuid);
       return backedUpText(result);
     });
   }
@@ -242,6 +247,7 @@ export class TaskFactory {
         held,
         copiedAt: this.#host.clock.now(),
       });
+      if (result.isSlowToClone) this.cloning.add(repository, vm.uuid);
       return copiedText(result);
     });
   }

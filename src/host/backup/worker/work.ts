@@ -1,6 +1,4 @@
 import pMap from 'p-map';
-import { z } from 'zod';
-import type { Retention } from '../../../contract/backups/backup.ts';
 import type {
   BackupWorkName,
   BackupWorkParams,
@@ -12,13 +10,9 @@ import type {
 import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
-import { toErrorInfo } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { seenGeneration } from '../../copies/order.ts';
-import type { Host } from '../../host.ts';
-import { parseJson } from '../../util/json.ts';
-import { Revisions } from '../../util/revisions.ts';
 import { probe } from '../../vmware/hosts/probe/probe.ts';
 import { importVm } from '../import/importVm.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
@@ -32,7 +26,8 @@ import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copy.ts';
-import { leaveQueue, ownerOf } from '../run/inTurn.ts';
+import { leaveQueue } from '../run/inTurn.ts';
+import { mustNotDelayFailover } from '../sources/guards.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { mountedAt, onSameDisk } from '../targets/onSameDisk.ts';
 import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
@@ -41,9 +36,9 @@ import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
-import { type Point, restorable } from '../targets/repository/points/points.ts';
+import { type Point, restorable, storedDisk } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
-import { deletePoint, disposable, endUsesOf, keep, notOfJobs, prune } from '../targets/repository/prune.ts';
+import { deletePoint, endUsesOf, keep } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
 import { timeZonesOf } from '../targets/repository/retention.ts';
 import { summaryOf, survey } from '../targets/repository/survey.ts';
@@ -52,6 +47,7 @@ import { leastVerified, verify } from '../targets/repository/verify.ts';
 import { writeRate } from '../targets/repository/writeRate.ts';
 import { vmsBeside } from '../targets/vmsBeside.ts';
 import type { Platform } from './platform.ts';
+import { thenPrune } from './thenPrune.ts';
 
 export interface WorkOptions {
   signal: AbortSignal;
@@ -62,13 +58,6 @@ type Workers = {
   [K in BackupWorkName]: (params: BackupWorkParams<K>, options: WorkOptions) => Promise<BackupWorkResult<K>>;
 };
 
-interface Pruning {
-  folder: string;
-  vm: string;
-  retention: Retention | undefined;
-  prunesOthers: boolean | undefined;
-}
-
 /** Short, since a console waits for the answer. */
 const trustMs = 10_000;
 
@@ -78,34 +67,6 @@ export function workers(platform: Platform): Workers {
   const openAt = (folder: string): Promise<Repository> => openRepository(platform, folder);
   const allOf = (folder: string, vm: string) => allPoints(platform, folder, vm);
   const sourceOf = (at: InPoint) => findSource(platform, at);
-  /** Deletes what the retention no longer keeps. If that fails, the new restore point is good all the same. */
-  const applyRetention = async ({ folder, vm, retention, prunesOthers }: Pruning, since: number) => {
-    const { repository, ...points } = await allOf(folder, vm);
-    const count = points.good.length;
-    if (retention === undefined) return { points: count, deleted: 0 };
-    try {
-      // The next backup deletes them.
-      if (await mayHaveChanged(host, since)) return { points: count, deleted: 0 };
-      const [now, isSpared] = [host.clock.now(), notOfJobs(await ownerOf(host), prunesOthers)];
-      const held = (await disposable(points, retention, now))
-        .filter(isSpared)
-        .map(({ manifest }) => manifest.name);
-      const pruning = (): Promise<Point[]> => prune(points, retention, now, isSpared);
-      const { length: deleted } = await withExplainedErrors(repository, pruning);
-      return { points: count - deleted, deleted, held: held.length === 0 ? undefined : held };
-    } catch (error) {
-      return { points: count, deleted: 0, notDeleted: toErrorInfo(error).message };
-    }
-  };
-  const thenPrune = async <T>(writing: Promise<T>, pruning: Pruning) => {
-    const since = host.clock.now();
-    const written = await writing.catch(async (error: unknown) => {
-      // If the repository is full, an admin may have chosen to keep fewer points.
-      if (toErrorInfo(error).kind === 'storage') await applyRetention(pruning, since).catch(() => undefined);
-      throw error;
-    });
-    return [written, await applyRetention(pruning, since)] as const;
-  };
   const optionsOf = (to: Exclude<RestoreTarget, { kind: 'vmware' }>) => ({
     ...(to.kind === 'images'
       ? { format: to.format }
@@ -177,7 +138,12 @@ export function workers(platform: Platform): Workers {
         maxConcurrent,
         ...options,
       });
-      const [{ point, read }, pruned] = await thenPrune(making, { folder, vm, retention, prunesOthers });
+      const [{ point, read }, pruned] = await thenPrune(platform, making, {
+        folder,
+        vm,
+        retention,
+        prunesOthers,
+      });
       return { point: summaryOf(point), read, warnings: point.manifest.warnings, ...pruned };
     },
     copy: async (
@@ -185,13 +151,22 @@ export function workers(platform: Platform): Workers {
       options,
     ) => {
       const copying = copyLatest(platform, vm, { from, to, limit, retention, maxConcurrent, ...options });
-      const [{ point, read, made }, pruned] = await thenPrune(copying, {
+      const [{ point, read, made }, pruned] = await thenPrune(platform, copying, {
         folder: to,
         vm,
         retention,
         prunesOthers,
       });
       return { point: summaryOf(point), read, made, ...pruned };
+    },
+    'clone-ahead': async ({ folder, vm }) => {
+      await mustNotDelayFailover(host);
+      const { repository, good } = await allOf(folder, vm);
+      const last = good
+        .slice(-1)
+        .flatMap((point) => point.manifest.disks.map((disk) => storedDisk(good, point, disk)));
+      await withExplainedErrors(repository, () => repository.cloneAhead(last));
+      return {};
     },
     points: async ({ folder, vm }) => {
       const { repository, ...all } = await allOf(folder, vm);
@@ -322,19 +297,4 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
       ...(read.what === 'all' ? { readAll: read.why ?? 'its changes are not known' } : {}),
     })),
   };
-}
-
-/** The agent of each host learns of new settings within this time. Shorter work need not ask the cluster again. */
-const learnMs = 60_000;
-const keptSchema = z.object({ editedAt: z.number() });
-
-/**
- * True if an admin may have changed the backup settings since long work began, which got its retention at that time.
- * `since`: Unix milliseconds.
- */
-async function mayHaveChanged({ clock, engine }: Host, since: number): Promise<boolean> {
-  if (clock.now() - since < learnMs) return false;
-  const { text = '' } = await new Revisions('backups').read(engine);
-  const kept = keptSchema.safeParse(parseJson(text)).data;
-  return kept !== undefined && kept.editedAt > since - learnMs;
 }

@@ -110,6 +110,8 @@ export const repositoryCalls = {
   },
   /** Reports progress: the number of bytes just read. */
   verify: { params: z.object({ disk: storedDiskSchema }), result: nothing },
+  /** Programs up to 0.3.0 lack it. */
+  cloneAhead: { params: z.object({ last: z.array(storedDiskSchema).max(1000) }), result: nothing },
 
   'disk.open': { params: z.object({ disk: storedDiskSchema }), result: handle.extend({ size: count }) },
   /** An empty result stands for zeros. */

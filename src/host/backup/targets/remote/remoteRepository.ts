@@ -28,6 +28,7 @@ export async function openRemote(connection: RepositoryConnection, name: string)
     changes: async (lists, part) => (await ask('changes', { lists: [...lists], part })).changed,
     verify: async (disk, { signal, onRead }) =>
       void (await ask('verify', { disk }, { signal, onProgress: onRead })),
+    cloneAhead: async (last) => void (await ask('cloneAhead', { last: [...last] })),
     openDisk: async (stored) => {
       const { disk, size } = await ask('disk.open', { disk: stored });
       return {

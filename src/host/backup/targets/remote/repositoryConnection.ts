@@ -1,4 +1,9 @@
-import { CancellationTokenSource, type MessageConnection, ResponseError } from 'vscode-jsonrpc/node';
+import {
+  CancellationTokenSource,
+  ErrorCodes,
+  type MessageConnection,
+  ResponseError,
+} from 'vscode-jsonrpc/node';
 import type { z } from 'zod';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { skipToPreamble } from '../../../linux/ssh/preamble.ts';
@@ -108,6 +113,8 @@ export class RepositoryConnection {
 
   #explained(error: unknown): unknown {
     if (error instanceof MinimeError) return error;
+    if (error instanceof ResponseError && error.code === ErrorCodes.MethodNotFound)
+      return this.#failures.otherProgram();
     const failure = error instanceof ResponseError ? failureSchema.safeParse(error.data).data : undefined;
     if (failure === undefined) return this.#brokenBy ?? this.#failures.lost(String(error));
     if ('info' in failure) return new MinimeError(failure.info);

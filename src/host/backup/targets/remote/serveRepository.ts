@@ -148,6 +148,11 @@ class Session {
         mustBeWithin(repository, disk);
         return await done(repository.verify(disk, { signal, onRead: onProgress }));
       },
+      cloneAhead: async ({ last }) => {
+        const repository = await there();
+        for (const disk of last) mustBeWithin(repository, disk);
+        return await done(repository.cloneAhead(last));
+      },
       'disk.open': async ({ disk }) => {
         const repository = await there();
         mustBeWithin(repository, disk);

@@ -76,6 +76,8 @@ export interface Repository {
     part: { first: number; blocks: number; parts: number },
   ): Promise<number[][]>;
   begin(uuid: string, options: DraftOptions): Promise<Draft>;
+  /** Does now what takes longest in the next `begin` with these disks, which are of one point. */
+  cloneAhead(last: readonly StoredDisk[]): Promise<void>;
 }
 
 export interface Room {

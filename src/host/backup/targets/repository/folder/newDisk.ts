@@ -12,6 +12,7 @@ import { HashFile } from '../images/hashFile.ts';
 import { type Reading, readChecked } from '../images/readChecked.ts';
 import type { WrittenDisk } from '../points/manifest.ts';
 import type { StoredDisk } from '../repository.ts';
+import { takeClone } from './nextImages.ts';
 
 export interface NewPlace {
   images: Images;
@@ -42,7 +43,8 @@ export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDis
   const { images, folder, clones } = place;
   const { target, size, base, standsAlone } = wanted;
   const begunAs = standsAlone === undefined ? base?.image : undefined;
-  const file = await images.make({ folder, name: target, size, clones }, begunAs);
+  const ready = begunAs !== undefined && base?.size === size ? await takeClone(base, folder) : undefined;
+  const file = ready ?? (await images.make({ folder, name: target, size, clones }, begunAs));
   const hashesPath = join(folder, `${target}.hashes`);
   const open: { close(): Promise<void> }[] = [];
   const discard = async (): Promise<void> => {

@@ -130,11 +130,13 @@ export class PointWriter {
       ...disks.map(({ takes, stored }) => takes ?? stored),
       ...files.map(({ bytes }) => inPieces(bytes.length)),
     ];
+    const warnings = [...(facts.warnings ?? []), ...disks.flatMap(({ target }) => this.#damageOf(target))];
     const content: Manifest = {
       format: 1,
       name,
       number,
       ...rest,
+      warnings: warnings.length === 0 ? undefined : warnings,
       timeZone: hostTimeZone(),
       disks,
       needs,
@@ -155,6 +157,15 @@ export class PointWriter {
     await Promise.all(files.map((file) => this.#draft.add(file.path, file.bytes)));
     await this.#draft.publish(name);
     return { repository, folder: join(repository.folder, uuid, name), manifest, kept: false };
+  }
+
+  /** What nobody knew before this point was begun. */
+  #damageOf(target: string): string[] {
+    const base = this.#draft.bases.get(target);
+    if (base === undefined || !('why' in base)) return [];
+    return [
+      `${target} was stored anew, since the last restore point could not be used (${base.why.replace(/\.$/, '')}). Verify the earlier ones.`,
+    ];
   }
 
   /** Undefined if the new point stores the disk anew. */
