@@ -14,21 +14,20 @@ export interface Filling {
   of: 'point' | 'vm';
 }
 
+export const isPlainQcow2 = ({ format, secret }: DiskImage): boolean =>
+  format === 'qcow2' && secret === undefined;
+
 /** Opens an image that was just made. Encrypted ones, and other formats than raw and qcow2, are left to QEMU. */
 export async function fillImage(
   runner: Runner,
   image: DiskImage,
   { size, of }: Filling,
 ): Promise<ImageWriter> {
-  const { path, format, secret, backing } = image;
+  const { path, format, backing } = image;
   const withQemu = () => openWithQemu(runner, image, 'r+');
-  if (format !== 'raw' && (format !== 'qcow2' || secret !== undefined)) return plainWriter(await withQemu());
+  if (format !== 'raw' && !isPlainQcow2(image)) return plainWriter(await withQemu());
   const file = new OutputFile(await openRegular(path, 'r+'));
   if (format === 'raw') return rawWriter(file, size, withQemu);
-  await file.resize(0).catch(async (error: unknown) => {
-    await file.close();
-    throw error;
-  });
   // For admins who restore with qemu-img alone. Minime itself takes the backing file from the manifest.
   const named = backing && {
     name: join('..', basename(dirname(backing.path)), basename(backing.path)),

@@ -6,7 +6,7 @@ import type { Runner } from '../../ports/runner.ts';
 import { ownPath } from '../../util/ownPath.ts';
 import type { Extent } from './blocks.ts';
 import type { Filling } from './fillImage.ts';
-import { fillImage } from './fillImage.ts';
+import { fillImage, isPlainQcow2 } from './fillImage.ts';
 import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './image.ts';
 import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
 import { openImage, serveImage } from './qemuImage.ts';
@@ -59,9 +59,16 @@ export interface Images {
   at(path: string): string;
 }
 
-/** Opens an image that `make` or `create` has just begun. */
+/** Opens an image that `make` has just begun. */
 export const openWriter = async (images: Images, file: DiskImage, filling: Filling): Promise<ImageWriter> =>
   (await images.fill?.(file, filling)) ?? plainWriter(await images.open(file, 'r+'));
+
+/** Creates an empty disk for a VM, and opens it. */
+export async function createWriter(images: Images, file: DiskImage, size: number): Promise<ImageWriter> {
+  if (images.fill !== undefined && isPlainQcow2(file)) await (await RawImage.create(file.path, 0)).close();
+  else await images.create(file, size);
+  return await openWriter(images, file, { size, of: 'vm' });
+}
 
 /** As in image headers and on the command line of `qemu-img`. */
 const urlOf = ({ socket, name }: ServedImage): string =>

@@ -17,6 +17,9 @@ declare const WebAssembly: {
 /** For how many blocks a first, second and third thread pay: each takes as long to start as 1,000 blocks to hash. */
 const startsAt = [512, 6000, 32_768] as const;
 
+/** The main thread needs a core too. */
+const mostThreads = (): number => Math.max(1, availableParallelism() - 1);
+
 class Thread {
   isReady = false;
   readonly waiting: { resolve: (answer: Answer) => void; reject: (error: Error) => void }[] = [];
@@ -93,7 +96,7 @@ export class Threads {
     const code = this.#code;
     while (code !== undefined && blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
       // Under a limit of virtual memory, a thread that finds no room would abort the process.
-      if (this.#started++ >= availableParallelism() || alignedMemory() === undefined) continue;
+      if (this.#started++ >= mostThreads() || alignedMemory() === undefined) continue;
       const thread: Thread = new Thread(code, () => this.#running.delete(thread));
       this.#running.add(thread);
     }

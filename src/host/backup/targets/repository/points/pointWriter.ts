@@ -3,6 +3,7 @@ import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { pieceBytes } from '../../../images/blocks.ts';
+import { threads } from '../../../images/jobs/threads.ts';
 import type { SigningKeys } from '../key.ts';
 import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
@@ -89,6 +90,9 @@ export class PointWriter {
     // A point that cannot be read now may have the next number: it must not count as newer than this one.
     const unknown = bad.filter((each) => each.number === 0).length;
     const number = Math.max(0, ...good.map(({ manifest }) => manifest.number), ...untrusted) + unknown;
+    const changed = (last?.manifest.disks ?? []).flatMap((disk) => disk.changed);
+    // It starts while the images are cloned.
+    threads.prepare(changed.reduce((sum, blocks) => sum + blocks, 0));
     const draft = await repository.begin(uuid, { last: disks, longestChain, signal });
     return new PointWriter(place, draft, { good, number, why, lost });
   }
