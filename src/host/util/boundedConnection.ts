@@ -6,6 +6,7 @@ import {
   StreamMessageReader,
 } from 'vscode-jsonrpc/node';
 import { limits } from '../../contract/limits.ts';
+import { LargeMessageReader } from './largeMessageReader.ts';
 import { type Encoded, WholeMessageWriter } from './wholeMessageWriter.ts';
 
 /**
@@ -18,6 +19,8 @@ const maximumWaiting = limits.peerMessages.value;
 export interface Codec {
   encode(message: Message): Encoded;
   decode(body: Buffer): Message;
+  /** Only if messages carry disk data. */
+  memoryFor?: (length: number) => Buffer;
 }
 
 const json: Codec = {
@@ -41,18 +44,27 @@ export function boundedConnection(
   }: { maximum?: number; codec?: Codec; mostUnread?: number } = {},
 ): MessageConnection {
   let waiting = 0;
-  const reader = new StreamMessageReader(input, {
-    contentTypeDecoder: {
-      name: 'application/json',
-      decode(body) {
-        waiting -= `Content-Length: ${body.length}\r\n\r\n`.length + body.length;
-        return Promise.resolve(codec.decode(Buffer.from(body.buffer, body.byteOffset, body.length)));
-      },
-    },
-  });
+  const decode = (body: Uint8Array): Message => {
+    waiting -= `Content-Length: ${body.length}\r\n\r\n`.length + body.length;
+    return codec.decode(Buffer.from(body.buffer, body.byteOffset, body.length));
+  };
+  const tooMuch = (): Error => new Error(`More than ${maximum} bytes came at once.`);
+  const { memoryFor } = codec;
+  const reader =
+    memoryFor === undefined
+      ? new StreamMessageReader(input, {
+          contentTypeDecoder: { name: 'application/json', decode: (body) => Promise.resolve(decode(body)) },
+        })
+      : new LargeMessageReader(input, {
+          decode,
+          bodyFor: (length) => {
+            if (length > maximum) throw tooMuch();
+            return memoryFor(length);
+          },
+        });
   input.on('data', (chunk: Buffer) => {
     waiting += chunk.length;
-    if (waiting > maximum) input.destroy(new Error(`More than ${maximum} bytes came at once.`));
+    if (waiting > maximum) input.destroy(tooMuch());
   });
   const encode = (message: Message): Encoded => {
     const { writableLength: unread = 0 } = output as Partial<Writable>;

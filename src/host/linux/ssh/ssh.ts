@@ -44,6 +44,16 @@ export function sshCommand(
   ];
 }
 
+/**
+ * A busy host may take longer to answer than we allow during a failover. Processors have instructions for AES, and none for
+ * the default, ChaCha20. `^` only puts it first, and needs OpenSSH 8.1.
+ */
+export const forDiskData = {
+  ServerAliveInterval: '10',
+  ServerAliveCountMax: '3',
+  Ciphers: '^aes128-gcm@openssh.com',
+};
+
 /** `ssh` skips a file that is missing. Only clusters with a host in FIPS mode have the first. */
 export const dispatchIdentities = [`${hostPaths.dispatch}/id_ecdsa`, `${hostPaths.dispatch}/id_ed25519`];
 

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import { copyBytes } from '../../../util/copyBytes.ts';
+import { freeChunk } from '../../../util/freeChunk.ts';
 
 /** With more unread bytes, the stream is paused. */
 const mostUnread = 2 ** 20;
@@ -90,6 +91,7 @@ export class Incoming {
       put(wanted, copied < chunk.length ? chunk.subarray(0, copied) : chunk);
       this.#unread -= copied;
       if (copied < chunk.length) this.#chunks.unshift(chunk.subarray(copied));
+      else freeChunk(this.#stream, chunk);
     }
     this.#wanted = undefined;
     wanted.resolve();

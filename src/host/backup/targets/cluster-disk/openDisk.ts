@@ -5,7 +5,13 @@ import {
 } from '../../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { Host } from '../../../host.ts';
-import { type OpenTransport, openProcess, routesToPeer, sshToPeer } from '../../../linux/ssh/ssh.ts';
+import {
+  forDiskData,
+  type OpenTransport,
+  openProcess,
+  routesToPeer,
+  sshToPeer,
+} from '../../../linux/ssh/ssh.ts';
 import type { Images } from '../../images/images.ts';
 import type { Failures } from '../remote/failures.ts';
 import { keepOpen } from '../remote/keepOpen.ts';
@@ -13,9 +19,6 @@ import { openWithin } from '../remote/openWithin.ts';
 import type { Repository } from '../repository/repository.ts';
 import { holdsBackupDisk } from './holdsDisk.ts';
 import { openHeld } from './openHeld.ts';
-
-/** Backups transfer much data: a busy host may take longer to answer than we allow during a failover. */
-const patient = { ServerAliveInterval: '10', ServerAliveCountMax: '3' };
 
 /**
  * Opens repositories on disks of the cluster by the name of the disk: locally, or through the host that holds
@@ -45,7 +48,7 @@ async function connect(
   const failures = failuresWith(name, holder);
   let failed: unknown = failures.refusal('');
   for (const way of routesToPeer(await host.config(), holder)) {
-    const transport = open([...sshToPeer(way, patient), serveDiskCommand(name)]);
+    const transport = open([...sshToPeer(way, forDiskData), serveDiskCommand(name)]);
     try {
       const options = { name: formatDiskPlace(name), failures, onBroken };
       return await openWithin(transport, options);

@@ -8,7 +8,7 @@ import {
 } from '../../../../contract/backups/machinePlace.ts';
 import type { Host } from '../../../host.ts';
 import { explainedByFips } from '../../../linux/ssh/fips.ts';
-import { type OpenTransport, openProcess, sshCommand } from '../../../linux/ssh/ssh.ts';
+import { forDiskData, type OpenTransport, openProcess, sshCommand } from '../../../linux/ssh/ssh.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
 import { mkdir, rm } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
@@ -71,8 +71,7 @@ async function commandTo(host: Host, place: MachinePlace, folder: string): Promi
       IdentityFile: keys.map(({ path }) => path),
       ...(hostKey === undefined ? knownHostsFiles : { UserKnownHostsFile: known, HostKeyAlias: alias }),
       ConnectTimeout: '10',
-      ServerAliveInterval: '10',
-      ServerAliveCountMax: '3',
+      ...forDiskData,
     },
   );
 }

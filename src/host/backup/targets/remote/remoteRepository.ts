@@ -1,6 +1,8 @@
+import { copyBytes } from '../../../util/copyBytes.ts';
 import type { Draft, DraftDisk, Repository } from '../repository/repository.ts';
 import { remoteSink } from './remoteSink.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
+import { giveBack } from './spareMemory.ts';
 
 /** A repository on another machine. `name`: shown to admins. */
 export async function openRemote(connection: RepositoryConnection, name: string): Promise<Repository> {
@@ -33,9 +35,13 @@ export async function openRemote(connection: RepositoryConnection, name: string)
       const { disk, size } = await ask('disk.open', { disk: stored });
       return {
         size,
-        read: async (offset, length) => {
+        read: async (offset, length, into) => {
           const { bytes } = await ask('disk.read', { disk, offset, length });
-          return bytes.length === 0 ? Buffer.alloc(length) : bytes;
+          if (bytes.length === 0) return Buffer.alloc(length);
+          if (into === undefined || bytes.length !== length) return bytes;
+          copyBytes(bytes, into, 0);
+          giveBack(bytes);
+          return into.subarray(0, length);
         },
         hashes: async (first, count) => (await ask('disk.hashes', { disk, first, count })).bytes,
         close: async () => void (await ask('disk.close', { disk })),

@@ -4,9 +4,7 @@ import { type Job, marks, recordsOf, type Span, spansWith } from '../../images/j
 import type { BlockSink } from '../repository/repository.ts';
 import { decodeKnown, encodeJob, garbled, mostJobBytes } from './jobBytes.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
-
-/** For messages. New ones would pile up faster than they are collected. */
-const spare: Buffer[] = [];
+import { borrow, giveBack } from './spareMemory.ts';
 
 /** A disk of a point that another machine makes. `takesJobs`: false up to 0.3.0, which needs whole blocks. */
 export function remoteSink(
@@ -26,10 +24,9 @@ export function remoteSink(
       known: async (blocks) =>
         decodeKnown((await ask('draft.known', { ...disk, blocks: [...blocks] })).bytes, blocks.length),
       write: async (job) => {
-        const buffer = spare.pop() ?? Buffer.allocUnsafeSlow(mostJobBytes);
-        const sent = encodeJob(job, buffer);
+        const sent = encodeJob(job, borrow(mostJobBytes));
         if (sent.blocks.length > 0) await ask('draft.job', { ...disk, ...sent });
-        spare.push(buffer);
+        giveBack(sent.bytes);
       },
     };
   }

@@ -6,6 +6,7 @@ import { transfer } from '../../images/jobs/transfer.ts';
 import type { DraftDisk } from '../repository/repository.ts';
 import { decodeJob, encodeKnown, garbled } from './jobBytes.ts';
 import type { CallParams } from './protocol.ts';
+import { giveBack } from './spareMemory.ts';
 
 /** Each takes a buffer, however little was sent. */
 const writesAtOnce = 6;
@@ -15,6 +16,8 @@ export class ServedDisk {
   readonly disk: DraftDisk;
   readonly #size: number;
   readonly #inTurn = pLimit(writesAtOnce);
+  /** Blocks. */
+  #received = 0;
 
   constructor(disk: DraftDisk, size: number) {
     this.disk = disk;
@@ -28,8 +31,14 @@ export class ServedDisk {
 
   async job(sent: CallParams<'draft.job'>): Promise<void> {
     this.#mustHave(sent.blocks);
-    threads.expect(sent.blocks.length);
-    const write = async (data: Buffer): Promise<void> => await this.disk.sink.write(decodeJob(sent, data));
+    // Nothing is hashed here, so one is enough.
+    this.#received += sent.blocks.length;
+    threads.prepare(this.#received);
+    const write = async (data: Buffer): Promise<void> => {
+      const job = decodeJob(sent, data);
+      giveBack(sent.bytes);
+      await this.disk.sink.write(job);
+    };
     await this.#inTurn(() => threads.withBuffer(lengthOf(sent.blocks, this.#size), write));
   }
 

@@ -1,5 +1,6 @@
 import type { Message } from 'vscode-jsonrpc/node';
 import type { Codec } from '../../../util/boundedConnection.ts';
+import { borrow } from './spareMemory.ts';
 
 /** Parameters or result of a call. `bytes`: disk data, sent as is. */
 type Carried = { bytes?: unknown } | undefined;
@@ -12,6 +13,7 @@ const mostCopied = 64 * 1024;
  * `bytes` of its `params` or `result`.
  */
 export const withBytes: Codec = {
+  memoryFor: borrow,
   encode: (message) => {
     const [name, carried] = carriedBy(message);
     const bytes = Buffer.isBuffer(carried?.bytes) ? carried.bytes : undefined;
