@@ -60,6 +60,20 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit }) => {
     await chain.expectImages();
   });
 
+  test('is continued by both programs after its image was cloned ahead', async () => {
+    const { vm, chain } = await begin('xfs', old);
+    await chain.backUp(old);
+    for (const program of [today, old]) {
+      await chain.cloneAhead();
+      expect(await chain.drafts()).toHaveLength(1);
+      await expectIncrement(vm, chain, program);
+      expect(await chain.drafts()).toEqual([]);
+    }
+    await chain.expectImages();
+    await chain.serveWith(old);
+    expect(await chain.cloneAhead()).toMatchObject({ error: { kind: 'protocol-mismatch' } });
+  });
+
   test('is continued if it has overlays on a raw image, as after a move from XFS', async () => {
     const { vm, chain, storage } = await begin('xfs', old);
     await chain.backUp(old);

@@ -63,6 +63,13 @@ export class Chain {
     return backup;
   }
 
+  /** As the agent has it done. Resolves with the answer. */
+  async cloneAhead(): Promise<unknown> {
+    const { lab, host } = this.#site;
+    const stdin = `${JSON.stringify({ name: 'clone-ahead', params: { folder: this.place, vm: this.#vm.uuid } })}\n`;
+    return JSON.parse(await lab.exec(host, ['node', today, 'backup', 'work'], { stdin }));
+  }
+
   async delete(point: string, program: string): Promise<void> {
     await this.vmcl(program, 'delete', point, '--yes');
     this.#contents.delete(point);
