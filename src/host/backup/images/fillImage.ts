@@ -28,6 +28,11 @@ export async function fillImage(
   if (format !== 'raw' && !isPlainQcow2(image)) return plainWriter(await withQemu());
   const file = new OutputFile(await openRegular(path, 'r+'));
   if (format === 'raw') return rawWriter(file, size, withQemu);
+  // The tables have holes, in which nothing old may show.
+  await file.resize(0).catch(async (error: unknown) => {
+    await file.close();
+    throw error;
+  });
   // For admins who restore with qemu-img alone. Minime itself takes the backing file from the manifest.
   const named = backing && {
     name: join('..', basename(dirname(backing.path)), basename(backing.path)),
