@@ -36,8 +36,12 @@ async function clone(images: Images, disk: StoredDisk, folder: string): Promise<
   );
   if (format !== 'raw') return await rm(path);
   const file = await openRegular(path, 'r+');
-  // After a power cut, a file with the final name must be complete.
-  await file.sync().finally(() => file.close());
+  try {
+    // After a power cut, a file with the final name must be complete.
+    await file.sync();
+  } finally {
+    await file.close();
+  }
   await rename(path, join(folder, nameOf(disk, before, await stateOf(path))));
 }
 
