@@ -193,7 +193,7 @@ export const vmBringsHostsDown = ({ uuid, name: vm }: Named, hosts: readonly str
   severity: 'error',
   subject: vm,
   down: [{ uuid, name: vm }],
-  title: `${vm} is no longer started: ${hosts.join(' and ')} failed just after starting it.`,
+  title: `${vm} is no longer started: ${[...new Set(hosts)].join(' and ')} failed just after starting it.`,
   cause:
     'A device passed through to it, or a fault of the hypervisor, may bring down every host that starts it.',
   remedy: `Find out why these hosts failed. ${decide(vm)}`,

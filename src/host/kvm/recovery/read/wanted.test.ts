@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { initialPolicy } from '../../../../contract/cluster/policy.ts';
-import type { JournalState } from '../../../quorum-disk/replay.ts';
+import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
+import { type JournalState, replay } from '../../../quorum-disk/replay.ts';
 import { readHomes } from './wanted.ts';
 
 const vm = { uuid: 'u', name: 'web', memory: 1, vcpus: 1 };
@@ -40,4 +41,26 @@ it('does not report a start that continued after the VM was handed over', () => 
     withoutRecord: 'none' as const,
   };
   expect(readHomes([view], initialPolicy).vms).toMatchObject([{ phase: 'handed', attempts: [ran] }]);
+});
+
+describe.each(['failover', 'rejoin'])('a journal of a %s that was begun again', (kind) => {
+  const read = (event: JournalEvent) => {
+    const begun = { what: 'begun', owner: 'n2', kind, homes: ['n1'], loss: '' } as JournalEvent;
+    const view = {
+      home: 'n1',
+      definitions: [],
+      record: { state: 'good' as const, value: { format: 1 as const, bootId: 'b', at: 1, vms: [] } },
+      moved: [{ uuid: 'u', name: 'web', to: 'n3', at: 2, state: 'away' as const }],
+      guests: new Map<string, string>(),
+      journal: replay([begun, event].map((event) => ({ id: 'i', at: 3, event }))),
+      withoutRecord: 'none' as const,
+    };
+    return readHomes([view], initialPolicy).vms;
+  };
+
+  it('does not bring back a VM that has left the disk, because a host once died with it', () =>
+    expect(read({ what: 'host-died', uuid: 'u', host: 'n2', diedAt: 1 })).toEqual([]));
+
+  it('still has the name of a VM that has left only this disk', () =>
+    expect(read({ what: 'elsewhere', uuid: 'u', host: 'n3' })).toMatchObject([{ name: 'web' }]));
 });

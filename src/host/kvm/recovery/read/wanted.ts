@@ -77,9 +77,10 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
     const journaled = view.journal?.vms.get(uuid);
     const definition = definitions.get(uuid);
     const figures = wanted.get(uuid);
-    const name =
-      figures?.name ?? (definition?.state === 'good' ? definition.name : (journaled?.name ?? uuid));
+    if (definition === undefined && figures === undefined && hasOnlyDeaths(journaled)) continue;
     const good = definition?.state === 'good' ? definition : undefined;
+    // Not every event of a journal has the name.
+    const { name = uuid } = figures ?? good ?? view.moved.find((vm) => vm.uuid === uuid) ?? journaled ?? {};
     const planned = view.journal?.planned.get(uuid);
     const belongsTo = view.guests.get(uuid);
     const base: Draft & { savedAt: number } = {
@@ -129,6 +130,10 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
   }
   return drafts;
 }
+
+/** That is all that a journal which was begun again keeps of a VM that has left the disk. The record has the rest. */
+const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
+  vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
 
 interface Judgement {
   /** Undefined if the VM is not part of this failover. */
