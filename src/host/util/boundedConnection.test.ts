@@ -1,20 +1,23 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import type { MessageConnection } from 'vscode-jsonrpc/node';
-import { boundedConnection } from './boundedConnection.ts';
+import { boundedConnection, type Codec } from './boundedConnection.ts';
 
 const framed = (message: object): string => {
   const text = JSON.stringify({ jsonrpc: '2.0', ...message });
   return `Content-Length: ${Buffer.byteLength(text)}\r\n\r\n${text}`;
 };
 
-function connect(maximum: number): {
+function connect(
+  maximum: number,
+  codec?: Codec,
+): {
   input: PassThrough;
   closed: Promise<void>;
   connection: MessageConnection;
 } {
   const input = new PassThrough();
-  const connection = boundedConnection(input, new PassThrough(), { maximum });
+  const connection = boundedConnection(input, new PassThrough(), { maximum, ...(codec && { codec }) });
   connection.onError(() => undefined);
   const closed = new Promise<void>((resolve) => connection.onClose(() => resolve()));
   connection.listen();
@@ -51,6 +54,24 @@ it('closes if messages arrive faster than they are processed', async () => {
   input.write(framed({ method: 'note' }).repeat(10_001));
   await closed;
   expect(input.destroyed).toBe(true);
+});
+
+it('closes if many small messages arrive between disk data faster than they are processed', async () => {
+  const { input, connection } = connect(100_000, {
+    encode: () => Buffer.of(),
+    decode: (body) => JSON.parse(body.toString()),
+    memoryFor: (length) => Buffer.alloc(length),
+  });
+  let heard = 0;
+  connection.onNotification('note', () => void heard++);
+  const some = framed({ method: 'note' }).repeat(1000);
+  for (let count = 1; count <= 5; count++) {
+    input.write(some);
+    await expect.poll(() => heard).toBe(count * 1000);
+  }
+  expect(input.destroyed).toBe(false);
+  for (let count = 0; count < 5; count++) input.write(some);
+  await expect.poll(() => input.destroyed).toBe(true);
 });
 
 it('writes each message in one piece', async () => {

@@ -1,4 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   createMessageConnection,
   type Message,
@@ -6,6 +7,7 @@ import {
   StreamMessageReader,
 } from 'vscode-jsonrpc/node';
 import { limits } from '../../contract/limits.ts';
+import { oneAtATime } from '../../util/queue.ts';
 import { LargeMessageReader } from './largeMessageReader.ts';
 import { type Encoded, WholeMessageWriter } from './wholeMessageWriter.ts';
 
@@ -44,9 +46,18 @@ export function boundedConnection(
   }: { maximum?: number; codec?: Codec; mostUnread?: number } = {},
 ): MessageConnection {
   let waiting = 0;
+  const release = ({ length }: { length: number }): void => {
+    waiting -= `Content-Length: ${length}\r\n\r\n`.length + length;
+  };
   const decode = (body: Uint8Array): Message => {
-    waiting -= `Content-Length: ${body.length}\r\n\r\n`.length + body.length;
+    release(body);
     return codec.decode(Buffer.from(body.buffer, body.byteOffset, body.length));
+  };
+  const inTurn = oneAtATime();
+  // The connection processes one message in each turn of the event loop, and keeps the others until then.
+  const decodeAtOnce = (body: Buffer): Message => {
+    void inTurn(() => nextTurn().then(() => release(body)));
+    return codec.decode(body);
   };
   const tooMuch = (): Error => new Error(`More than ${maximum} bytes came at once.`);
   const { memoryFor } = codec;
@@ -56,7 +67,7 @@ export function boundedConnection(
           contentTypeDecoder: { name: 'application/json', decode: (body) => Promise.resolve(decode(body)) },
         })
       : new LargeMessageReader(input, {
-          decode,
+          decode: decodeAtOnce,
           bodyFor: (length) => {
             if (length > maximum) throw tooMuch();
             return memoryFor(length);
