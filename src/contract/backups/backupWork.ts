@@ -304,7 +304,13 @@ export const backupWork = {
       retention: retentionSchema,
       prunesOthers,
     }),
-    result: z.object({ point: pointSummarySchema, read: bytes, made: z.boolean(), ...afterwards }),
+    result: z.object({
+      point: pointSummarySchema,
+      read: bytes,
+      made: z.boolean(),
+      warnings: z.array(z.string()).optional(),
+      ...afterwards,
+    }),
   },
   /** Clones the images of the latest point for the next one, which then need not wait for that. */
   'clone-ahead': { params: ofVm, result: nothing },

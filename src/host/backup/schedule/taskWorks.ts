@@ -6,7 +6,7 @@ import {
   type Retention,
 } from '../../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
-import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import type { BackupWorkParams, BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
@@ -198,11 +198,17 @@ export class TaskFactory {
         read: result.read,
         held: result.held,
       });
-      if (result.warnings !== undefined)
-        notifyInBackground(this.#host, backupWarningsMessage(vm.name, result.warnings));
-      if (result.isSlowToClone) this.cloning.add(repository, vm.uuid);
+      this.#afterNewPoint(vm, repository, result);
       return backedUpText(result);
     });
+  }
+
+  #afterNewPoint(vm: BackedUpVm, repository: string, result: BackupWorkResult<'back-up' | 'copy'>): void {
+    if (result.warnings !== undefined) {
+      const lines = [...result.warnings, `The restore point is in ${repository}.`];
+      notifyInBackground(this.#host, backupWarningsMessage(vm.name, lines));
+    }
+    if (result.isSlowToClone) this.cloning.add(repository, vm.uuid);
   }
 
   async #rankOf({ uuid }: BackedUpVm): Promise<number | undefined> {
@@ -247,7 +253,7 @@ export class TaskFactory {
         held,
         copiedAt: this.#host.clock.now(),
       });
-      if (result.isSlowToClone) this.cloning.add(repository, vm.uuid);
+      this.#afterNewPoint(vm, repository, result);
       return copiedText(result);
     });
   }

@@ -20,7 +20,7 @@ interface Pruning {
   prunesOthers: boolean | undefined;
 }
 
-type Afterwards = Omit<BackupWorkResult<'copy'>, 'point' | 'read' | 'made'>;
+type Afterwards = Omit<BackupWorkResult<'copy'>, 'point' | 'read' | 'made' | 'warnings'>;
 
 /** Waits for a new restore point, then deletes what the retention no longer keeps. If that fails, the point is good all the same. */
 export async function thenPrune<T>(

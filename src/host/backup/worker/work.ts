@@ -12,6 +12,7 @@ import type { InPoint } from '../../../contract/backups/pointFiles.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { aborted } from '../../../util/time.ts';
 import { seenGeneration } from '../../copies/order.ts';
 import { probe } from '../../vmware/hosts/probe/probe.ts';
 import { importVm } from '../import/importVm.ts';
@@ -157,15 +158,21 @@ export function workers(platform: Platform): Workers {
         retention,
         prunesOthers,
       });
-      return { point: summaryOf(point), read, made, ...pruned };
+      const warnings = made ? point.manifest.warnings : undefined;
+      return { point: summaryOf(point), read, made, warnings, ...pruned };
     },
-    'clone-ahead': async ({ folder, vm }) => {
+    'clone-ahead': async ({ folder, vm }, { signal }) => {
       await mustNotDelayFailover(host);
       const { repository, good } = await allOf(folder, vm);
       const last = good
         .slice(-1)
         .flatMap((point) => point.manifest.disks.map((disk) => storedDisk(good, point, disk)));
-      await withExplainedErrors(repository, () => repository.cloneAhead(last));
+      // A clone that is cut off never gets its name.
+      await Promise.race([
+        withExplainedErrors(repository, () => repository.cloneAhead(last)),
+        aborted(signal),
+      ]);
+      signal.throwIfAborted();
       return {};
     },
     points: async ({ folder, vm }) => {

@@ -25,6 +25,7 @@ import { contentOf } from '../../restore/kvm/pointContent.ts';
 import { filesOf } from '../../sources/libvirt/definition.ts';
 import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
+import { flipBit, testFolder } from '../../testing/testFolder.ts';
 import { readme } from './folder/readme.ts';
 import { type Point, storedDisk } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
@@ -43,18 +44,10 @@ describe.each([
 ])('a repository with $kind, $where', ({ kind, format, where }) => {
   let base: string;
   const open = where === 'here' ? undefined : openServed;
-  const mounts = kind === 'clones';
   beforeAll(async () => {
-    base = await mkdtemp(join(tmpdir(), 'minime-backup-test-'));
-    if (!mounts) return;
-    execFileSync('truncate', ['--size=320M', `${base}.xfs`]);
-    execFileSync('mkfs.xfs', ['-q', `${base}.xfs`]);
-    execFileSync('mount', ['-o', 'loop', `${base}.xfs`, base]);
-  });
-  afterAll(async () => {
-    if (mounts) execFileSync('umount', [base]);
-    await rm(base, { recursive: true, force: true });
-    await rm(`${base}.xfs`, { force: true });
+    const made = await testFolder({ isXfs: kind === 'clones' });
+    base = made.folder;
+    return made.remove;
   });
   beforeEach(async () => {
     site = await SampleRepository.create(await mkdtemp(join(base, 'test-')), open);
@@ -129,6 +122,7 @@ describe.each([
       await writeFile(path, (await readFile(path)).fill(1, byte, byte + 1));
       const point = await site.backUp();
       expect(point.manifest.disks[0]?.image.parent).toBeNull();
+      expect(point.manifest.warnings).toEqual([expect.stringMatching(/^vda was stored anew/)]);
       await mustHold(point);
     }
   });
@@ -259,6 +253,7 @@ describe.each([
     await flipBit(join(first.folder, 'vda.hashes'), 0);
     const second = await site.backUp();
     expect(second.manifest.disks[0]?.stored).toBe(mib);
+    expect(second.manifest.warnings).toEqual([expect.stringMatching(/^vda was stored anew/)]);
     await mustHold(second);
   });
 
@@ -334,68 +329,6 @@ describe.each([
     expect((await used()) - before).toBeLessThan(400);
   });
 
-  describe.each(onlyWith('clones'))('with %s made ahead', () => {
-    let last: Point;
-    let clone: string;
-    const hidden = async () =>
-      (await readdir(join(site.folder, uuid))).filter((name) => name.startsWith('.'));
-    const disks = () => last.manifest.disks.map((disk) => storedDisk([last], last, disk));
-    beforeEach(async () => {
-      site.disk.write(0, randomBytes(mib));
-      last = await site.backUp();
-      for (const repository of [site.place.repository, await openServed(site.folder)])
-        await repository.cloneAhead(disks());
-      const folder = join(site.folder, uuid, ...(await hidden()));
-      clone = join(folder, ...(await readdir(folder)));
-      site.disk.write(8192, randomBytes(10));
-    });
-
-    it('makes the next point of it', async () => {
-      const [{ ino }, held] = [await stat(clone), await site.readBack(last)];
-      const point = await site.backUp('changes');
-      expect((await stat(imagePath(point))).ino).toBe(ino);
-      await mustHold(point);
-      await mustHold(last, held);
-      expect(await hidden()).toEqual([]);
-    });
-
-    it.each([
-      ['it was written to', () => flipBit(clone, 500_000).then(() => utimes(clone, 1, 1))],
-      ['it was cut', () => truncate(clone, 4096)],
-      ['it has another name too', () => link(clone, join(site.folder, 'other'))],
-      ['it is a link', () => rm(clone).then(() => symlink(imagePath(last), clone))],
-      ['it is a folder', () => rm(clone).then(() => mkdir(clone))],
-      ['it was not finished', () => rename(clone, join(clone, '..', 'vda.raw'))],
-      ['the disk has grown', async () => site.disk.grow(mib)],
-      [
-        'the last image was replaced',
-        () => copyFile(clone, `${site.folder}.raw`).then(() => rename(`${site.folder}.raw`, imagePath(last))),
-      ],
-    ])('clones again if %s', async (_what, fault) => {
-      // While it is open, no other file gets its number.
-      const held = await openRegular(clone, 'r');
-      onTestFinished(() => held.close());
-      await fault();
-      const point = await site.backUp();
-      expect((await stat(imagePath(point))).ino).not.toBe((await held.stat()).ino);
-      expect(point.manifest.disks[0]?.stored).toBe(4096);
-      expect(await site.verdicts()).toEqual([true, true]);
-      expect(await hidden()).toEqual([]);
-    });
-
-    it('drops it for a full backup', async () => {
-      await site.backUp('all', { full: true });
-      expect(await hidden()).toEqual([]);
-    });
-
-    it('keeps no data of a deleted point', async () => {
-      await site.place.repository.remove({ uuid, name: last.manifest.name });
-      expect(await hidden()).toEqual([]);
-      await expect(site.place.repository.cloneAhead(disks())).rejects.toThrow('ENOENT');
-      expect(await hidden()).toEqual([]);
-    });
-  });
-
   it.each(onlyWith('overlays'))('begins a new chain by a copy, and deletes the old one then', async () => {
     site.disk.write(0, randomBytes(mib));
     const chain = { longestChain: 2 };
@@ -426,11 +359,3 @@ describe.each([
     expect((await site.readBack(second)).equals(site.disk.content)).toBe(true);
   });
 });
-
-async function flipBit(path: string, position: number): Promise<void> {
-  const file = await open(path, 'r+');
-  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, position);
-  buffer[0] = (buffer[0] ?? 0) ^ 1;
-  await file.write(buffer, 0, 1, position);
-  await file.close();
-}

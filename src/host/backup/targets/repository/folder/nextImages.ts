@@ -1,5 +1,6 @@
 // Each scattered change splits a clone into more extents, so cloning takes longer with every point. It need not wait for
 // the next backup. Like the fingerprints, these files only save time.
+import { randomUUID } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { lstat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -31,7 +32,8 @@ export async function cloneAhead(images: Images, disks: readonly StoredDisk[]): 
 async function clone(images: Images, disk: StoredDisk, folder: string): Promise<void> {
   const before = await stateOf(disk.image.path);
   const { path, format } = await images.make(
-    { folder, name: disk.target, size: disk.size, clones: true },
+    // Another host may replace the folder meanwhile, and clone too.
+    { folder, name: `.${randomUUID()}`, size: disk.size, clones: true },
     disk.image,
   );
   if (format !== 'raw') return await rm(path);
