@@ -21,6 +21,6 @@ export interface BackupWork {
     params: BackupWorkParams<K>,
     options?: BackupWorkOptions,
   ): Promise<BackupWorkResult<K>>;
-  /** Reports how many backups run or wait, so that the process of the next one can start ahead. */
+  /** Reports how many backups run or wait, so that a process can be ready for the next one. */
   expectBackups?(count: number): void;
 }

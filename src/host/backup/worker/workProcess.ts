@@ -12,7 +12,7 @@ import {
 import { errorInfoSchema, MinimeError } from '../../../contract/errors.ts';
 import type { BackupWork, BackupWorkOptions } from '../../ports/backupWork.ts';
 import { parseJson } from '../../util/json.ts';
-import { type Child, SpareProcess } from './spareProcess.ts';
+import { type Child, letGo, SpareProcesses } from './spareProcesses.ts';
 
 /** Work that is quick unless the storage hangs, and its time limit. All other work monitors its storage itself. */
 const quickMs: { [K in BackupWorkName]?: number } = {
@@ -42,63 +42,89 @@ const cancelMs = (name: BackupWorkName): number => (name === 'restore' ? 180_000
  */
 const nicenessOf = (name: BackupWorkName): number => (name in quickMs ? 0 : 10);
 
+/**
+ * Starting a process and compiling its code costs more than a small increment. So a process takes the next backup too,
+ * unless its last one failed or took so long that it may have given up on something that hangs.
+ */
+const smallBackupMs = 10_000;
+/** Bounds what it can leak, and how old its connections and settings get. */
+const reusedForMs = 60_000;
+
+const doneSchema = z.object({ result: z.unknown(), staysReady: z.boolean().optional() });
+
 /** One line of output, see `vmcl backup work`. */
 const lineSchema = z.union([
   z.object({ progress: workProgressSchema }),
-  z.object({ result: z.unknown() }),
+  doneSchema,
   z.object({ error: errorInfoSchema }),
 ]);
 
-/** Runs each piece of work in its own process. `command`: this program and its first arguments. */
+/** Runs work in other processes, one piece at a time in each. `command`: this program and its first arguments. */
 export function workProcesses(command: readonly string[]): BackupWork {
-  const spare = new SpareProcess(command, () => start(command, 'back-up'));
+  const spares = new SpareProcesses(command, () => start(command, 'back-up'));
   const backups = { expected: 0, running: 0 };
   const backUp = async (params: unknown, options: BackupWorkOptions): Promise<unknown> => {
-    const working = inProcess(spare.take(), { name: 'back-up', params }, options);
-    if (backups.expected > ++backups.running) spare.prepare();
-    return await working.finally(() => backups.running--);
+    const [taken, began] = [spares.take(), performance.now()];
+    const staysReady = began - taken.startedAt < reusedForMs;
+    const working = inProcess(taken.child, { name: 'back-up', params, staysReady }, options);
+    if (backups.expected > ++backups.running && !staysReady) spares.prepare();
+    let isFit = false;
+    try {
+      const done = await working;
+      isFit =
+        done.staysReady === true && taken.child.stdin.writable && performance.now() - began < smallBackupMs;
+      return done.result;
+    } finally {
+      if (backups.expected > backups.running-- && isFit) spares.keep(taken);
+      else letGo(taken.child);
+    }
+  };
+  const once = async (
+    name: BackupWorkName,
+    params: unknown,
+    options: BackupWorkOptions,
+  ): Promise<unknown> => {
+    const child = start(command, name);
+    return (await inProcess(child, { name, params }, options).finally(() => letGo(child))).result;
   };
   return {
     do: async (name, params, options = {}) => {
-      const result = await (name === 'back-up'
-        ? backUp(params, options)
-        : inProcess(start(command, name), { name, params }, options));
+      const result = await (name === 'back-up' ? backUp(params, options) : once(name, params, options));
       // The schema of `name` returns the matching type.
       return backupWork[name].result.parse(result) as never;
     },
     expectBackups: (count) => {
       backups.expected = count;
-      if (count <= backups.running) spare.dismiss();
+      if (count <= backups.running) spares.dismissAll();
     },
   };
 }
 
 function start([program = '', ...args]: readonly string[], name: BackupWorkName): Child {
   const child = spawn(program, [...args, name], { stdio: ['pipe', 'pipe', 'inherit'] });
+  for (const each of [child, child.stdin]) each?.on('error', () => undefined);
   if (child.pid !== undefined) yieldToOthers(child.pid, name);
   return child;
 }
 
 function inProcess(
   child: Child,
-  request: { name: BackupWorkName; params: unknown },
+  request: { name: BackupWorkName; params: unknown; staysReady?: boolean },
   { signal, onProgress }: BackupWorkOptions,
-): Promise<unknown> {
+): Promise<z.infer<typeof doneSchema>> {
   const limitMs = quickMs[request.name];
   return new Promise((resolve, reject) => {
     const lines = createInterface({ input: child.stdout });
     let timer: NodeJS.Timeout | undefined;
-    // A process stuck on dead storage cannot even be killed: its last line counts, and we do not wait for its
-    // exit.
     const settle = (act: () => void): void => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', callOff);
+      child.off('error', onError).off('close', onClose);
       lines.close();
-      child.stdin.destroy();
-      child.stdout.destroy();
-      child.unref();
       act();
     };
+    const onError = (error: Error): void => settle(() => reject(notStarted(error)));
+    const onClose = (): void => settle(() => reject(diedSilently(child.signalCode)));
     const giveUp = (): void => {
       child.kill('SIGKILL');
       settle(() =>
@@ -113,15 +139,13 @@ function inProcess(
       clearTimeout(timer);
       timer = setTimeout(giveUp, cancelMs(request.name));
     };
-    child.on('error', (error) => settle(() => reject(notStarted(error))));
-    child.on('close', (_code, signal) => settle(() => reject(diedSilently(signal))));
-    child.stdin.on('error', () => undefined);
+    child.on('error', onError).on('close', onClose);
     lines.on('line', (line) => {
       const said = lineSchema.safeParse(parseJson(line)).data;
       if (said === undefined) return;
       if ('progress' in said) onProgress?.(said.progress);
       else if ('error' in said) settle(() => reject(new MinimeError(said.error)));
-      else settle(() => resolve(said.result));
+      else settle(() => resolve(said));
     });
     child.stdin.write(`${JSON.stringify(request)}\n`);
     if (limitMs !== undefined) timer = setTimeout(giveUp, limitMs);
