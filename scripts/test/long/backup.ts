@@ -29,6 +29,13 @@ export const backupSuites: readonly LongSuite[] = [
     ],
   },
   {
+    name: 'recovery-cluster',
+    needs: ['lab', 'chromium'],
+    runs: [e2e('recovery-cluster')],
+    minutes: 7,
+    guards: ['src/ui/features/backups/recovery', 'test/lab/recovery'],
+  },
+  {
     name: 'backup',
     needs: ['lab', 'sshd'],
     runs: [lab('backup')],

@@ -30,12 +30,15 @@ export async function bareHost(
 }
 
 /** Destroys the host. Resolves with a bare one with Debian 13, which has nothing of it but the repository. */
-export async function replaceHost(old: Lab, onProgress: (line: string) => void): Promise<Lab> {
-  await old.kill('n1');
+export const replaceHost = (old: Lab, onProgress: (line: string) => void): Promise<Lab> =>
+  replaceSite(old, () => bareHost(old.name, '13', onProgress));
+
+export async function replaceSite(old: Lab, makeNew: () => Promise<Lab>): Promise<Lab> {
+  await old.kill(...old.hosts.map(({ name }) => name));
   const saved = await mkdtemp(join(tmpdir(), 'minime-repository-'));
   try {
     await must(['cp', '--archive', join(old.sharedDirectory, 'backups'), saved]);
-    const lab = await bareHost(old.name, '13', onProgress);
+    const lab = await makeNew();
     await must(['cp', '--archive', join(saved, 'backups'), lab.sharedDirectory]);
     return lab;
   } finally {

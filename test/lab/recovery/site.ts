@@ -49,6 +49,13 @@ export async function addVms(lab: Lab, onProgress: (line: string) => void): Prom
   await shell(lab, 'virsh autostart ns; virsh autostart ledger');
 }
 
+export const nightly: BackupJob = {
+  ...{ name: 'Nightly', repository: 'Backups', limit: 0, verify: 'no' },
+  vms: { kind: 'all', except: [] },
+  schedule: { days: [1, 2, 3, 4, 5, 6, 7], times: ['02:00'] },
+  retention: { last: 7, days: 7, weeks: 0, months: 0, years: 0 },
+};
+
 export interface Before {
   committed: Committed;
   cards: string;
@@ -74,13 +81,11 @@ export async function backUpSite(console_: LabConsole): Promise<Before> {
   const settings = { email: { to: ['root@localhost'] }, webhook: { url: webhook } };
   await console_.call('notifications.set', { clusterId, settings, revision: 0 });
   const committed = await lab.guests.database('n1', 'ledger').untilWriting();
-  const job: BackupJob = {
-    ...{ name: 'Nightly', repository: 'Backups', limit: 0, verify: 'no' },
-    vms: { kind: 'all', except: [] },
-    schedule: { days: [1, 2, 3, 4, 5, 6, 7], times: ['02:00'] },
-    retention: { last: 7, days: 7, weeks: 0, months: 0, years: 0 },
-  };
-  await console_.call('backups.set', { clusterId, settings: { ...withoutJobs, jobs: [job] }, revision: 1 });
+  await console_.call('backups.set', {
+    clusterId,
+    settings: { ...withoutJobs, jobs: [nightly] },
+    revision: 1,
+  });
   await console_.until(
     'all VMs are backed up',
     ({ hosts: [host] }) =>

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { allSent } from '../../notify/send.ts';
 import { setNotifications } from '../../notify/settings.ts';
@@ -212,3 +213,34 @@ it('notifies the admins if the weekly verification finds damage in an older rest
   expect(fake.mails.map(({ text }) => text.includes(problem))).toEqual([true]);
   await rm(folder, { recursive: true });
 });
+
+it.each(['back-up', 'copy'] as const)(
+  'sends the warnings of a new restore point after a %s',
+  async (kind) => {
+    const folder = await mkdtemp(join(tmpdir(), 'minime-works-'));
+    const fake = new FakeHost(folder);
+    fake.define(vm.uuid, vm.name);
+    await setNotifications(
+      fake.host,
+      { email: { to: ['ops@example.net'] }, webhook: null },
+      { revision: 0, by: 'admin' },
+    );
+    fake.backupWork = async () => ({ ...result, made: true, warnings: ['vda was stored anew.'] });
+    const job = {
+      repository: 'Main',
+      from: 'Other',
+      vms: { kind: 'all', except: [] },
+      retention: backupDefaults.retention,
+    };
+    const settings = { repositories: [repository, { name: 'Other', folder: '/other' }], jobs: [job] };
+    const factory = new TaskFactory(fake.host, await BackupMemory.read(fake.host), () => settings as never);
+    await factory.of({ kind, vm, repository: 'Main' })(
+      new AbortController().signal,
+      () => undefined,
+      (wait) => wait(),
+    );
+    await allSent();
+    expect(fake.mails.map(({ text }) => text)).toEqual([expect.stringMatching(/stored anew.*is in Main/s)]);
+    await rm(folder, { recursive: true });
+  },
+);
