@@ -106,6 +106,10 @@ test('Restore all spreads the VMs over the new cluster, on its shared storage', 
 });
 
 test('a restored VM fails over', async () => {
+  const [vm] = await lab.guests.list('n3', 'running');
+  await watching.until(`the quorum disk of n3 wants ${vm}`, async () =>
+    (await lab.exec('n3', ['cat', '/var/lib/minime/quorum/n3/running.json'])).includes(`"${vm}"`),
+  );
   await lab.kill('n3');
   await watching.until(
     'all VMs run again',

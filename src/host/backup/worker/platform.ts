@@ -1,5 +1,6 @@
 import type { Host } from '../../host.ts';
 import { PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
+import { type OpenTransport, openProcess, type Transport } from '../../linux/ssh/ssh.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
 import type { Boots } from '../restore/kvm/boot/boots.ts';
@@ -15,6 +16,8 @@ import type { Repository } from '../targets/repository/repository.ts';
 export interface Platform extends Storage {
   source: BackupSource;
   boots: Boots;
+  /** Gives `work` connections of its own. Between two tasks, a backup disk may move, or a machine reboot unnoticed. */
+  forOneTask?<T>(work: (platform: Platform) => Promise<T>): Promise<T>;
 }
 
 type Open<Place> = (place: Place) => Promise<Repository>;
@@ -28,17 +31,32 @@ function whenNeeded<Place>(load: () => Promise<Open<Place>>): Open<Place> {
   };
 }
 
-export function linuxPlatform(host: Host, runner: Runner): Platform {
+export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = openProcess): Platform {
   const images = { ...qemuImages(runner), forVms: linuxForVms(runner) };
   return {
     host,
     images,
     source: withVmware(host, libvirtSource(host, runner)),
     boots: libvirtBoots(host, runner, images),
-    reach: whenNeeded(async () => (await import('../targets/remote/reachOverSsh.ts')).reachOverSsh(host)),
+    reach: whenNeeded(async () =>
+      (await import('../targets/remote/reachOverSsh.ts')).reachOverSsh(host, open),
+    ),
     openDisk: whenNeeded(async () =>
-      (await import('../targets/cluster-disk/openDisk.ts')).openDisks(host, images),
+      (await import('../targets/cluster-disk/openDisk.ts')).openDisks(host, images, open),
     ),
     physicalDisks: () => new PhysicalDisks(runner),
+    forOneTask: async (work) => {
+      const opened: Transport[] = [];
+      const own = linuxPlatform(host, runner, (argv) => {
+        const transport = open(argv);
+        opened.push(transport);
+        return transport;
+      });
+      try {
+        return await work(own);
+      } finally {
+        for (const transport of opened) transport.stop();
+      }
+    },
   };
 }

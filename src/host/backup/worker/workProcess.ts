@@ -47,7 +47,7 @@ const nicenessOf = (name: BackupWorkName): number => (name in quickMs ? 0 : 10);
  * unless its last one failed or took so long that it may have given up on something that hangs.
  */
 const smallBackupMs = 10_000;
-/** Bounds what it can leak, and how old its connections and settings get. */
+/** Bounds what it can leak, and how old its settings get. */
 const reusedForMs = 60_000;
 
 const doneSchema = z.object({ result: z.unknown(), staysReady: z.boolean().optional() });

@@ -77,6 +77,9 @@ describe('a repository on a disk of the cluster', () => {
       { folder: '/var/lib/minime/backup/san-1', fsType: 'xfs', source: '/dev/sdb', readOnly: false },
     ];
     await expect(openDisk()).rejects.toThrow('There is no backup repository in /var/lib/minime/backup/san-1');
+    await expect(openDisk()).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining('Never mount it') },
+    });
     expect(asked).toEqual([]);
   });
 });

@@ -20,7 +20,7 @@ import { alias, knownHostsFiles, typeOf } from './knownKey.ts';
 import { openWithin } from './openWithin.ts';
 import { sshKeysOf } from './sshKey.ts';
 
-/** Opens repositories on other machines, over one connection to each that lasts as long as this process. */
+/** Opens repositories on other machines, over one connection to each. */
 export const reachOverSsh = (
   host: Host,
   open: OpenTransport = openProcess,

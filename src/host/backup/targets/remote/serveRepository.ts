@@ -200,7 +200,6 @@ class Session {
       'draft.abandon': async ({ draft }) => {
         const given = this.#draft(draft);
         this.#drafts.delete(draft);
-        for (const key of this.#making.keys()) if (key.startsWith(`${draft} `)) this.#making.delete(key);
         return await done(given.abandon());
       },
     };

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { backupDiskFolder } from '../../../../../contract/backups/backupDisk.ts';
 import type { Place } from '../../../../../contract/backups/backupWork.ts';
 import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
@@ -36,7 +37,9 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
     throw new NoMarker({
       kind: 'not-found',
       message: `There is no backup repository in ${folder}.`,
-      remedy: `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
+      remedy: folder.startsWith(backupDiskFolder(''))
+        ? 'Its disk may have moved to another host. Try again. Never mount it yourself: only the cluster may.'
+        : `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
     });
   }
   const marker = readStored(parseJson(text), markerSchema);
