@@ -81,7 +81,7 @@ it('starts the next process during the last backup of an old one', async () => {
 it.each<[string, () => Promise<unknown>]>([
   ['has failed', () => backUp('bad').catch(() => undefined)],
   ['was cancelled too late', () => backUp('web', { signal: AbortSignal.abort() })],
-  ['took long', () => Promise.all([backUp(), vi.advanceTimersByTime(10_000)])],
+  ['took long', () => Promise.all([backUp(), Promise.resolve(vi.advanceTimersByTime(10_000))])],
   ['was made by an earlier release', () => backUp('old')],
 ])('takes a new process after a backup that %s', async (_what, make) => {
   stopTime();

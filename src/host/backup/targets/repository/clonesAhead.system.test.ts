@@ -1,13 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
   copyFile,
   link,
   mkdir,
   mkdtemp,
-  open,
   readdir,
-  readFile,
   rename,
   rm,
   stat,
@@ -16,23 +13,15 @@ import {
   utimes,
   writeFile,
 } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../../ports/clock.ts';
+import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { openRegular } from '../../../util/unfollowing.ts';
 import { type Images, qemuImages } from '../../images/images.ts';
-import { contentOf } from '../../restore/kvm/pointContent.ts';
-import { filesOf } from '../../sources/libvirt/definition.ts';
-import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
+import { mib, runner, SampleRepository, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
 import { flipBit, testFolder } from '../../testing/testFolder.ts';
 import { cloneAhead } from './folder/nextImages.ts';
-import { readme } from './folder/readme.ts';
 import { type Point, storedDisk } from './points/points.ts';
-import { PointWriter } from './points/pointWriter.ts';
-import { prune } from './prune.ts';
-import { verify } from './verify.ts';
 
 let base: string;
 let site: SampleRepository;

@@ -5,7 +5,6 @@ import {
   link,
   mkdir,
   mkdtemp,
-  open,
   readdir,
   readFile,
   rename,
@@ -13,21 +12,18 @@ import {
   stat,
   symlink,
   truncate,
-  utimes,
   writeFile,
 } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../ports/clock.ts';
-import { openRegular } from '../../../util/unfollowing.ts';
 import { contentOf } from '../../restore/kvm/pointContent.ts';
 import { filesOf } from '../../sources/libvirt/definition.ts';
 import { mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
 import { flipBit, testFolder } from '../../testing/testFolder.ts';
 import { readme } from './folder/readme.ts';
-import { type Point, storedDisk } from './points/points.ts';
+import { type Point } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
 import { prune } from './prune.ts';
 import { verify } from './verify.ts';
