@@ -123,7 +123,10 @@ export class BackupKeeper {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#works.cloning.cancel();
+    const { isIdle } = this.#tasks;
     await this.#tasks.stop();
+    // The next agent takes a task that is still shown as running for interrupted.
+    if (!isIdle) await this.#show();
   }
 
   /**
