@@ -35,3 +35,28 @@ it('clones one VM at a time, gives way to tasks, and goes on after storage that 
   elapsed += 3 * 3_600_000;
   expect(await look()).toBe('abc');
 });
+
+it.each(['the clone ends', 'it is cancelled', 'minutes have passed'])(
+  'lets the backup of that VM wait until %s',
+  async (what) => {
+    const stop = new AbortController();
+    const happen: Record<string, () => void> = { 'it is cancelled': () => stop.abort() };
+    const until = (name: string, signal?: AbortSignal) =>
+      new Promise<void>((resolve, reject) => {
+        happen[name] = resolve;
+        signal?.addEventListener('abort', reject);
+      });
+    const clock = {
+      elapsed: () => 0,
+      sleep: (_ms: number, signal: AbortSignal) => until('minutes have passed', signal),
+    };
+    const cloning = new CloningAhead({ backupWork: { do: () => until('the clone ends') }, clock } as never);
+    cloning.add('Main', 'a');
+    void cloning.advance(() => ({ repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [] }));
+    await cloning.untilDone('Main', 'b', stop.signal);
+    const waiting = cloning.untilDone('Main', 'a', stop.signal).then(() => 'begins');
+    expect(await Promise.race([waiting, nextTurn('waits')])).toBe('waits');
+    happen[what]?.();
+    expect(await waiting).toBe('begins');
+  },
+);

@@ -277,6 +277,7 @@ export class TaskFactory {
    * the repository. Rejects with `busy` if the former takes too long.
    */
   async #onceNotBusy<T>(waiting: Waiting, work: () => Promise<T>): Promise<T> {
+    await this.cloning.untilDone(waiting.repository, waiting.vm.uuid, waiting.signal);
     let hasWaited = false;
     try {
       for (let tries = 1; ; tries++) {

@@ -17,11 +17,13 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { openRegular } from '../../../util/unfollowing.ts';
 import { type Images, qemuImages } from '../../images/images.ts';
+import { copyResized } from '../../images/makeImage.ts';
 import { mib, runner, SampleRepository, uuid } from '../../testing/sampleRepository.ts';
 import { openServed } from '../../testing/servingProgram.ts';
 import { flipBit, testFolder } from '../../testing/testFolder.ts';
 import { cloneAhead } from './folder/nextImages.ts';
 import { type Point, storedDisk } from './points/points.ts';
+import { withExplainedErrors } from './trouble.ts';
 
 let base: string;
 let site: SampleRepository;
@@ -117,4 +119,23 @@ it('does not take the unfinished clone of another host for its own', async () =>
   };
   await expect(cloneAhead({ ...images, make }, disks())).rejects.toThrow('ENOENT');
   await mustHold(await site.backUp('changes'));
+});
+
+it('remembers how much has changed when those points are deleted', async () => {
+  site.disk.write(0, randomBytes(mib));
+  const busy = await site.backUp('changes');
+  await site.backUp('changes');
+  await site.place.repository.remove({ uuid, name: busy.manifest.name });
+  site.disk.write(0, randomBytes(10));
+  expect((await site.backUp('changes')).manifest.disks[0]?.changedSinceOrigin).toBe(17);
+  expect((await site.backUp('all', { full: true })).manifest.disks[0]?.changedSinceOrigin).toBe(0);
+});
+
+it('says that the repository is full if a copy does not fit', async () => {
+  const [large, to] = [`${base}.large`, join(site.folder, 'copy.raw')];
+  onTestFinished(() => rm(large));
+  await writeFile(large, Buffer.alloc(320 * mib, 1));
+  await expect(withExplainedErrors(site.folder, () => copyResized(large, to, mib))).rejects.toThrow(
+    'is full',
+  );
 });

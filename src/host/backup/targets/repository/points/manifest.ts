@@ -70,6 +70,8 @@ export const diskSchema = z.object({
    * later ones. Absent in points of an earlier Minime.
    */
   origin: z.number().int().positive().optional(),
+  /** Changed blocks, summed over the points after that one. Tells how long a clone takes. */
+  changedSinceOrigin: z.number().nonnegative().optional(),
   /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. On VMware: the disk's UUID and change ID. Of a VM that is off: `off-` and a hash of the state of its files. */
   trackedImage: z.string().optional(),
   /** When a backup last read the whole disk, in Unix milliseconds. */

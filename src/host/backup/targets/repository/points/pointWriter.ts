@@ -8,6 +8,7 @@ import type { SigningKeys } from '../key.ts';
 import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
 import { type Point, parentsOf, pointsOf, storedDisk } from './points.ts';
+import { changedIn, changedSinceOrigin } from './slowToClone.ts';
 
 export interface Place {
   repository: Repository;
@@ -122,7 +123,7 @@ export class PointWriter {
   ): Promise<Point> {
     const { at, ...rest } = facts;
     const number = this.#number + 1;
-    const disks = facts.disks.map((disk) => ({ ...disk, origin: this.#originOf(disk.target) ?? number }));
+    const disks = facts.disks.map((disk) => ({ ...disk, ...this.#pastOf(disk, number) }));
     const { repository, uuid, keys } = this.#place;
     const name = await this.#draft.freeName(at);
     const files = [...definition];
@@ -172,10 +173,13 @@ export class PointWriter {
     ];
   }
 
-  /** Undefined if the new point stores the disk anew. */
-  #originOf(target: string): number | undefined {
-    if ('why' in this.base(target)) return undefined;
-    return originOf(this.last?.manifest.disks.find((disk) => disk.target === target));
+  #pastOf(disk: ManifestDisk, number: number): Pick<ManifestDisk, 'origin' | 'changedSinceOrigin'> {
+    if ('why' in this.base(disk.target)) return { origin: number, changedSinceOrigin: 0 };
+    const chain = this.#points.map(({ manifest }) => manifest);
+    return {
+      origin: originOf(this.last?.manifest.disks.find(({ target }) => target === disk.target)),
+      changedSinceOrigin: changedSinceOrigin(chain, disk.target) + changedIn(disk),
+    };
   }
 
   /** Removes the unfinished point. Does nothing after `publish`. */
