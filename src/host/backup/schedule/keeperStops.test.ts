@@ -24,7 +24,7 @@ it('has saved the outcome of a backup that ends while the agent stops', async ()
   const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [] };
   await setBackupSettings(fake.host, settings, { revision: 0, by: 'admin' });
   const keeper = await BackupKeeper.begin(fake.host);
-  await askForBackup(fake.host, { kind: 'back-up', vm, repository: 'Main' });
+  await askForBackup(fake.host, { kind: 'back-up', vm, repository: 'Main' }, 'admin');
   await keeper.takeRequests();
   await expect.poll(() => hasBegun).toBe(true);
   await keeper.stop();
