@@ -1,4 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { DirectIo } from '../directIo.ts';
 import { OutputFile } from './outputFile.ts';
 
 const data = Buffer.alloc(1);
@@ -23,4 +24,14 @@ it('a file is closed only after its writes, and takes no more', async () => {
   await Promise.all([file.write(data, spans.slice(0, 100)), file.close()]);
   expect(writesAtClose).toBe(100);
   await expect(file.write(data, spans)).rejects.toThrow('closed');
+});
+
+it('what was written past the page cache is flushed along the way too', async () => {
+  const direct = vi.spyOn(DirectIo.prototype, 'attempt').mockResolvedValue(true);
+  onTestFinished(() => direct.mockRestore());
+  const datasync = vi.fn<() => Promise<void>>(async () => undefined);
+  const [file, job] = [new OutputFile({ datasync }), Buffer.from(new SharedArrayBuffer(4 * 2 ** 20))];
+  for (let count = 0; count < 64; count++)
+    await file.write(job, [{ at: 0, length: job.length, position: 0 }]);
+  expect(datasync).toHaveBeenCalledTimes(2);
 });

@@ -68,7 +68,11 @@ export class OutputFile {
   async #writeCached(data: Buffer, spans: readonly Span[]): Promise<void> {
     await threads.write(this.#file, data, spans);
     // A small write costs the disk as much as one of a block.
-    for (const { length } of spans) this.#unflushed += Math.max(length, blockBytes);
+    this.#flushIfDue(spans.reduce((sum, { length }) => sum + Math.max(length, blockBytes), 0));
+  }
+
+  #flushIfDue(written: number): void {
+    this.#unflushed += written;
     if (this.#unflushed < flushEvery || this.#flushing !== undefined) return;
     this.#unflushed = 0;
     this.#flushing = this.#file.datasync().then(
@@ -83,7 +87,9 @@ export class OutputFile {
 
   async #writeDirect(data: Buffer, span: Span): Promise<void> {
     const bytes = data.subarray(span.at, span.at + span.length);
-    if (!(await this.#direct.attempt((file) => writeAll(file, span.position, bytes))))
-      await this.#writeCached(data, [span]);
+    // It may still lie in the cache of a controller or a virtual disk. Flushing that holds up the next writes, so it is done less often.
+    if (await this.#direct.attempt((file) => writeAll(file, span.position, bytes)))
+      this.#flushIfDue(span.length / 4);
+    else await this.#writeCached(data, [span]);
   }
 }
