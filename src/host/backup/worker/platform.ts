@@ -3,6 +3,7 @@ import { PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
 import { type OpenTransport, openProcess, type Transport } from '../../linux/ssh/ssh.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
+import { threads } from '../images/jobs/threads.ts';
 import type { Boots } from '../restore/kvm/boot/boots.ts';
 import { libvirtBoots } from '../restore/kvm/boot/libvirtBoots.ts';
 import { linuxForVms } from '../restore/kvm/linuxForVms.ts';
@@ -56,6 +57,7 @@ export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = 
         return await work(own);
       } finally {
         for (const transport of opened) transport.stop();
+        threads.endTask();
       }
     },
   };

@@ -87,6 +87,11 @@ export class Threads {
     this.#startFor(this.#blocks);
   }
 
+  /** Many small tasks of one process do not add up to a large one. */
+  endTask(): void {
+    this.#blocks = 0;
+  }
+
   /** Starts the first thread now if about so many blocks are likely to come. */
   prepare(blocks: number): void {
     this.#startFor(Math.min(blocks, startsAt[0]));
