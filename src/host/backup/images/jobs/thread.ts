@@ -1,6 +1,9 @@
 // A worker thread of `threads.ts`. The build bundles it by itself, so that it starts without the rest of the program.
+
 import { writeSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
+import { blockBytes, hashBytes } from '../blocks.ts';
+import { entryBytes, seedBytes } from './fingerprints.ts';
 import type { Known, Scanned, Span } from './job.ts';
 import { scan } from './scan.ts';
 
@@ -25,6 +28,14 @@ function carryOut(order: Order): Answer {
   return {};
 }
 
+/** Has V8 compile the loop before the first job comes. */
+function warmUp(): void {
+  const data = new Uint8Array(blockBytes).fill(1);
+  const cache = { seed: Buffer.alloc(seedBytes), entries: Buffer.alloc(entryBytes) };
+  for (let count = 0; count < 200; count++) scan(data, { hashes: Buffer.alloc(hashBytes, 1), cache });
+}
+
+warmUp();
 parentPort?.on('message', (order: Order) => {
   try {
     parentPort?.postMessage(carryOut(order));
