@@ -6,13 +6,18 @@ import type { Image } from '../image.ts';
 import { type JobTarget, jobBlocks, type Known, lengthOf, type Run, runsOf } from './job.ts';
 import { threads } from './threads.ts';
 
-/** Jobs in progress: two are read, the others hashed or written. */
-const lanes = 6;
+export interface Pace {
+  /** Jobs in progress: `readers` of them are read, the others hashed or written. */
+  lanes: number;
+  /** The most blocks in one request. */
+  inRequest: number;
+}
+
+const usualPace: Pace = { lanes: 6, inRequest: 16 };
 const readers = 2;
-/** One request reads up to 1 MiB. */
-const inRequest = { most: 16 };
 
 export interface JobSource extends Pick<Image, 'size' | 'read'> {
+  pace?: Pace | undefined;
   /** Only if the other machine can tell: what `hashesOf` would make of these bytes. */
   hashes?: ((offset: number, length: number) => Promise<Buffer>) | undefined;
 }
@@ -87,7 +92,7 @@ export async function transfer(
   const work = async (): Promise<void> => {
     for (let next = await prepare(); next !== undefined; ) next = await carryOut(next);
   };
-  await Promise.all(Array.from({ length: lanes }, () => work().catch(fail)));
+  await Promise.all(Array.from({ length: (from.pace ?? usualPace).lanes }, () => work().catch(fail)));
   if (errors.length > 0) throw errors[0];
   onRead?.(0, from.size);
 }
@@ -121,7 +126,7 @@ async function readBlocks(from: JobSource, blocks: readonly number[], data: Buff
       throw new RangeError(`read ${got.length} bytes instead of ${into.length}`);
     if (got.buffer !== into.buffer) copyBytes(got, into, 0);
   };
-  await allSucceed(runsOf(blocks, inRequest).map(read));
+  await allSucceed(runsOf(blocks, { most: (from.pace ?? usualPace).inRequest }).map(read));
 }
 
 /** A source that hashes by itself need not send what the target has. */
@@ -133,7 +138,7 @@ async function withoutSame({ size, hashes }: JobSource, to: JobTarget, next: Nex
     if (got.length === blockCount(length) * hashBytes) return got;
     throw new RangeError(`got ${got.length} bytes of hashes for ${length} bytes`);
   };
-  const there = Buffer.concat(await allSucceed(runsOf(next.blocks, inRequest).map(ask)));
+  const there = Buffer.concat(await allSucceed(runsOf(next.blocks, { most: usualPace.inRequest }).map(ask)));
   const blocks = differentBlocks(next.known.hashes, there).flatMap(({ start, end }) =>
     next.blocks.slice(start, end),
   );
