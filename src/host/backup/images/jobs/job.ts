@@ -45,6 +45,8 @@ export interface JobTarget {
   /** Without it, the target is empty, and gets every block that is not zeros. */
   known?: ((blocks: readonly number[]) => Promise<Known>) | undefined;
   write(job: Job): Promise<void>;
+  /** It copies each job in progress, so more of them would cost twice the memory. */
+  copiesJobs?: boolean;
 }
 
 /** Blocks of a job that are near each other. `index` and `count`: among those of the job. */

@@ -92,7 +92,8 @@ export async function transfer(
   const work = async (): Promise<void> => {
     for (let next = await prepare(); next !== undefined; ) next = await carryOut(next);
   };
-  await Promise.all(Array.from({ length: (from.pace ?? usualPace).lanes }, () => work().catch(fail)));
+  const { lanes } = to.copiesJobs === true ? usualPace : (from.pace ?? usualPace);
+  await Promise.all(Array.from({ length: lanes }, () => work().catch(fail)));
   if (errors.length > 0) throw errors[0];
   onRead?.(0, from.size);
 }

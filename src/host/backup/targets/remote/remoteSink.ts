@@ -21,6 +21,7 @@ export function remoteSink(
   if (takesJobs) {
     return {
       hashes,
+      copiesJobs: true,
       known: async (blocks) =>
         decodeKnown((await ask('draft.known', { ...disk, blocks: [...blocks] })).bytes, blocks.length),
       write: async (job) => {
@@ -38,6 +39,7 @@ export function remoteSink(
   };
   return {
     hashes,
+    copiesJobs: true,
     known: async (blocks) => ({ hashes: await recordsOf(blocks, { bytes: hashBytes, gap: 64 }, hashes) }),
     write: async (job) => {
       const spans = [...spansWith(job, marks.pieces), ...spansWith(job, marks.cleared)];
