@@ -47,7 +47,7 @@ export class HandedFiles {
       const isData =
         path?.startsWith('/') === true && (found?.isFile() === true || found?.isBlockDevice() === true);
       if (isData && found !== undefined && !own.includes(identity(found)))
-        throw unfit(what, 'it leads to another file');
+        throw unfit(what, `it leads to another file, ${path}`);
     }
   }
 
