@@ -2,6 +2,7 @@ import type { BigIntStats } from 'node:fs';
 import { type FileHandle, readdir, readlink, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
 import { openUnnamed } from '../../linux/runner/unnamedFile.ts';
+import { readIfExists } from '../../util/filesIfThere.ts';
 import { openRegular } from '../../util/unfollowing.ts';
 import type { DiskImage } from './image.ts';
 
@@ -33,7 +34,7 @@ export class HandedFiles {
   }
 
   /**
-   * Rejects if this process has any other file open: a header was changed in place after its check. QEMU follows headers
+   * Rejects if this process has opened any other file: a header was changed in place after its check. QEMU follows headers
    * only while it opens an image, and has not read or written the disk yet.
    */
   async mustBeAllOf(pid: number, what: string): Promise<void> {
@@ -46,7 +47,7 @@ export class HandedFiles {
       const [path, found] = await Promise.all([readlink(link), stat(link, { bigint: true })]).catch(() => []);
       const isData =
         path?.startsWith('/') === true && (found?.isFile() === true || found?.isBlockDevice() === true);
-      if (isData && found !== undefined && !own.includes(identity(found)))
+      if (isData && found !== undefined && !own.includes(identity(found)) && (await hasOpened(pid, name)))
         throw unfit(what, `it leads to another file, ${path}`);
     }
   }
@@ -54,6 +55,19 @@ export class HandedFiles {
   async close(): Promise<void> {
     await Promise.all(this.#files.map((file) => file.close()));
   }
+}
+
+const closeOnExec = 0o2000000;
+
+/**
+ * False for a descriptor that QEMU has inherited, such as the lock of an admin's script, or what V8 reads while a thread
+ * starts. Only those without O_CLOEXEC are inherited, and QEMU sets it for every image (`qemu_open` in util/osdep.c).
+ */
+async function hasOpened(pid: number, descriptor: string): Promise<boolean> {
+  const info = await readIfExists(`/proc/${pid}/fdinfo/${descriptor}`);
+  if (info === undefined) return false;
+  const flags = /^flags:\s*([0-7]+)$/m.exec(info)?.[1];
+  return flags === undefined || (Number.parseInt(flags, 8) & closeOnExec) !== 0;
 }
 
 /**
