@@ -14,9 +14,6 @@ import { isAgent, runner } from './tools.ts';
 /** The build inserts this from package.json. */
 declare const VMCL_VERSION: string;
 
-// Each access to a file system that hangs blocks a thread, so a few dead disks would use up the default of
-// four.
-process.env.UV_THREADPOOL_SIZE ??= '16';
 // QEMU and swtpm must be able to enter the folders that we create for them, whatever umask the admin's shell has.
 process.umask(process.umask(0o077) & ~0o011);
 

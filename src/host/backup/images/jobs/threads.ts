@@ -102,8 +102,13 @@ export class Threads {
     while (code !== undefined && blocks >= (startsAt[this.#started] ?? Number.POSITIVE_INFINITY)) {
       // Under a limit of virtual memory, a thread that finds no room would abort the process.
       if (this.#started++ >= mostThreads() || alignedMemory() === undefined) continue;
-      const thread: Thread = new Thread(code, () => this.#running.delete(thread));
-      this.#running.add(thread);
+      try {
+        const thread: Thread = new Thread(code, () => this.#running.delete(thread));
+        this.#running.add(thread);
+      } catch (error) {
+        // The host is at its limit of tasks. The main thread does the work then.
+        if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_INIT_FAILED') throw error;
+      }
     }
   }
 
