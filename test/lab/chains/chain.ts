@@ -65,9 +65,8 @@ export class Chain {
 
   /** As the agent has it done. Resolves with the answer. */
   async cloneAhead(): Promise<unknown> {
-    const { lab, host } = this.#site;
-    const stdin = `${JSON.stringify({ name: 'clone-ahead', params: { folder: this.place, vm: this.#vm.uuid } })}\n`;
-    return JSON.parse(await lab.exec(host, ['node', today, 'backup', 'work'], { stdin }));
+    const params = { folder: this.place, vm: this.#vm.uuid };
+    return JSON.parse(await this.#site.work({ name: 'clone-ahead', params }));
   }
 
   async delete(point: string, program: string): Promise<void> {
