@@ -98,7 +98,10 @@ export const differentBlocks = (before: Buffer, now: Buffer): Range[] =>
 
 /** Ranges of blocks that are not zeros. */
 export const blocksWithData = (hashes: Buffer): Range[] =>
-  isZero(hashes) ? [] : differentBlocks(Buffer.alloc(hashes.length), hashes);
+  ranges(isZero(hashes) ? 0 : hashes.length / hashBytes, (index) => {
+    for (let at = index * hashBytes; at < (index + 1) * hashBytes; at++) if (hashes[at] !== 0) return true;
+    return false;
+  });
 
 /** Byte ranges, in pieces of 4 KiB, in which `now` differs from `before`. Both have the same length. */
 export const differentBytes = (before: Buffer, now: Buffer): Range[] =>
