@@ -1,5 +1,5 @@
 import { Button, Form, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
-import { type ReactNode, useId } from 'react';
+import { type ReactNode, useEffect, useId } from 'react';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
@@ -28,6 +28,14 @@ export function FormDialog(props: FormDialogProps) {
   const { run, pending, error } = useAction(async () => {
     if (await props.submit()) close();
   });
+  // In a long form, the reason may be out of sight.
+  useEffect(() => {
+    const form = pending ? null : document.getElementById(formId);
+    (error === null
+      ? form?.querySelector('[aria-invalid="true"], .mm-field-problem')
+      : form?.lastElementChild
+    )?.scrollIntoView({ block: 'nearest' });
+  }, [pending, error, formId]);
   return (
     <Modal
       isOpen

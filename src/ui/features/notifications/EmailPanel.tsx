@@ -1,8 +1,8 @@
 import { Checkbox, Grid } from '@patternfly/react-core';
 import { smtpSecurities } from '../../../contract/cluster/notifications.ts';
+import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { CertificateField } from './CertificateField.tsx';
 import { Choice } from './Choice.tsx';
 import { type FieldsProps, isBasic } from './form.ts';
 import { type SmtpForm, tidied, usualPorts } from './smtpForm.ts';
@@ -101,7 +101,8 @@ function ServerFields({ form: { smtp }, view, problems: { smtp: problems = {} },
         />
       </Grid>
       {smtp.security === 'none' ? null : (
-        <CertificateField
+        <LongTextField
+          help={texts.smtp.certificateHelp}
           label={words.certificate}
           value={smtp.certificate}
           problem={problems.certificate}

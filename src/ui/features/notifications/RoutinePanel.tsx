@@ -1,7 +1,7 @@
 import { Checkbox } from '@patternfly/react-core';
+import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { CertificateField } from './CertificateField.tsx';
 import { type FieldsProps, takesCertificate } from './form.ts';
 import { texts } from './texts.ts';
 
@@ -31,7 +31,8 @@ export function RoutinePanel({ form, view, problems, live, set }: FieldsProps) {
           />
         ) : null}
         {takesCertificate(form, view, 'ping') ? (
-          <CertificateField
+          <LongTextField
+            help={texts.smtp.certificateHelp}
             label={ping.certificate}
             value={form.pingCertificate}
             problem={problems.pingCertificate}

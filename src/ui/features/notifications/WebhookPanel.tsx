@@ -1,8 +1,8 @@
 import { Alert, Checkbox } from '@patternfly/react-core';
 import { webhookForms } from '../../../contract/cluster/notifications.ts';
+import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { CertificateField } from './CertificateField.tsx';
 import { Choice } from './Choice.tsx';
 import { type FieldsProps, isBasic, isUnencrypted, serviceAt, takesCertificate } from './form.ts';
 import { texts } from './texts.ts';
@@ -43,7 +43,8 @@ export function WebhookPanel({ form, view, problems, live, set }: FieldsProps) {
           </>
         ) : null}
         {takesCertificate(form, view, 'webhook') ? (
-          <CertificateField
+          <LongTextField
+            help={texts.smtp.certificateHelp}
             label={words.certificate}
             value={form.webhookCertificate}
             problem={problems.webhookCertificate}

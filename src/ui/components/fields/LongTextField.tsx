@@ -1,15 +1,15 @@
 import { FormGroup, FormHelperText, HelperText, HelperTextItem, TextArea } from '@patternfly/react-core';
 import { useId } from 'react';
-import { texts } from './texts.ts';
 
-interface CertificateFieldProps {
+interface LongTextFieldProps {
   label: string;
+  help: string;
   value: string;
   problem: string | undefined;
   onChange: (value: string) => void;
 }
 
-export function CertificateField({ label, value, problem, onChange }: CertificateFieldProps) {
+export function LongTextField({ label, help, value, problem, onChange }: LongTextFieldProps) {
   const id = useId();
   const state = problem === undefined ? 'default' : 'error';
   return (
@@ -26,7 +26,7 @@ export function CertificateField({ label, value, problem, onChange }: Certificat
       />
       <FormHelperText>
         <HelperText id={`${id}-help`}>
-          <HelperTextItem variant={state}>{problem ?? texts.smtp.certificateHelp}</HelperTextItem>
+          <HelperTextItem variant={state}>{problem ?? help}</HelperTextItem>
         </HelperText>
       </FormHelperText>
     </FormGroup>
