@@ -9,7 +9,7 @@ import {
   webhookUrlSchema,
 } from '../../contract/cluster/notifications.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import { certificatesIn } from '../util/certificates.ts';
+import { certificatesIn } from '../../network/certificates.ts';
 
 /** Earlier releases have stored addresses that cannot be used. That must cost only their own channel: see `faultOf`. */
 const addressSchema = z.object({ url: z.string() });

@@ -5,11 +5,11 @@ import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { SmtpSettings } from '../../../contract/cluster/notifications.ts';
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
 import { limits } from '../../../contract/limits.ts';
+import { serverReason } from '../../../network/serverReason.ts';
+import { serverTrust } from '../../../network/serverTrust.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { DeliveryError, type Mail } from '../../ports/messenger.ts';
 import { formatMail } from './formatMail.ts';
-import { serverReason } from './serverReason.ts';
-import { serverTrust } from './serverTrust.ts';
 
 /**
  * Hands one mail to a server. Uses only nodemailer's connection, which keeps the host program small. nodemailer promises

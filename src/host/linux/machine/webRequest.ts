@@ -1,12 +1,9 @@
-import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
-import { connect, isIP } from 'node:net';
 import { unescape } from 'node:querystring';
-import { connect as connectTls, TLSSocket } from 'node:tls';
 import { MinimeError } from '../../../contract/errors.ts';
+import { connectToServer, unreachable } from '../../../network/connectToServer.ts';
+import { serverReason } from '../../../network/serverReason.ts';
 import { timeLimit } from '../../../util/time.ts';
-import { serverReason } from './serverReason.ts';
-import { serverTrust } from './serverTrust.ts';
 
 const timeoutMs = 10_000;
 
@@ -29,23 +26,11 @@ export async function webRequest(
   url: string,
   { method, headers, body, certificate }: WebRequest,
 ): Promise<Answer> {
-  const { protocol, host, hostname, port, pathname, search } = new URL(url);
-  const name = hostname.replace(/^\[|\]$/g, '');
-  const trust = serverTrust(name, certificate);
-  const place = {
-    host: name,
-    port: Number(port || (protocol === 'https:' ? 443 : 80)),
-    autoSelectFamily: true,
-  };
-  const socket =
-    protocol === 'https:'
-      ? connectTls({ ...place, servername: isIP(name) === 0 ? name : undefined, ...trust.options })
-      : connect(place);
+  const { host, pathname, search } = new URL(url);
+  const { socket, trusted } = connectToServer(url, certificate);
   const limit = timeLimit(timeoutMs, () => socket.destroy(tooLate(host)));
   try {
-    await once(socket, socket instanceof TLSSocket ? 'secureConnect' : 'connect');
-    const objection = socket instanceof TLSSocket ? trust.objection(socket, host) : undefined;
-    if (objection !== undefined) throw objection;
+    await trusted;
     const options = { method, path: pathname + search, headers: { host, accept: '*/*', ...headers } };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       socket.on('error', reject);
@@ -70,17 +55,6 @@ const tooLate = (host: string): MinimeError =>
     kind: 'timeout',
     message: `${host} did not answer within ${timeoutMs / 1000} s.`,
   });
-
-/** The reason is in `cause`. Names only the server, not the rest of the address. */
-function unreachable(host: string, error: unknown): MinimeError {
-  const { code } = error as { code?: unknown };
-  return new MinimeError({
-    kind: 'unreachable',
-    message: `${host} cannot be reached.`,
-    ...(typeof code === 'string' ? { cause: code } : {}),
-    remedy: 'Check server and port, and whether the address begins with https:// or http://.',
-  });
-}
 
 /** Far more than is shown, so that the address is found whole in a page that repeats it. */
 const readBytes = 16 * 1024;

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { type ConnectionOptions, checkServerIdentity, type TLSSocket } from 'node:tls';
-import { MinimeError } from '../../../contract/errors.ts';
-import { certificatesIn } from '../../util/certificates.ts';
+import { MinimeError } from '../contract/errors.ts';
+import { certificatesIn } from './certificates.ts';
 
 interface Trust {
   /** They let every handshake succeed: Node cannot trust a single certificate without its CA. */

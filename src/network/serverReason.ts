@@ -1,5 +1,5 @@
-import { limits } from '../../../contract/limits.ts';
-import { printable } from '../../../contract/printable.ts';
+import { limits } from '../contract/limits.ts';
+import { printable } from '../contract/printable.ts';
 
 /**
  * What a server said, as one short line. The history shows it to every account, so it is without `secrets`, which many
