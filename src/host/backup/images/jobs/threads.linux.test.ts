@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { blockBytes, hashBytes } from '../blocks.ts';
 import { entryBytes } from './fingerprints.ts';
 import { scan } from './scan.ts';
@@ -42,4 +42,17 @@ it('the death of a thread fails its job, with the cause', async () => {
   );
   const outcome = () => threads.scan(Buffer.alloc(512), undefined).catch((error) => error.info);
   await expect.poll(outcome).toMatchObject({ kind: 'tool-failed', cause: 'Error: no memory' });
+});
+
+it('a host at its limit of tasks does the work without threads', async () => {
+  const refusal = vi.fn(function refuse() {
+    throw Object.assign(new Error('EAGAIN'), { code: 'ERR_WORKER_INIT_FAILED' });
+  });
+  vi.resetModules().doMock('node:worker_threads', () => ({ Worker: refusal }));
+  onTestFinished(() => vi.doUnmock('node:worker_threads'));
+  const threads = new (await import('./threads.ts')).Threads('');
+  threads.expect(1000);
+  expect(refusal).toHaveBeenCalledOnce();
+  const data = randomBytes(512);
+  expect(await threads.scan(data, undefined)).toEqual(scan(data, undefined));
 });
