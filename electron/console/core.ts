@@ -9,6 +9,8 @@ import { createDiskCalls } from './backups/diskCalls.ts';
 import { createFileCalls } from './backups/files/fileCalls.ts';
 import { defaultDownloadsFolder } from './backups/files/newFile.ts';
 import { createMachineCalls } from './backups/machineCalls.ts';
+import { createVaultCalls } from './backups/vaultCalls.ts';
+import { VaultWatcher } from './backups/vaultWatcher.ts';
 import { type Clock, systemClock } from './clock.ts';
 import { createClusterCalls } from './clusters/clusterCalls.ts';
 import { createHostCalls } from './clusters/hostCalls.ts';
@@ -144,6 +146,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
 
   const members = createMembers({ inventory, sessions, events, logger });
   const found = findEsxiHosts({ inventory, sessions, links, events, logger });
+  const watcher = new VaultWatcher({ ...files.watches, secretStorage, events, clock });
   const downloads = async () => options.downloadsFolder ?? (await defaultDownloadsFolder());
 
   const handlers = {
@@ -157,6 +160,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
       readiness: readiness.list(),
       embedded: embedded.view(),
       foundEsxi: found.list(),
+      watchedVaults: watcher.list(),
     }),
     async 'settings.set'(change) {
       const changed = await settings.set(change);
@@ -182,6 +186,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createBackupCalls({ sessions, editor }),
     ...createVmwareCalls({ sessions, found, editor }),
     ...createDiskCalls({ sessions, editor }),
+    ...createVaultCalls({ sessions, watcher, clock, editor }),
     ...createMachineCalls({ sessions, links, program: () => readFile(resources.hostProgram) }),
     ...createFileCalls({ sessions, operations, folder: downloads }),
     ...createSupportCalls({
@@ -221,6 +226,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
       endRemembering();
       members.dispose();
       found.dispose();
+      watcher.dispose();
       readiness.dispose();
       records.dispose();
       sessions.dispose();

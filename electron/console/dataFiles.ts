@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { MinimeError } from '../../src/contract/errors.ts';
 import type { Finding } from '../../src/contract/finding.ts';
+import { noWatches, type WatchesFile, watchesFileSchema } from './backups/vaultWatcher.ts';
 import type { Clock } from './clock.ts';
 import { type LockHolder, lockFolder } from './files/folderLock.ts';
 import { type JsonFile, type JsonFileOptions, openJsonFile } from './files/jsonFile.ts';
@@ -22,6 +23,7 @@ import {
 export interface DataFiles {
   inventory: Inventory;
   settings: SettingsStore;
+  watches: { value: WatchesFile; file: JsonFile<WatchesFile> };
   /**
    * The operations of the last console, finished or interrupted, and the file where this console records its
    * own.
@@ -64,6 +66,7 @@ export async function openDataFiles(folder: string, clock: Clock): Promise<DataF
     return {
       inventory: createInventory(hosts.value, { file: hosts.file, clock }),
       settings: createSettings(settings.value, settings.file),
+      watches: await open('vaults.json', { schema: watchesFileSchema, fallback: noWatches }),
       operations: {
         // The operations of the other console are still running, not interrupted.
         initial: holder === null ? operations.value : noOperations,

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { type BuildOptions, build as esbuild } from 'esbuild';
 import type { Plugin } from 'vite';
 import { localFiles } from '../../src/files/localFiles.ts';
-import { buildHostProgram } from './hostProgram.ts';
+import { buildHostProgram, inlineZstd } from './hostProgram.ts';
 import { licensesOf } from './licenses.ts';
 import { withBuildLock } from './lock.ts';
 import { slashPaths } from './slashPaths.ts';
@@ -54,7 +54,8 @@ function buildInto(target: Target, directory: string): Promise<string[]> {
   if (target.builder === 'webShell') return bundle('electron/web/server.ts', made, 'esm');
   if (target.builder === 'command') return bundle('scripts/start/minime.ts', made, 'esm');
   // CommonJS, so it can run as a worker from any folder, even from inside an archive.
-  if (target.builder === 'embeddedProgram') return bundle('src/embedded/main.ts', made, 'cjs', [slashPaths]);
+  if (target.builder === 'embeddedProgram')
+    return bundle('src/embedded/main.ts', made, 'cjs', [slashPaths, inlineZstd]);
   return buildForElectron(target, directory);
 }
 

@@ -10,6 +10,12 @@ export async function licensesOf(root: string, files: readonly string[]): Promis
   return ['# Licenses of the bundled packages\n', ...sections].join('\n');
 }
 
+/** What packages have compiled in, and do not name. */
+const compiledIn: Record<string, string> = {
+  '@bokuweb/zstd-wasm':
+    'It contains Zstandard, copyright Meta Platforms, Inc. and affiliates, under the BSD 3-Clause License: https://github.com/facebook/zstd/blob/dev/LICENSE',
+};
+
 async function section(folder: string): Promise<string> {
   const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
   const { name, version, license } = JSON.parse(await read('package.json')) as {
@@ -19,5 +25,5 @@ async function section(folder: string): Promise<string> {
   };
   const files = (await readdir(folder)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
   const texts = files.length > 0 ? await Promise.all(files.map(read)) : [license ?? 'It names no license.'];
-  return `## ${name} ${version}\n\n${texts.join('\n').trim()}\n`;
+  return `## ${name} ${version}\n\n${[...texts, compiledIn[name] ?? ''].join('\n').trim()}\n`;
 }

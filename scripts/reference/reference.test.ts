@@ -23,6 +23,7 @@ it('names the environment variables that the product uses, and no others', () =>
   // Constants that the build inserts.
   used.delete('VMCL_VERSION');
   used.delete('VMCL_THREAD');
+  used.delete('VMCL_ZSTD_THREAD');
   expect([...used].sort()).toEqual(Object.keys(variables).sort());
 });
 

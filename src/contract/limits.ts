@@ -29,6 +29,21 @@ export const limits = {
   ),
   pointsAtOnce: count(16, 'Restore points of a VM that are read at the same time. The others wait.'),
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
+  vaultInput: bytes(
+    1 * MiB,
+    'The input of `vmcl backup vault`, and each file that it is given. More is refused.',
+  ),
+  vaultAnswer: bytes(
+    8 * MiB,
+    'A page of a listing, or an error, of an S3 server. A larger one ends the work.',
+  ),
+  vaultSeal: bytes(
+    32 * MiB,
+    'The seal of a point in a vault, packed or not: enough for about 1.5 TiB of compressed data. A larger one is neither written nor read.',
+  ),
+  vaultFrame: bytes(2 * MiB, 'A frame of data in a vault, packed or not. A larger one counts as damaged.'),
+  vaultVms: count(20_000, 'VMs that the watcher of a vault follows. More are an alarm.'),
+  vaultJunk: count(1000, 'Unusable seals of one VM in a vault that are named. The others are counted.'),
   vmxFile: bytes(1 * MiB, 'The `.vmx` of a VMware VM. A larger one is refused.'),
   ovfFile: bytes(4 * MiB, 'An `.ovf`, or its manifest. A larger one is refused.'),
   ovfParts: count(50_000, 'Elements and attributes in an `.ovf`. More are refused.'),

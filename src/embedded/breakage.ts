@@ -1,8 +1,10 @@
 import { join } from 'node:path';
+import { MinimeError } from '../contract/errors.ts';
+import { deleteAllBackups } from './backup/embeddedVault.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 import type { Boot } from './world/boot.ts';
 import type { StartFault } from './world/embeddedHost.ts';
-import { type DiskFault, quorumDiskBytes, type SharedDisk } from './world/sharedStorage.ts';
+import { type DiskFault, isShared, quorumDiskBytes, type SharedDisk } from './world/sharedStorage.ts';
 
 export function partition(cluster: EmbeddedCluster, hosts: readonly string[]): void {
   cluster.network.part(hosts);
@@ -147,4 +149,19 @@ export function diskOf(cluster: EmbeddedCluster, home: string): SharedDisk {
   const disk = cluster.disks.get(home);
   if (disk === undefined) throw new Error(`${home} has no quorum disk`);
   return disk;
+}
+
+/** Root on this host deletes all backups that he can, and the disks of the VMs on KVM. */
+export async function intrude(cluster: EmbeddedCluster, name: string): Promise<void> {
+  const { boot } = cluster.host(name);
+  if (boot === undefined || boot.life.over)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${name} does not run.`,
+      remedy: 'Choose another host.',
+    });
+  const { host, life } = cluster.program(boot);
+  await deleteAllBackups(cluster, host).finally(() => life.end());
+  for (const vm of cluster.guests.vms().filter(({ disk }) => isShared(disk)))
+    await deleteVmDisk(cluster, vm.name);
 }

@@ -29,6 +29,7 @@ interface Preparation extends ClusterKeys {
   folder: string;
   /** The bundled `vmcl.cjs`. */
   program: Uint8Array;
+  isVault?: boolean | undefined;
 }
 
 const installMs = 300_000;
@@ -75,12 +76,12 @@ const HAS_KEY = 'grep -qsF -- "$1" "$HOME/.ssh/authorized_keys"';
  */
 export async function prepareMachine(
   remote: Machine,
-  { folder, program, ...given }: Preparation,
+  { folder, program, isVault = false, ...given }: Preparation,
 ): Promise<void> {
   const looked = await remote.exec(shell(LOOK));
   mustHaveWorked(remote, 'look for Node.js and qemu-img', looked);
   const tools = readTools(looked.stdout);
-  const node = nodeOf(remote.label, tools);
+  const node = nodeOf(remote.label, tools, isVault);
   const home = `${tools.home}/${programFolder}`;
   const keys = listOf(given);
   const name = nameOf(keys[0] ?? '');
@@ -94,12 +95,13 @@ export async function prepareMachine(
   );
   // The program itself decides whether the folder is suitable. It may be on the system disk, since no host
   // runs from that disk.
-  const made = await remote.exec([node, path, 'backup', 'init', folder, '--on-system-disk']);
-  mustHaveWorked(remote, `make a repository in ${folder}`, made);
+  const init = isVault ? ['vault', 'init', folder] : ['init', folder, '--on-system-disk'];
+  const made = await remote.exec([node, path, 'backup', ...init]);
+  mustHaveWorked(remote, `make a ${isVault ? 'vault' : 'repository'} in ${folder}`, made);
   // The comment of each line names the other keys, so that a host that knows only one of them revokes all.
   const lines = keys.map((publicKey) =>
     [
-      authorizedLine({ node, program: path, folder, publicKey }),
+      authorizedLine({ node, program: path, folder, publicKey, isVault }),
       ...keys.filter((other) => other !== publicKey).map(keyIn),
     ].join(' '),
   );

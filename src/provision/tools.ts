@@ -18,10 +18,10 @@ export function readTools(lines: string): Tools {
 }
 
 /** Returns the path of Node.js. Throws `unsupported` with a list of everything that is missing. */
-export function nodeOf(host: string, { node, version, images, servers }: Tools): string {
+export function nodeOf(host: string, { node, version, images, servers }: Tools, isVault = false): string {
   const missing = [
     ...(node === '' ? ['Node.js'] : []),
-    ...(images === '' || servers === '' ? ['qemu-img and qemu-nbd'] : []),
+    ...(!isVault && (images === '' || servers === '') ? ['qemu-img and qemu-nbd'] : []),
   ];
   if (missing.length > 0) {
     throw new MinimeError({

@@ -14,7 +14,7 @@ const exemptOnHosts = {
   'it only changes what admins are shown':
     'problems.acknowledge problems.accept problems.withdraw notifications.set notifications.test',
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
-    backup.keep vmware.networks`,
+    backup.keep vmware.networks vault.set vault.remove vault.disks`,
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
   'no fault here pauses a VM; test/scenarios resumes an outdated copy': 'vm.resume',
@@ -40,7 +40,7 @@ const exemptInConsole = {
     deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone
     vm.startChoices backups.disks backups.stored
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
-    vmware.previewImport`,
+    vmware.previewImport vault.newSheet vault.watch vault.unwatch`,
   'it makes a call of hosts that has another name':
     'hosts.sync hosts.selfTest drill.run failover.confirmFenced deploy.fenceTest backups.makeDisk backups.leaveDisk',
   'it installs packages or keys': `deploy.installFenceAgent backups.installFileTools backups.prepareMachine

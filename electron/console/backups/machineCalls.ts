@@ -46,7 +46,7 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
     });
   };
   return {
-    'backups.prepareMachine': ({ clusterId, machine, folder }) =>
+    'backups.prepareMachine': ({ clusterId, machine, folder, isVault }) =>
       links.visit(machine, async ({ remote, user, hostname, port, hostKey }) => {
         const shown = hostKey.toString('base64');
         const isRefused = isEd25519(shown) && (await hasFipsHost(sessions, clusterId));
@@ -60,7 +60,7 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
         // This string is all that the hosts have to find the machine.
         if (parseMachinePlace(place) === undefined) throw unusable(user, hostname, folder);
         const keys = await keysFor(clusterId, place);
-        await prepareMachine(remote, { folder, ...keys, program: await program() });
+        await prepareMachine(remote, { folder, isVault, ...keys, program: await program() });
         return { folder: place };
       }),
     async 'backups.leaveMachine'({ clusterId, folder }) {
@@ -69,7 +69,11 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
       const member = quorateMember(sessions, findCluster(sessions.views(), clusterId));
       mustHaveNoJobs(settingsOf(member), folder);
       const options = { timeoutMs: surveyMs };
-      await mustBeUnused(folder, () => ask(member.session, 'backup.survey', { folder }, options));
+      const isVault = member.session
+        .view()
+        .sections.backups?.repositories.some(({ vault }) => vault?.address === folder);
+      if (isVault !== true)
+        await mustBeUnused(folder, () => ask(member.session, 'backup.survey', { folder }, options));
       const keys = await keysFor(clusterId, folder);
       const { machine: address, port, user } = place;
       await links.visit({ address, port, user }, ({ remote }) => leaveMachine(remote, keys));

@@ -9,14 +9,17 @@ interface Access {
   folder: string;
   /** Key type and key, as in `authorized_keys`. */
   publicKey: string;
+  isVault?: boolean | undefined;
 }
 
 /**
  * Returns a line for `authorized_keys` (sshd(8)) that restricts a key to running `vmcl backup serve` for one
  * folder. Throws `invalid-input` if a path would need quotes within quotes.
  */
-export function authorizedLine({ node, program, folder, publicKey }: Access): string {
-  const words = [node, program, 'backup', 'serve', folder].map(quoted);
+export function authorizedLine({ node, program, folder, publicKey, isVault }: Access): string {
+  const words = [node, program, 'backup', 'serve', ...(isVault === true ? ['--vault'] : []), folder].map(
+    quoted,
+  );
   return `restrict,command="${words.join(' ')}" ${publicKey} minime-backup`;
 }
 

@@ -7,6 +7,14 @@ import { isDiskPlace, parseDiskPlace } from './backupDisk.ts';
 import { leftOutSchema } from './leftOut.ts';
 import { formatMachinePlace, isMachinePlace, parseMachinePlace } from './machinePlace.ts';
 import { pointNameSchema } from './pointPlace.ts';
+import {
+  isVaultPlace,
+  sealViewSchema,
+  storeKindOf,
+  vaultNameOf,
+  vaultNameSchema,
+  vaultViewSchema,
+} from './vault.ts';
 
 /**
  * Backups of VMs: the settings that admins choose, and the state that hosts report. Times are Unix
@@ -24,7 +32,7 @@ export const placeForms =
 
 /**
  * A folder that every host has, a folder on another machine (`ssh://USER@MACHINE/FOLDER`), or a disk that
- * one host mounts for all (`disk://NAME`).
+ * one host mounts for all (`disk://NAME`). A vault is `vault://NAME`.
  */
 export const repositoryPlaceSchema = z.union(
   [
@@ -48,6 +56,13 @@ export const repositoryPlaceSchema = z.union(
         (text) => parseDiskPlace(text) !== undefined,
         'Enter it like disk://san-1: lower-case letters, digits and hyphens.',
       ),
+    z
+      .string()
+      .trim()
+      .refine((text) => isVaultPlace(text) && vaultNameSchema.safeParse(vaultNameOf(text)).success, {
+        error: placeForms,
+        abort: true,
+      }),
   ],
   { error: placeForms },
 );
@@ -87,7 +102,7 @@ export const scheduleSchema = z.object({
   times: z.array(timeOfDaySchema).min(1, 'Enter at least one time, e.g. 02:00.').max(96),
   /**
    * No backup starts after this time of day, e.g. to keep working hours free. A late one waits for the next
-   * scheduled time.
+   * scheduled time. A copy to a vault also pauses then.
    */
   until: timeOfDaySchema.optional(),
 });
@@ -167,6 +182,11 @@ export type RepositorySettings = z.infer<typeof repositorySchema>;
 const distinct = (names: readonly { name: string }[]): boolean =>
   new Set(names.map(({ name }) => name)).size === names.length;
 
+export const isVaultJob = (
+  { repositories }: { repositories: readonly RepositorySettings[] },
+  { repository }: { repository: string },
+): boolean => repositories.some(({ name, folder }) => name === repository && isVaultPlace(folder));
+
 export const mostPerHost = 16;
 
 export const backupSettingsSchema = z
@@ -190,6 +210,11 @@ export const backupSettingsSchema = z
   .refine(
     ({ jobs }) => jobs.every(({ repository, from }) => repository !== from),
     'A job copies restore points to the repository that they are in.',
+  )
+  .refine(
+    ({ repositories, jobs }) =>
+      jobs.every((job) => job.from !== undefined || !isVaultJob({ repositories }, job)),
+    'A vault takes only copies. Back up to another repository, and copy from there.',
   );
 export type BackupSettings = z.infer<typeof backupSettingsSchema>;
 
@@ -210,6 +235,8 @@ export const pointSummarySchema = z.object({
   stored: bytes,
   /** Disks and media of the VM that it does not hold. Absent if there are none. */
   leftOut: z.array(leftOutSchema).optional(),
+  /** Present for a point in a vault. */
+  seal: sealViewSchema.optional(),
 });
 export type PointSummary = z.infer<typeof pointSummarySchema>;
 
@@ -296,6 +323,8 @@ export const vmBackupSchema = z.object({
   bootFailure: z.string().optional(),
   /** Names of restore points that the job would delete, but did not make: see `prunesOthers`. */
   held: z.array(pointNameSchema).optional(),
+  /** The completed share, 0 to 1, of a copy to a vault that is to be continued. */
+  unfinished: z.number().optional(),
   /** Why the last backup failed. */
   error: errorInfoSchema.optional(),
 });
@@ -328,6 +357,19 @@ export const repositoryViewSchema = z.object({
   perDay: bytes.optional(),
   /** Bytes in use over time, at most once a day, oldest first. */
   use: z.array(repositoryUseSchema).optional(),
+  /** Present for a vault, which has no size. */
+  vault: vaultViewSchema
+    .extend({
+      /** Bytes in its restore points. */
+      stored: bytes.optional(),
+      /** When this host last compared its objects with the seals. */
+      checkedAt: time.optional(),
+      /** By UUID of each USB disk that this host has seen: the time up to which it has all VMs of this host. 0 if it lacks one. */
+      disks: z.record(z.string(), time).optional(),
+      /** The one that was plugged in at the last look. */
+      disk: z.string().optional(),
+    })
+    .optional(),
   /** Why this host cannot use it, or with `id`, cannot write to it. */
   error: errorInfoSchema.optional(),
 });
@@ -356,3 +398,7 @@ export const backupsSectionSchema = z.object({
   problems: z.array(findingSchema),
 });
 export type BackupsSection = z.infer<typeof backupsSectionSchema>;
+
+/** USB disks are safe only while they are away. That is no problem until a copy is late. */
+export const isUnplugged = ({ vault, error }: RepositoryView): boolean =>
+  storeKindOf(vault?.address ?? '') === 'usb' && error?.kind === 'not-found';

@@ -15,6 +15,7 @@ import {
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { sameDiskSchema } from './sameDisk.ts';
 import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';
+import { vaultWork } from './vaultWork.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl
@@ -88,6 +89,8 @@ const storedVmSchema = z.object({
 });
 
 export const surveySchema = z.object({
+  /** Of a vault on USB disks: the one that is plugged in. A vault's `size` is what it stores. */
+  disk: z.string().optional(),
   /** As in `RepositoryView`. */
   source: z.string().optional(),
   id: z.string(),
@@ -257,6 +260,7 @@ const prunesOthers = z.boolean().optional();
 export const maxExactBytes = 8 * 2 ** 30;
 
 export const backupWork = {
+  ...vaultWork,
   /** `make`: create a repository if the folder is empty or can be created. */
   look: {
     params: inRepository.extend({ make: z.boolean(), onSystemDisk: z.boolean() }),
@@ -341,11 +345,13 @@ export const backupWork = {
       ),
     result: z.object({ points: z.array(z.object({ name: pointNameSchema, changed: z.array(count) })) }),
   },
-  /** `andOldest`: besides `point`, verify the one whose last verification was longest ago. */
+  /** `andOldest`: besides `point`, verify the one whose last verification was longest ago. In a vault, read a sample instead. */
   verify: {
     params: ofVm.extend({ point: pointNameSchema.optional(), andOldest: z.boolean().optional() }),
     /** `points`: how many were verified. */
     result: z.object({
+      /** Set if only so many of their objects were read. */
+      sampled: count.optional(),
       points: count,
       problems: z.array(z.object({ point: pointNameSchema, problem: z.string() })),
     }),

@@ -23,7 +23,7 @@ const periods: Readonly<Record<RetentionRule, (date: string, name: string) => st
 export const retentionRules = Object.keys(periods) as RetentionRule[];
 
 /** The dates of these points in a time zone. In UTC if this machine does not know the zone. */
-function datesOf(names: readonly string[], timeZone: string): string[] {
+export function datesOf(names: readonly string[], timeZone: string): string[] {
   const inUtc = names.map((name) => name.slice(0, 10));
   if (timeZone === 'UTC') return inUtc;
   try {

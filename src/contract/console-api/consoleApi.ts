@@ -8,6 +8,7 @@ import { clusterCalls } from './calls/clusterCalls.ts';
 import { deployCalls } from './calls/deployCalls.ts';
 import { hostCalls } from './calls/hostCalls.ts';
 import { clusterId, hostId, nothing, operationStarted } from './calls/shapes.ts';
+import { vaultCalls, watchedVaultSchema } from './calls/vaultCalls.ts';
 import { vmCalls } from './calls/vmCalls.ts';
 import { foundEsxiSchema, vmwareCalls } from './calls/vmwareCalls.ts';
 import { embeddedActionSchema, embeddedOptionsSchema, embeddedSiteSchema } from './embedded.ts';
@@ -64,6 +65,7 @@ export const snapshotSchema = z.object({
   /** Null if there is no embedded cluster. */
   embedded: embeddedSiteSchema.nullable(),
   foundEsxi: z.array(foundEsxiSchema).optional(),
+  watchedVaults: z.array(watchedVaultSchema).optional(),
 });
 export type Snapshot = z.infer<typeof snapshotSchema>;
 
@@ -100,6 +102,7 @@ export const consoleCalls = {
   ...clusterCalls,
   ...vmCalls,
   ...backupCalls,
+  ...vaultCalls,
   ...vmwareCalls,
 } as const;
 
@@ -120,6 +123,7 @@ export const consoleEvents = {
   /** Recalculated when load, VMs, policy or membership change, at most once a second per cluster. */
   'cluster.readiness': clusterReadinessSchema,
   'cluster.readinessRemoved': clusterId,
+  'vault.watched': z.object({ vaults: z.array(watchedVaultSchema) }),
   /** The complete state, after every change. Null if the embedded cluster was removed. */
   'embedded.changed': z.object({ site: embeddedSiteSchema.nullable() }),
   /** All ESXi hosts that wait for their cluster, after every change. */

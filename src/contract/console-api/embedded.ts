@@ -49,6 +49,8 @@ export const embeddedActionSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('vm-storage'), host, becomes: z.enum(['good', 'full']) }),
   /** Deletes the disk of a VM, as if by mistake, or brings it back. The VM stops when its disk is deleted. */
   z.object({ kind: z.literal('vm-disk'), vm, becomes: z.enum(['there', 'deleted']) }),
+  /** Root on this host deletes the disks of all VMs and all backups that he can. Only the disks can be brought back. */
+  z.object({ kind: z.literal('intruder'), host }),
   /** Whether fencing this host succeeds. */
   z.object({ kind: z.literal('fencing'), host, works: z.boolean() }),
   z.object({ kind: z.literal('hypervisor'), host, answers: z.boolean() }),
@@ -137,3 +139,10 @@ export const embeddedOptionsSchema = z.object({
   esxi: z.boolean().optional(),
 });
 export type EmbeddedOptions = z.infer<typeof embeddedOptionsSchema>;
+
+/** The simulated bucket for a vault. No request goes to that address, and its keys open nothing. */
+export const embeddedBucket = {
+  address: 'https://embedded.invalid/vault',
+  accessKey: 'embedded',
+  secretKey: 'embedded',
+};

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backup.ts';
+import { vaultNameSchema } from '../backups/vault.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
@@ -268,6 +269,8 @@ export const dispatchCalls = {
     params: nothing,
     result: z.object({ status: backupsSectionSchema.pick({ vms: true, repositories: true }).optional() }),
   },
+  /** Whether this host is copying to a vault. Those that are share its upload limit. */
+  'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
 } as const;
 
 /** Output of `vmcl peers --json`: for every other host, whether it answers this one, and how long it took. */

@@ -1,8 +1,10 @@
 import { z } from 'zod';
-import { backupSettingsSchema } from '../backups/backup.ts';
+import { backupJobSchema, backupSettingsSchema } from '../backups/backup.ts';
 import { backupDiskNameSchema, backupDiskSpecSchema, sharedDiskSchema } from '../backups/backupDisk.ts';
 import { backupRequestSchema } from '../backups/backupRequest.ts';
 import { backupWork } from '../backups/backupWork.ts';
+import { vaultNameSchema } from '../backups/vault.ts';
+import { spareDiskSchema, vaultPlanSchema, wantedVaultSchema } from '../backups/vaultWork.ts';
 import { newAcknowledgementSchema } from '../cluster/acknowledgement.ts';
 import { drillSchema, rehearsalSchema } from '../cluster/drill.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
@@ -289,6 +291,15 @@ export const hostCalls = {
   },
   /** Unmounts a backup disk and removes it from the cluster. Its content stays. */
   'backupDisk.remove': { params: z.object({ name: backupDiskNameSchema, by }), result: empty },
+  /** With `save`, the vault also becomes a repository of the backup settings, and `job` one of their jobs. */
+  'vault.set': {
+    params: wantedVaultSchema.extend({ job: backupJobSchema.optional(), by }),
+    result: vaultPlanSchema,
+  },
+  /** Forgets a vault and its keys. Rejects with `conflict` if a job uses it. */
+  'vault.remove': { params: z.object({ name: vaultNameSchema, by }), result: empty },
+  /** File systems of this host that nothing uses. */
+  'vault.disks': { params: empty, result: z.object({ disks: z.array(spareDiskSchema) }) },
   /** Changes the backup settings. Rejects with `conflict` if `revision` is outdated. */
   'backup.set': {
     params: z.object({

@@ -1,4 +1,5 @@
 import { shownPlace } from '../../contract/backups/machinePlace.ts';
+import { isVaultPlace } from '../../contract/backups/vault.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { doWork } from '../../host/backup/worker/doWork.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
@@ -6,6 +7,7 @@ import type { ClusterParts } from '../clusterParts.ts';
 import type { Boot } from '../world/boot.ts';
 import type { Life } from '../world/life.ts';
 import { isBelow, isShared, localFolder, sharedFolder } from '../world/sharedStorage.ts';
+import { realPlace } from './embeddedVault.ts';
 import { workerPlatform } from './workerPlatform.ts';
 
 /**
@@ -35,7 +37,9 @@ export function embeddedBackupWork(cluster: ClusterParts, boot: Boot, caller: Li
       const platform = workerPlatform(cluster, boot, worker, stop.signal);
       const embedded = name === 'look' ? { onSystemDisk: true } : {};
       try {
-        const real = { ...params, ...embedded, folder: cluster.at(folder), toFolder: cluster.at(toFolder) };
+        const at = (place: string): string => realPlace(cluster, place);
+        const from = 'from' in params && typeof params.from === 'string' && { from: at(params.from) };
+        const real = { ...params, ...embedded, ...from, folder: at(folder), toFolder: at(toFolder) };
         return (await doWork(platform, name, real, {
           signal: stop.signal,
           onProgress: (progress) => (caller.over ? undefined : onProgress?.(progress)),
@@ -52,7 +56,7 @@ export function embeddedBackupWork(cluster: ClusterParts, boot: Boot, caller: Li
 
 /** Throws `not-found` unless hosts can have backups in this folder. */
 export function mustBeShared({ options }: ClusterParts, folder: string): void {
-  if (options.storage === undefined || !isShared(folder)) throw noStorage(folder);
+  if (options.storage === undefined || !(isShared(folder) || isVaultPlace(folder))) throw noStorage(folder);
 }
 
 /** Returns the error with folders named as the hosts see them. */

@@ -1,6 +1,7 @@
 import { isServed, type ServedImage } from '../../host/backup/images/image.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import type { Boots } from '../../host/backup/restore/kvm/boot/boots.ts';
+import { type DiskReader } from '../../host/backup/targets/repository/repository.ts';
 import type { Host } from '../../host/host.ts';
 import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import type { Guests } from '../world/guests.ts';
@@ -12,11 +13,11 @@ const withoutAgentMs = 60_000;
 export const guestBoots = (
   host: Host,
   guests: Guests,
-  fileOf: (image: ServedImage) => Promise<string>,
+  open: (image: ServedImage) => Promise<DiskReader>,
 ): Boots => ({
   run: async ({ content, disks }, { signal }) => {
     for (const { below } of disks.values()) {
-      const file = await RawImage.open(isServed(below) ? await fileOf(below) : below.path, 'r');
+      const file = await (isServed(below) ? open(below) : RawImage.open(below.path, 'r'));
       try {
         if ((await dataOf(file).next()).done === true)
           return { report: { outcome: 'failed', text: 'It stopped within 1 s: its disk is empty.' } };

@@ -3,6 +3,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import { blockBytes, isZero } from '../../host/backup/images/blocks.ts';
 import type { Images } from '../../host/backup/images/images.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
+import { type DiskReader } from '../../host/backup/targets/repository/repository.ts';
 
 /**
  * Images without QEMU, which the console's machine may not have. All are raw, and a clone copies the blocks
@@ -47,7 +48,9 @@ export async function copyData(from: string, to: RawImage): Promise<void> {
 }
 
 /** The blocks of an image that are not zeros. */
-export async function* dataOf(image: RawImage): AsyncGenerator<{ block: number; data: Buffer }, void> {
+export async function* dataOf(
+  image: Pick<DiskReader, 'size' | 'read'>,
+): AsyncGenerator<{ block: number; data: Buffer }, void> {
   const atOnce = 16 * blockBytes;
   for (let offset = 0; offset < image.size; offset += atOnce) {
     const bytes = await image.read(offset, Math.min(atOnce, image.size - offset));

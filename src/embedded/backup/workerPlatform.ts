@@ -8,12 +8,14 @@ import { withVmware } from '../../host/backup/sources/vmware/withVmware.ts';
 import { findSource, missing } from '../../host/backup/targets/findPoints.ts';
 import type { Storage } from '../../host/backup/targets/openRepository.ts';
 import { signingKeys } from '../../host/backup/targets/repository/key.ts';
-import { imageOf } from '../../host/backup/targets/repository/points/points.ts';
+import { storedDisk } from '../../host/backup/targets/repository/points/points.ts';
+import { type ReadableRepository, type StoredDisk } from '../../host/backup/targets/repository/repository.ts';
 import type { Platform } from '../../host/backup/worker/platform.ts';
 import type { Host } from '../../host/host.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import type { Boot } from '../world/boot.ts';
 import { type Program, portIn } from '../world/life.ts';
+import { embeddedStores } from './embeddedVault.ts';
 import { guestBoots } from './guestBoots.ts';
 import { embeddedSource } from './guestViews.ts';
 import { copyData, plainImages } from './plainImages.ts';
@@ -32,7 +34,9 @@ export function workerPlatform(
   const { diskCopyMs } = cluster.options.timing;
   const host = { ...worker.host, hypervisor: withRealPoints(worker.host.hypervisor, cluster) };
   const plain = plainImages((path) => cluster.at(path, boot.host));
-  const fileOf = (image: ServedImage): Promise<string> => servedFile({ host, images: plain }, image);
+  const openStore = embeddedStores(cluster, worker);
+  const diskOf = (image: ServedImage) => servedDisk({ host, images: plain, openStore }, image);
+  const fileOf = async (image: ServedImage): Promise<string> => (await diskOf(image)).disk.image.path;
   const create: Images['create'] = async (file, size) => {
     // It is written as `.NAME.…`, and renamed when complete.
     cluster.guests.forgetIfGone(
@@ -69,17 +73,23 @@ export function workerPlatform(
     host,
     images: portIn(worker.life, images),
     source: takingTime(withVmware(host, embeddedSource(host, cluster, boot)), host, diskCopyMs),
-    boots: guestBoots(host, cluster.guests, fileOf),
+    openStore,
+    boots: guestBoots(host, cluster.guests, (image) =>
+      diskOf(image).then(({ repository, disk }) => repository.openDisk(disk)),
+    ),
   };
 }
 
-/** The file that a real host would serve under this name. */
-async function servedFile(storage: Storage, { name }: ServedImage): Promise<string> {
+/** The disk that a real host would serve under this name. */
+async function servedDisk(
+  storage: Storage,
+  { name }: ServedImage,
+): Promise<{ repository: ReadableRepository; disk: StoredDisk }> {
   const { target, hashes, ...at } = readDiskName(name, await signingKeys(storage.host));
   const { points, point } = await findSource(storage, at, hashes !== undefined);
   const disk = point.manifest.disks.find((each) => each.target === target);
   if (disk === undefined) throw missing(`${at.point} with a disk ${target}`, undefined);
-  return imageOf(points, point, disk).path;
+  return { repository: point.repository, disk: storedDisk(points, point, disk) };
 }
 
 /** The time passes before the first byte, so that a worker that dies meanwhile has no real file open. */

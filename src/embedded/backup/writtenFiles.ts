@@ -9,11 +9,12 @@ import type { Content, PointFiles } from '../../host/backup/restore/files/pointF
 import type { OpenPoint } from '../../host/backup/restore/files/serveFiles.ts';
 import { findSource } from '../../host/backup/targets/findPoints.ts';
 import type { Source } from '../../host/backup/targets/repository/images/readChecked.ts';
-import { imageOf } from '../../host/backup/targets/repository/points/points.ts';
+import { storedDisk } from '../../host/backup/targets/repository/points/points.ts';
 import type { Host } from '../../host/host.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import { type WrittenFile, writtenOn } from '../world/guestDisks.ts';
 import { mustBeShared, withHostPaths } from './embeddedBackupWork.ts';
+import { embeddedStores, realPlace } from './embeddedVault.ts';
 import { plainImages } from './plainImages.ts';
 
 /**
@@ -26,17 +27,20 @@ export const openEmbeddedPoint =
     mustBeShared(cluster, folder);
     try {
       const images = plainImages((path) => cluster.at(path));
-      const source = await findSource({ host, images }, { ...point, folder: cluster.at(folder) });
+      const source = await findSource(
+        { host, images, openStore: embeddedStores(cluster, { host }) },
+        { ...point, folder: realPlace(cluster, folder) },
+      );
       return await open({ ...source, signal });
     } catch (error) {
       throw withHostPaths(cluster, error);
     }
   };
 
-async function open({ images, points, point }: Source): Promise<PointFiles> {
+async function open({ points, point }: Source): Promise<PointFiles> {
   const all = new Map<string, WrittenFile[]>();
   for (const disk of point.manifest.disks) {
-    const image = await images.open(imageOf(points, point, disk), 'r');
+    const image = await point.repository.openDisk(storedDisk(points, point, disk));
     try {
       const files = await writtenOn((offset, length) => image.read(offset, length));
       all.set(`/dev/${disk.target}`, files);

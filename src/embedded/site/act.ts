@@ -6,6 +6,7 @@ import {
   deleteVmDisk,
   fillDisk,
   healNetwork,
+  intrude,
   mendLink,
   partition,
   setDiskFault,
@@ -83,6 +84,8 @@ export async function act(rigs: readonly Rig[], action: EmbeddedAction): Promise
       const { rig, name } = withVm(rigs, action.vm);
       return await (action.becomes === 'deleted' ? deleteVmDisk : bringBackVmDisk)(rig.cluster, name);
     }
+    case 'intruder':
+      return await intrude(withHost(rigs, action.host), action.host);
     case 'fencing':
       withHost(rigs, action.host).host(action.host).fencing = action.works ? 'works' : 'fails';
       return;

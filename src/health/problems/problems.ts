@@ -105,9 +105,14 @@ export const selectProblems = memoize(
     selectVmwareProblems,
     selectRisks,
     (state: SiteState) => state.sections.policy,
+    (state: SiteState) => state.watchedVaults,
   ] as const,
-  (ofHosts, clusters, rows, sections, failovers, ofVmware, risks, policies): Problem[] => {
+  (ofHosts, clusters, rows, sections, failovers, ofVmware, risks, policies, watched): Problem[] => {
     const sink = new ProblemSink(ofHosts);
+    // Once its cluster is gone, nobody extends the locks of a vault.
+    for (const { clusterId, problems } of watched ?? [])
+      for (const finding of problems)
+        sink.add(finding, clusters.find(({ id }) => id === clusterId)?.key ?? null, null);
     for (const { finding, clusterKey } of ofVmware) sink.add(finding, clusterKey, null);
     for (const cluster of clusters) {
       const { key } = cluster;
@@ -120,6 +125,7 @@ export const selectProblems = memoize(
           sink.add(finding, key, host, { resume });
       }
       for (const { finding, acceptable } of risks[key] ?? []) sink.add(finding, key, null, { acceptable });
+
       for (const finding of openAlarms(cluster, policies, sink)) sink.add(finding, key, null);
     }
     for (const { finding, host } of vmProblems(vmRowsOf(rows, null))) {

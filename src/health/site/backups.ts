@@ -6,6 +6,7 @@ import type {
   Retention,
   VmBackup,
 } from '../../contract/backups/backup.ts';
+import { isVaultJob } from '../../contract/backups/backup.ts';
 import { parseDiskPlace } from '../../contract/backups/backupDisk.ts';
 import { widest } from '../../contract/backups/retention.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
@@ -87,7 +88,9 @@ export function retentionOf(
   const own = [...rows, ...copies].filter((row) => row.uuid === uuid && row.repository === repository);
   const names = new Set(own.map(({ job }) => job));
   const jobs = settings.jobs.filter(({ name }) => names.has(name));
-  return jobs.length === 0 ? undefined : widest(jobs.map(({ retention }) => retention));
+  return jobs.length === 0 || isVaultJob(settings, { repository })
+    ? undefined
+    : widest(jobs.map(({ retention }) => retention));
 }
 
 interface Told {
@@ -179,8 +182,14 @@ function repositoryOf(
   const readable = views.filter(({ view }) => view.id !== undefined);
   const good = readable.find(({ view }) => view.error === undefined) ?? readable[0];
   const bad = views.filter(({ view }) => view.error !== undefined);
+  const shown: RepositoryView = good?.view ?? bad[0]?.view ?? { name, folder };
+  // Each host knows how old its own VMs are on a USB disk. The oldest counts.
+  const disks = views
+    .flatMap(({ view }) => Object.entries(view.vault?.disks ?? {}))
+    .sort((a, b) => b[1] - a[1]);
   return {
-    ...(good?.view ?? bad[0]?.view ?? { name, folder }),
+    ...shown,
+    ...(shown.vault && { vault: { ...shown.vault, disks: Object.fromEntries(disks) } }),
     through: good?.host ?? null,
     unusableOn: bad.map(({ host }) => host.name),
   };

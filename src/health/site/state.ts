@@ -1,3 +1,4 @@
+import { type WatchedVault } from '../../contract/console-api/calls/vaultCalls.ts';
 import type { ClusterReadiness } from '../../contract/console-api/consoleApi.ts';
 import type { Connection, HostEntry } from '../../contract/console-api/inventory.ts';
 import type { Finding } from '../../contract/finding.ts';
@@ -19,6 +20,8 @@ export interface SiteState {
   unreadable: Record<string, Finding>;
   /** What would happen if a host failed now, by cluster id. */
   readiness: Record<string, ClusterReadiness>;
+  /** What a console has seen in vaults by itself. */
+  watchedVaults?: WatchedVault[] | undefined;
 }
 
 export const noSections = (): HostSections => ({

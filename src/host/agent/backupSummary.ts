@@ -1,7 +1,9 @@
 import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backup.ts';
+import { lockText } from '../../contract/backups/vault.ts';
 import { namesOf } from '../../health/coverage/risk.ts';
 import { titleWithHost, troublesOf } from '../../health/judge.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
+import { vaultModeTexts } from '../../util/vaultPlanText.ts';
 import { count, formatBytes } from '../../util/words.ts';
 import { concernsOf } from '../backup/schedule/problems.ts';
 import type { Judged } from '../health/readHealth.ts';
@@ -53,6 +55,7 @@ export function backupSummary(judged: Judged, now: number): Message {
     ...(vms.length === 0 ? [] : [`${count(countOf(recent), 'VM')} backed up in the last 24 hours.`]),
     ...(inNoJob.length === 0 ? [] : [`Without backups: ${namesOf(inNoJob)}.`]),
     ...repositoryLines(hosts),
+    ...fingerprintLines(vms, now),
   ]);
 }
 
@@ -71,7 +74,8 @@ function troublesOfVm(vm: VmBackup): string[] {
   const concerns = concernsOf(vm).map((concern) => concernWords[concern]);
   if (concerns.length > 0) return concerns;
   if (vm.failures > 0) return [`failed ${count(vm.failures, 'time')}, and is tried again`];
-  return vm.last === undefined ? ['has no restore point yet'] : [];
+  const share = vm.unfinished === undefined ? '' : ` (${Math.floor(100 * vm.unfinished)} % copied)`;
+  return vm.last === undefined ? [`has no restore point yet${share}`] : [];
 }
 
 function vmLine(vm: VmBackup, now: number): string {
@@ -99,8 +103,20 @@ function repositoryLines(hosts: readonly HostBackups[]): string[] {
   return [...lines.values()];
 }
 
-const roomOf = ({ error, free, size }: RepositoryView): string =>
+const roomOf = ({ error, free, size, vault }: RepositoryView): string =>
   error?.message ??
+  (vault && `a vault with ${formatBytes(vault.stored ?? 0)}, ${vaultModeTexts[vault.mode]}.`) ??
   (free === undefined || size === undefined
     ? 'its free space is not known.'
     : `${formatBytes(free)} of ${formatBytes(size)} free.`);
+
+function fingerprintLines(vms: readonly VmBackup[], now: number): string[] {
+  const lines = vms.flatMap(({ name, repository, last }) =>
+    last?.seal === undefined
+      ? []
+      : `${name} in ${repository}: ${lockText(last.seal, now)}, ${last.seal.fingerprint}`,
+  );
+  return lines.length === 0
+    ? []
+    : ['Keep this message. After an intrusion, these fingerprints prove which copies are genuine.', ...lines];
+}

@@ -36,6 +36,7 @@ export function applySnapshot(state: ConsoleState, snapshot: Snapshot): ConsoleS
     readiness: Object.fromEntries(snapshot.readiness.map((each) => [each.clusterId, each])),
     embedded: snapshot.embedded,
     foundEsxi: snapshot.foundEsxi ?? [],
+    watchedVaults: snapshot.watchedVaults,
   };
   for (const view of snapshot.hosts) {
     const id = view.entry.id;
@@ -108,6 +109,8 @@ export function applyEvent(state: ConsoleState, event: ConsoleEvent): ConsoleSta
       return { ...state, readiness: without(state.readiness, event.data.clusterId) };
     case 'embedded.changed':
       return { ...state, embedded: event.data.site };
+    case 'vault.watched':
+      return { ...state, watchedVaults: event.data.vaults };
     case 'vmware.found':
       return { ...state, foundEsxi: event.data.hosts };
   }

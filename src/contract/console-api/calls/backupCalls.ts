@@ -43,7 +43,11 @@ export const backupCalls = {
    * repository.
    */
   'backups.prepareMachine': {
-    input: clusterId.extend({ machine: hostAddressSchema, folder: folderSchema }),
+    input: clusterId.extend({
+      machine: hostAddressSchema,
+      isVault: z.boolean().optional(),
+      folder: folderSchema,
+    }),
     output: z.object({ folder: z.string() }),
   },
   /** Removes the key and the program from that machine. The repository keeps its content. */

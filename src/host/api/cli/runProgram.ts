@@ -54,16 +54,16 @@ export async function runProgram(
   keepTextPrintable(terminal.output);
   keepTextPrintable(terminal.error);
   for (const stream of new Set([terminal.output, terminal.error])) outliveReader(stream);
-  for (const command of [program, ...program.commands, ...program.commands.flatMap((one) => one.commands)]) {
-    command.exitOverride();
-  }
+  const withAllBelow = (command: Command): Command[] => [command, ...command.commands.flatMap(withAllBelow)];
+  for (const command of withAllBelow(program)) command.exitOverride();
   const began = performance.now();
   try {
     await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {
       // Nagios would take 0 for OK and 2 for CRITICAL, although nothing was checked.
-      if (argv[0] === 'check') finish(pluginCodes.UNKNOWN);
+      if (argv[0] === 'check' || argv.slice(0, 3).join(' ') === 'backup vault watch')
+        finish(pluginCodes.UNKNOWN);
       else finish(error.exitCode === 0 ? exitCodes.done : exitCodes.usage);
       return;
     }

@@ -1,12 +1,14 @@
 import { type ParseError, parse, printParseErrorCode } from 'jsonc-parser';
 import type { z } from 'zod';
+import { MinimeError } from '../../../contract/errors.ts';
+import { type Limit, shownLimit } from '../../../contract/limits.ts';
 
 /**
  * Reads JSON that a person has edited. Unlike a program's, its unknown keys are mistakes. `problem`: what is wrong, and
  * where.
  */
 export function readTypedJson<T>(bytes: Buffer, schema: z.ZodType<T>): { value: T } | { problem: string } {
-  const text = decode(bytes);
+  const text = decodeTyped(bytes);
   if (text.trim() === '') return { problem: 'The input is empty.' };
   const errors: ParseError[] = [];
   const given: unknown = parse(text, errors, { disallowComments: true });
@@ -35,9 +37,9 @@ export function readTypedJson<T>(bytes: Buffer, schema: z.ZodType<T>): { value: 
 }
 
 /** Windows writes UTF-16 where a shell redirects, and marks UTF-8 as such. */
-function decode(bytes: Buffer): string {
+export function decodeTyped(bytes: Buffer): string {
   const mark = bytes.toString('hex', 0, 2);
-  if (bytes.length % 2 === 0 && mark === 'feff') return decode(Buffer.from(bytes).swap16());
+  if (bytes.length % 2 === 0 && mark === 'feff') return decodeTyped(Buffer.from(bytes).swap16());
   return bytes.toString(mark === 'fffe' ? 'utf16le' : 'utf8').replace(/^\uFEFF/, '');
 }
 
@@ -48,4 +50,20 @@ function droppedKeys(given: unknown, read: unknown, path: readonly string[]): st
       ? droppedKeys(value, (read as Record<string, unknown>)[key], [...path, key])
       : [[...path, key].join('.')],
   );
+}
+
+export async function readInput(input: NodeJS.ReadableStream, limit: Limit, remedy: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    chunks.push(Buffer.from(chunk));
+    size += Buffer.byteLength(chunk);
+    if (size <= limit.value) continue;
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `The input has more than ${shownLimit(limit)}. Nothing was changed.`,
+      remedy,
+    });
+  }
+  return Buffer.concat(chunks);
 }

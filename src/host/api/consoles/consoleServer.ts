@@ -18,6 +18,7 @@ import {
 } from '../../backup/schedule/clusterDisks.ts';
 import { askForBackup, mustBeTaken } from '../../backup/schedule/requests.ts';
 import { setBackupSettings } from '../../backup/schedule/settings.ts';
+import { forgetVault, setUpVault, spareDisks } from '../../backup/schedule/vaultSetUp.ts';
 import { decideCopy, previewCopyDecision } from '../../copy-actions/decideCopy.ts';
 import { beginDrill } from '../../drill/begin.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
@@ -147,6 +148,10 @@ export function consoleHandlers(
     'backup.set': async ({ settings, revision, editedBy }) => ({
       revision: await setBackupSettings(host, settings, { revision, by: editedBy }),
     }),
+    'vault.set': ({ job, by = '', ...wanted }, { signal }) =>
+      setUpVault(host, wanted, { job, by }, () => host.backupWork.do('set-vault', wanted, { signal })),
+    'vault.remove': ({ name, by = '' }) => done(forgetVault(host, name, by)),
+    'vault.disks': async () => ({ disks: await spareDisks(host) }),
     'backup.due': () => done(host.agent.lookAtBackups()),
     'backup.look': (params, { signal }) => host.backupWork.do('look', params, { signal }),
     'backup.survey': (params, { signal }) => host.backupWork.do('survey', params, { signal }),

@@ -1,4 +1,5 @@
 import type { VmBackup } from '../../../contract/backups/backup.ts';
+import { isUnplugged } from '../../../contract/backups/backup.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
 import { troublesOf } from '../../../health/judge.ts';
 import type { Judged } from '../../health/readHealth.ts';
@@ -137,6 +138,11 @@ function backupGauges({ sections }: HostStatus): Gauge[] {
     per('backup_restore_points', 'Number of restore points.', ({ points }) => points),
     per('backup_late', '1 if the last point is older than the schedule allows.', ({ late }) => late),
     per('backup_failures', 'Failed backups since the last good one.', ({ failures }) => failures),
+    per(
+      'backup_locked_until_timestamp_seconds',
+      'Until when the last copy in a vault is locked; 0 if it is not.',
+      ({ last }) => last?.seal && (last.seal.isLocked ? last.seal.until / 1000 : 0),
+    ),
     per('backup_damaged', '1 if the last point was found damaged.', ({ damage }) => damage !== undefined),
   ];
 }
@@ -147,8 +153,14 @@ function repositoryGauges({ sections }: HostStatus): Gauge[] {
     per(
       'repository_up',
       '1 unless this host has failed to use the repository.',
-      ({ error }) => error === undefined,
+      (view) => view.error === undefined || isUnplugged(view),
     ),
+    per(
+      'vault_locked',
+      '1 if the store of the vault proved its lock at its set-up. A later failure is a problem.',
+      ({ vault }) => vault && vault.mode === 'locked',
+    ),
+    per('vault_stored_bytes', 'What the restore points in the vault take.', ({ vault }) => vault?.stored),
     per('repository_size_bytes', 'Size of its file system.', ({ size }) => size),
     per('repository_free_bytes', 'Free space of its file system.', ({ free }) => free),
     per('repository_daily_growth_bytes', 'By how much it grows in a day.', ({ perDay }) => perDay),

@@ -6,6 +6,7 @@ import {
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
+import { sendingLock } from '../../backup/targets/vault/otherHosts.ts';
 import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
@@ -126,6 +127,9 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     }),
     'vmware.keeperState': ({ known }) => answerKeeperState(host, known),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
+    'vault.sends': async ({ name }) => ({
+      sends: await host.exclusively(sendingLock(name), async () => false, 0).catch(() => true),
+    }),
     'backup.status': async () => {
       const status = await readBackupStatus(host);
       return status === undefined ? {} : { status: { vms: status.vms, repositories: status.repositories } };

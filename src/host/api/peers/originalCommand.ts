@@ -21,7 +21,7 @@ type Gate = (source: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 /** Runs a program in place of this one, with its input filtered by `gate`. Resolves with the exit code. */
 type RunBehind = (argv: readonly string[], gate: Gate) => Promise<number>;
 
-/** Serves the repository on this backup disk to another host until the input ends. */
+/** Serves the repository on the backup disk with this name, or the USB disk of `vault://NAME`, to another host until the input ends. */
 export type ServeBackups = (disk: string) => Promise<void>;
 
 interface Answers {
@@ -50,6 +50,8 @@ export async function answerOriginalCommand(
       await serveBackups(disk);
       return 0;
     }
+    const [, vault] = /^vmcl backup serve (vault:\/\/[a-z0-9-]{1,32})$/.exec(command) ?? [];
+    if (vault !== undefined && serveBackups !== undefined) return await serveBackups(vault).then(() => 0);
     if (command !== libvirtCommand) throw refused(command);
     const expected = await expectedFrom(host, peer);
     if (expected.length === 0) throw refused(command, `No VM of ${peer} is expected here now.`);

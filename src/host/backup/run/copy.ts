@@ -6,7 +6,7 @@ import { isPlausible } from '../../util/isPlausible.ts';
 import { blockCount, differentBlocks, hashBytes } from '../images/blocks.ts';
 import type { Progress } from '../progress.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
-import { openRepository, type Storage } from '../targets/openRepository.ts';
+import { openForReading, openRepository, type Storage } from '../targets/openRepository.ts';
 import { DamagedDisk, readChecked, type Source } from '../targets/repository/images/readChecked.ts';
 import { type SigningKeys, signingKeys } from '../targets/repository/key.ts';
 import type { Manifest, ManifestDisk } from '../targets/repository/points/manifest.ts';
@@ -20,7 +20,7 @@ import {
 import { PointWriter } from '../targets/repository/points/pointWriter.ts';
 import { noteVerified, readVerified } from '../targets/repository/points/verified.ts';
 import { whileKept } from '../targets/repository/prune.ts';
-import type { Repository } from '../targets/repository/repository.ts';
+import type { ReadableRepository, Repository } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { type Limiter, limiterOf } from './limiter.ts';
@@ -54,7 +54,7 @@ export interface CopyReport {
  */
 export async function copyLatest(storage: Storage, uuid: string, options: CopyOptions): Promise<CopyReport> {
   const { host, images } = storage;
-  const from = await openRepository(storage, options.from);
+  const from = await openForReading(storage, options.from);
   const to = await openRepository(storage, options.to);
   if (from.id === to.id) throw same(from, to);
   const keys = await signingKeys(host);
@@ -111,7 +111,7 @@ const latestOf = async (to: Repository, uuid: string, keys: SigningKeys): Promis
  * Notes a damaged disk beside the point, as a verification would. Otherwise the next backup would build on it, and
  * no later point could be copied either.
  */
-async function notingDamage<T>(point: Point, clock: Clock, copying: Promise<T>): Promise<T> {
+export async function notingDamage<T>(point: Point, clock: Clock, copying: Promise<T>): Promise<T> {
   try {
     return await copying;
   } catch (error) {
@@ -182,14 +182,14 @@ async function copyInto(
   return { point: await writer.publish(facts, await pointFiles(point)), read, made: true };
 }
 
-const same = (from: Repository, to: Repository): MinimeError =>
+const same = (from: ReadableRepository, to: Repository): MinimeError =>
   new MinimeError({
     kind: 'conflict',
     message: `${from.name} and ${to.name} are the same repository.`,
     remedy: 'Copy to one on other storage.',
   });
 
-const nothingThere = ({ name }: Repository): MinimeError =>
+export const nothingThere = ({ name }: ReadableRepository): MinimeError =>
   new MinimeError({
     kind: 'not-found',
     message: `There is no restore point of this VM in ${name} that could be copied.`,

@@ -53,9 +53,9 @@ export class Limiter {
 
 /**
  * `limit`: MiB per second; 0: none. All work of one kind on this host, in whatever process, together stays within the
- * highest of its limits. Copies count apart, since they do not read the storage of the VMs.
+ * highest of its limits. Copies and uploads count apart, since they do not read the storage of the VMs.
  */
-export function limiterOf(host: Host, work: 'backup' | 'copy', limit: number): Limiter {
+export function limiterOf(host: Host, work: 'backup' | 'copy' | 'upload', limit: number): Limiter {
   // In a folder of its own, because each change directly in `run` wakes the agent.
   const path = join(host.paths.run, 'read-limits', work);
   // Embedded hosts have no such file, and only simulate the time that a disk takes.

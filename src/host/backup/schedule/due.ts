@@ -5,6 +5,7 @@ import type {
   Schedule,
   VmBackup,
 } from '../../../contract/backups/backup.ts';
+import { isVaultJob } from '../../../contract/backups/backup.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { minuteMs } from '../../../util/units.ts';
@@ -40,6 +41,11 @@ export interface Known {
   bootFailure?: string | undefined;
   /** See `VmBackup`. */
   held?: string[] | undefined;
+  unfinished?: number | undefined;
+  /** When that copy first paused. */
+  begunAt?: number | undefined;
+  /** Until when a vault was up to date, if `last` does not tell: there was no newer backup, or another USB disk has it. */
+  upToDateAt?: number | undefined;
 }
 
 export interface Due {
@@ -49,6 +55,8 @@ export interface Due {
 
 /** A backup may be this late: it may have to wait for those of other VMs, or for a host that was off. */
 const graceMs = 6 * 60 * minuteMs;
+/** A first copy to a vault is late after this. */
+const firstCopyMs = 14 * 24 * 60 * minuteMs;
 const verifyEveryMs = 7 * 24 * 60 * minuteMs;
 /** Delay before a failed backup is retried. Grows with each failure. */
 const retryMs = (failures: number): number => Math.min(10 * 3 ** (failures - 1), 180) * minuteMs;
@@ -77,6 +85,8 @@ export function backupStatuses({ settings, vms, known, now }: Situation): VmBack
           verifiedAt: __,
           copiedAt,
           failingSince = now,
+          upToDateAt,
+          begunAt = now,
           ...told
         } = known(repository, uuid);
         const { last } = told;
@@ -91,9 +101,13 @@ export function backupStatuses({ settings, vms, known, now }: Situation): VmBack
           ...(from === undefined ? {} : { from }),
           ...told,
           held: job.prunesOthers === true ? undefined : told.held,
-          ...(isNewer && isOld ? { dueSince: due } : { next: nextDue(job.schedule, now) }),
+          ...((isNewer && isOld) || told.unfinished !== undefined
+            ? { dueSince: due }
+            : { next: nextDue(job.schedule, now) }),
           interval: nextDue(job.schedule, now) - due,
-          late: isNewer && (last?.at ?? failingSince) < lateBefore(job.schedule, now),
+          late:
+            (last === undefined && now - begunAt > firstCopyMs) ||
+            (isNewer && (upToDateAt ?? last?.at ?? failingSince) < lateBefore(job.schedule, now)),
         };
       });
   });
@@ -142,8 +156,10 @@ export function dueNow(situation: Situation): Due[] {
     .sort((one, other) => (one.last?.at ?? 0) - (other.last?.at ?? 0))
     .flatMap(({ uuid, name, job: jobName, last, dueSince = now }) => {
       const job = settings.jobs.find((each) => each.name === jobName);
-      // A VM without a restore point does not wait for the time window.
-      const isOpen = job !== undefined && (last === undefined || mayBegin(job.schedule, dueSince, now));
+      // A VM without a restore point does not wait for the time window, unless it would fill the line for days.
+      const isOpen =
+        job !== undefined &&
+        ((last === undefined && !isVaultJob(settings, job)) || mayBegin(job.schedule, dueSince, now));
       return isOpen ? [{ job, vm: { uuid, name } }] : [];
     });
 }

@@ -1,4 +1,5 @@
 import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import { isVaultJob } from '../../../contract/backups/backup.ts';
 import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { coalesce } from '../../../util/queue.ts';
@@ -20,6 +21,7 @@ import { RestoreJournal } from './restoreJournal.ts';
 import { readBackupSettings } from './settings.ts';
 import { Tasks, type TasksOptions, type TaskWork } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
+import { Vaults } from './vaults.ts';
 
 /** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
 const verifyAgainMs = 6 * 60 * 60_000;
@@ -36,6 +38,7 @@ export class BackupKeeper {
   readonly #restores: OpenRestores;
   readonly #journal: RestoreJournal;
   readonly #deleted: DeletedVms;
+  readonly #vaults: Vaults;
   /** When each verification last began, by `clock.elapsed`, and when the one before it was completed. */
   readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
   #self = '';
@@ -62,12 +65,15 @@ export class BackupKeeper {
     this.#news = new BackupAlerts(host, memory);
     this.#restores = new OpenRestores(host.clock);
     this.#deleted = new DeletedVms(host);
+    this.#vaults = new Vaults(host, memory);
     this.#works = new TaskFactory(host, memory, () => this.#settings);
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
     const admit: TasksOptions['admit'] = (backup, running) =>
       admission(backup, running, { ...this.#situation(), capacity: this.#capacity });
-    this.#tasks = new Tasks({ clock: host.clock, onChange, admit }, left);
+    const isUpload: TasksOptions['isUpload'] = (task) =>
+      task.kind === 'copy' && isVaultJob(this.#settings, task);
+    this.#tasks = new Tasks({ clock: host.clock, onChange, admit, isUpload }, left);
   }
 
   static async begin(host: Host): Promise<BackupKeeper> {
@@ -86,6 +92,7 @@ export class BackupKeeper {
     await this.#takeRequests();
     await this.#lookAtRestores();
     const { repositories } = this.#settings;
+    for (const name of await this.#vaults.read(this.#settings)) this.#repositories.outdate(name);
     await this.#survey(repositories);
     const doubtful = repositories.filter(({ name }) =>
       this.#due().some(({ job }) => job.repository === name),
@@ -101,8 +108,12 @@ export class BackupKeeper {
       );
     }
     this.#verifyIfIdle();
+    this.#vaults.advance(
+      (name) => this.#copiedTo(name),
+      async () => (this.#stopped ? undefined : await this.#show()),
+    );
     void this.#works.cloning.advance(() =>
-      this.#tasks.isIdle && !this.#stopped ? this.#settings : undefined,
+      this.#tasks.isCalm && !this.#stopped ? this.#settings : undefined,
     );
     await this.#afterBackup();
     await this.#deleted.look(
@@ -123,6 +134,7 @@ export class BackupKeeper {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#works.cloning.cancel();
+    this.#vaults.stop();
     const { isIdle } = this.#tasks;
     await this.#tasks.stop();
     // The next agent takes a task that is still shown as running for interrupted.
@@ -174,11 +186,14 @@ export class BackupKeeper {
   }
 
   #begin(task: Parameters<Tasks['add']>[0], work: TaskWork): void {
-    void this.#tasks.add(task, work).then(() => this.#afterBackup());
+    void this.#tasks.add(task, work).then(() => {
+      if (isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
+      return this.#afterBackup();
+    });
   }
 
   #verifyIfIdle(): void {
-    if (!this.#tasks.isIdle) return;
+    if (!this.#tasks.isCalm) return;
     const now = this.#host.clock.elapsed();
     const keyOf = ({ job, vm }: Due): string => `${job.repository}/${vm.uuid}`;
     const knownOf = ({ job, vm }: Due): Known => this.#memory.known(job.repository, vm.uuid);
@@ -206,6 +221,12 @@ export class BackupKeeper {
         isUsable(due.job.from ?? due.job.repository) &&
         !this.#tasks.has(taskOf(due)),
     );
+  }
+
+  /** Undefined if the repository cannot be used. */
+  #copiedTo(repository: string): string[] | undefined {
+    if (!this.#repositories.isUsable(repository)) return undefined;
+    return backupStatuses(this.#situation()).flatMap((vm) => (vm.repository === repository ? vm.uuid : []));
   }
 
   #situation(): Parameters<typeof dueNow>[0] {
@@ -248,6 +269,7 @@ export class BackupKeeper {
           : { kind: request.kind, repository: request.repository };
       const ended = this.#tasks.add({ ...task, vm, by }, this.#works.of(request), id);
       void ended.then(async () => {
+        if (isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
         if (kind === 'restore' && !this.#stopped) {
           // If libvirt does not answer, the next `look` does it.
           await this.#lookAtRestores().catch(() => undefined);
@@ -292,9 +314,9 @@ export class BackupKeeper {
 
   #shown(): BackupStatus {
     const vms = backupStatuses(this.#situation()).map((vm) => this.#repositories.explained(vm));
-    const repositories = this.#repositories.views(this.#settings.repositories, (id) =>
-      this.#memory.usesOf(id),
-    );
+    const repositories = this.#repositories
+      .views(this.#settings.repositories, (id) => this.#memory.usesOf(id))
+      .map((view) => this.#vaults.shown(view));
     return {
       repositories,
       vms,
@@ -304,6 +326,7 @@ export class BackupKeeper {
       problems: [
         ...backupProblems(this.#self, vms, repositories),
         ...this.#restores.problems(this.#self),
+        ...this.#vaults.problems(),
         ...this.#damagedVms().map(({ name, damage }) => runsDamaged(this.#self, name, damage)),
       ],
     };

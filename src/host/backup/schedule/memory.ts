@@ -32,8 +32,26 @@ const knownSchema = z.object({
   damage: z.string().optional(),
   bootFailure: z.string().optional(),
   held: z.array(pointNameSchema).optional(),
+  unfinished: z.number().optional(),
+  upToDateAt: z.number().optional(),
+  begunAt: z.number().optional(),
 });
+const vaultSchema = z
+  .object({
+    tendedAt: z.number(),
+    checkedAt: z.number(),
+    probedAt: z.number(),
+    failingSince: z.number(),
+    problems: z.array(z.string()),
+    disks: z.record(z.string(), z.number()),
+    disk: z.string(),
+  })
+  .partial();
+export type VaultMemory = z.infer<typeof vaultSchema>;
+
 const memorySchema = z.object({
+  /** By name of the repository. */
+  vaults: z.record(z.string(), vaultSchema).optional(),
   known: z.record(z.string(), knownSchema),
   /** What admins have been notified of: UUIDs of VMs, each with one concern. */
   told: z.array(z.string()),
@@ -76,6 +94,18 @@ export class BackupMemory {
     return this.#content.uses[id] ?? [];
   }
 
+  vault(repository: string): VaultMemory {
+    return this.#content.vaults?.[repository] ?? {};
+  }
+
+  async noteVault(repository: string, change: VaultMemory): Promise<void> {
+    this.#content.vaults = {
+      ...this.#content.vaults,
+      [repository]: { ...this.vault(repository), ...change },
+    };
+    await this.#write();
+  }
+
   get told(): readonly string[] {
     return this.#content.told;
   }
@@ -91,10 +121,11 @@ export class BackupMemory {
    */
   async learn(
     repository: string,
-    { id, size, free, vms }: RepositorySurvey,
+    { id, size, free, vms, disk }: RepositorySurvey,
     uuids: readonly string[],
     since: number,
   ): Promise<void> {
+    const times: number[] = [];
     const use = { at: this.#host.clock.now(), used: Math.max(0, size - free) };
     this.#content.uses[id] = noteUse(this.usesOf(id), use);
     for (const uuid of uuids) {
@@ -103,16 +134,27 @@ export class BackupMemory {
       const found = vms.find((vm) => vm.uuid === uuid);
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
+      if (at > 0 || (before.last ?? before.upToDateAt) !== undefined) times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
       const { last: _, ...rest } = before;
       this.#content.known[keyOf(repository, uuid)] = {
         ...(isNews ? { failures: 0 } : rest),
         ...lastOf(found?.last, before.last, isNews),
+        // The next USB disk gets its copy at once, and is not late meanwhile.
+        ...(disk !== undefined &&
+          at < (before.last?.at ?? 0) && {
+            upToDateAt: before.upToDateAt ?? before.last?.at,
+            copiedAt: undefined,
+          }),
         points: found?.points ?? 0,
         verifiedAt: before.verifiedAt ?? this.#host.clock.now(),
       };
     }
-    await this.#write();
+    if (disk === undefined) return await this.#write();
+    await this.noteVault(repository, {
+      disk,
+      disks: { ...this.vault(repository).disks, ...(times.length > 0 && { [disk]: Math.min(...times) }) },
+    });
   }
 
   async succeeded(
@@ -124,10 +166,27 @@ export class BackupMemory {
       read,
       copiedAt,
       held,
-    }: Pick<Known, 'points' | 'read' | 'copiedAt' | 'held'> & { last: PointSummary },
+      unfinished,
+    }: Pick<Known, 'last' | 'points' | 'read' | 'copiedAt' | 'held' | 'unfinished'>,
   ): Promise<void> {
     this.#madeAt.set(keyOf(repository, uuid), this.#host.clock.elapsed());
-    const { verifiedAt = this.#host.clock.now(), damage, bootFailure } = this.known(repository, uuid);
+    // Its copies were up to date until now, however old: a Monday's backup does not make Friday's copy late.
+    const previous = this.known(repository, uuid).last?.at;
+    for (const [key, copy] of Object.entries(this.#content.known))
+      if (
+        copiedAt === undefined &&
+        key.endsWith(uuid) &&
+        copy.last?.seal !== undefined &&
+        copy.last.at === previous
+      )
+        copy.upToDateAt = last?.at;
+    const {
+      verifiedAt = this.#host.clock.now(),
+      damage,
+      bootFailure,
+      upToDateAt,
+      begunAt = this.#host.clock.now(),
+    } = this.known(repository, uuid);
     this.#content.known[keyOf(repository, uuid)] = {
       last,
       points,
@@ -135,6 +194,8 @@ export class BackupMemory {
       failures: 0,
       copiedAt,
       held,
+      unfinished,
+      ...(unfinished !== undefined && { upToDateAt, damage, begunAt }),
       // We do not know whether the new point boots until it is tested.
       bootFailure,
       // If a point was damaged, verify the next one soon.
@@ -203,7 +264,9 @@ function lastOf(
   isNews: boolean,
 ): { last?: PointSummary } {
   if (found === undefined) return {};
-  return { last: isNews || known === undefined || found.at < known.at ? found : known };
+  return {
+    last: isNews || known === undefined || found.at < known.at || found.seal !== undefined ? found : known,
+  };
 }
 
 export const newerBackupMemory = (host: Host): Promise<NewerError | undefined> =>

@@ -1,4 +1,5 @@
 import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.ts';
+import { isUnplugged } from '../../../contract/backups/backup.ts';
 import { isGap, type LeftOut, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';
@@ -154,8 +155,9 @@ function pruneWaits(host: string, vms: readonly VmBackup[]): Finding[] {
   ];
 }
 
-function unusable(host: string, { name, id, error }: RepositoryView): Finding[] {
-  if (error === undefined) return [];
+function unusable(host: string, view: RepositoryView): Finding[] {
+  const { name, id, error } = view;
+  if (error === undefined || isUnplugged(view)) return [];
   return [
     {
       id: 'backup-repository-unusable',

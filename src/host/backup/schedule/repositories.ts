@@ -5,6 +5,7 @@ import type {
   VmBackup,
 } from '../../../contract/backups/backup.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
+import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { growthPerDay } from './use.ts';
@@ -12,6 +13,8 @@ import { growthPerDay } from './use.ts';
 /** How long the result of a look at a repository stays valid. */
 const surveyValidMs = 10 * 60_000;
 
+/** Providers bill for requests. A copy that is due looks anyway. */
+const vaultValidMs = 6 * 60 * 60_000;
 const movingMs = 60_000;
 /** A server may be off for a night's maintenance. */
 const toleratedMs = 6 * 60 * 60_000;
@@ -48,14 +51,19 @@ export class Repositories {
   async look(
     repositories: BackupSettings['repositories'],
     onSurvey: (name: string, survey: RepositorySurvey, since: number) => Promise<void>,
-    newerThan = Math.max(this.#expiredAt, this.#host.clock.elapsed() - surveyValidMs),
+    newerThan?: number,
   ): Promise<void> {
     const now = this.#host.clock.elapsed();
     const old = repositories.filter(({ name, folder }) => {
       const look = this.#looks.get(name);
       // A backup disk that is moving to another host is back soon.
       const isMoving = look?.error?.kind === 'unreachable';
-      const oldest = isMoving ? Math.max(newerThan, now - movingMs) : newerThan;
+      const validMs =
+        isVaultPlace(folder) && look?.survey !== undefined && look.survey.disk === undefined
+          ? vaultValidMs
+          : surveyValidMs;
+      const usual = newerThan ?? Math.max(this.#expiredAt, now - validMs);
+      const oldest = isMoving ? Math.max(usual, now - movingMs) : usual;
       return look === undefined || look.folder !== folder || look.at < oldest;
     });
     await Promise.all(
@@ -75,6 +83,12 @@ export class Repositories {
   /** The next `look` repeats those that began before `at`, by `clock.elapsed`. */
   expire(at: number): void {
     this.#expiredAt = at;
+  }
+
+  /** The next `look` repeats this one. */
+  outdate(name: string): void {
+    const look = this.#looks.get(name);
+    if (look !== undefined) look.at = Number.NEGATIVE_INFINITY;
   }
 
   /** The VMs that ran from restore points in this repository when we last looked. */

@@ -19,12 +19,18 @@ export function nextDue(schedule: Schedule, now: number): number {
   throw new RangeError('a schedule without a day or a time');
 }
 
-/** True if a backup that was due at `due` may still start. */
-export function mayBegin({ until }: Schedule, due: number, now: number): boolean {
-  if (until === undefined) return true;
-  const everyDay = { days: [1, 2, 3, 4, 5, 6, 7], times: [until] };
-  return now < nextDue(everyDay, due);
-}
+/** Until when a backup that was due at `due` may start. */
+const latestStart = ({ until }: Schedule, due: number): number =>
+  until === undefined
+    ? Number.POSITIVE_INFINITY
+    : nextDue({ days: [1, 2, 3, 4, 5, 6, 7], times: [until] }, due);
+
+export const mayBegin = (schedule: Schedule, due: number, now: number): boolean =>
+  now < latestStart(schedule, due);
+
+/** When a copy to a vault must pause: its window ends, or the changes of the next day come first. */
+export const endOfRound = (schedule: Schedule, now: number): number =>
+  Math.min(latestStart(schedule, lastDue(schedule, now)), nextDue(schedule, now));
 
 /**
  * Scheduled times on the day that is `after` days from `now`. A time that a clock change skips is an hour

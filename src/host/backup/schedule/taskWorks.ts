@@ -2,6 +2,7 @@ import {
   type BackupJob,
   type BackupSettings,
   backupOptionsSchema,
+  isVaultJob,
   type RepositorySettings,
   type Retention,
 } from '../../../contract/backups/backup.ts';
@@ -11,7 +12,9 @@ import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { widest } from '../../../contract/backups/retention.ts';
+import { vaultNameOf } from '../../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { minuteMs } from '../../../util/units.ts';
 import { seenGeneration } from '../../copies/order.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { backupWarningsMessage, olderPointsDamagedMessage } from '../../notify/message.ts';
@@ -22,6 +25,7 @@ import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
+import { endOfRound, lastDue, nextDue } from './schedule.ts';
 import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
 import {
   backedUpText,
@@ -36,11 +40,15 @@ import {
   noCopies,
   notDue,
   restoredText,
+  sentText,
   verifiedText,
 } from './words.ts';
 
 const busyMs = 15_000;
 const busyTries = 20;
+/** VMs take turns at a vault. The first of each round is short, so daily changes do not wait for full copies. */
+const turnMs = 60 * minuteMs;
+const firstTurnMs = 10 * minuteMs;
 
 interface Waiting {
   vm: BackedUpVm;
@@ -74,7 +82,9 @@ export class TaskFactory {
       case 'back-up':
         return this.#backUp(vm, repository, isDue);
       case 'copy':
-        return this.#copy(vm, repository, isDue);
+        return isVaultJob(this.#settings(), request)
+          ? this.#copyToVault(vm, repository, isDue)
+          : this.#copy(vm, repository, isDue);
       case 'verify':
         return this.#verify(vm, repository, request.point === undefined ? {} : { point: request.point });
       case 'test-boot':
@@ -255,6 +265,35 @@ export class TaskFactory {
       });
       this.#afterNewPoint(vm, repository, result);
       return copiedText(result);
+    });
+  }
+
+  #copyToVault(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
+    const { clock, backupWork } = this.#host;
+    const queuedAt = clock.now();
+    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+      const result = await this.#onceNotBusy({ vm, repository, signal, onProgress, stepAside }, async () => {
+        if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
+        const jobs = this.#jobsOf(vm, repository);
+        const job = jobs.find((each) => endOfRound(each.schedule, queuedAt) > clock.now()) ?? jobs[0];
+        if (job?.from === undefined) throw noCopies(vm.name, repository);
+        const [now, end] = [clock.now(), endOfRound(job.schedule, queuedAt)];
+        if (isDue !== undefined && now >= end) throw notDue(vm.name);
+        const hadTurn = (this.#memory.known(repository, vm.uuid).copiedAt ?? 0) >= lastDue(job.schedule, now);
+        const params = {
+          folder: this.#folderOf(job.from),
+          vm: vm.uuid,
+          name: vaultNameOf(this.#folderOf(repository)),
+          limit: job.limit,
+          pauseAt: isDue === undefined ? now + turnMs : Math.min(end, now + (hadTurn ? turnMs : firstTurnMs)),
+          nextAt: nextDue(job.schedule, now),
+        };
+        return await backupWork.do('copy-to-vault', params, { signal, onProgress });
+      });
+      const { point: last, points, unfinished } = result;
+      await this.#memory.succeeded(repository, vm.uuid, { last, points, unfinished, copiedAt: queuedAt });
+
+      return sentText(result, clock.now());
     });
   }
 

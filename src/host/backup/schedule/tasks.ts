@@ -27,6 +27,8 @@ export interface TasksOptions {
   onChange: (what: 'tasks' | 'progress') => void;
   /** Whether a backup may begin beside those that run. */
   admit: (backup: BackupTask, running: readonly BackupTask[]) => Admission;
+  /** True for a copy to a vault. It may take days, so it holds up only other copies to that vault. */
+  isUpload?: (task: BackupTask) => boolean;
 }
 
 type NewTask = Pick<BackupTask, 'kind' | 'vm' | 'repository' | 'isImport' | 'by'>;
@@ -80,6 +82,11 @@ export class Tasks {
 
   get isIdle(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** True if nothing but uploads waits or runs. */
+  get isCalm(): boolean {
+    return this.#entries.every(({ task }) => this.#options.isUpload?.(task));
   }
 
   /** How many backups wait or run. */
@@ -150,6 +157,10 @@ export class Tasks {
       ...lane.filter(({ task }) => task.state === 'waiting' && !busy.includes(task.repository)),
     ];
     if (running.length === 0) return candidates[0];
+    const lineOf = (task: BackupTask): string =>
+      this.#options.isUpload?.(task) === true ? task.repository : '';
+    if (kinds.includes('copy'))
+      return candidates.find(({ task }) => !running.map(lineOf).includes(lineOf(task)));
     for (const entry of kinds.includes('back-up') ? candidates : []) {
       const admission = this.#options.admit(entry.task, running);
       if (admission !== 'later') return admission === 'now' ? entry : undefined;

@@ -1,8 +1,9 @@
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../contract/backups/leftOut.ts';
+import { lockText } from '../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { inSentences } from '../../../contract/finding.ts';
-import { size } from '../../../util/words.ts';
+import { formatBytes, size } from '../../../util/words.ts';
 
 const points = (count: number): string => `${count} restore ${count === 1 ? 'point' : 'points'}`;
 
@@ -25,9 +26,26 @@ export const backedUpText = ({
 export const copiedText = ({ made, ...result }: BackupWorkResult<'copy'>): string =>
   made ? backedUpText(result) : 'The latest restore point was there already.';
 
+export function sentText(
+  { point, made, sent, unfinished, deleted, notDeleted }: BackupWorkResult<'copy-to-vault'>,
+  now: number,
+): string {
+  const lock = point?.seal === undefined ? '' : `; ${lockText(point.seal, now)}`;
+  const done = made ? `Copied, ${formatBytes(sent)} sent${lock}.` : `It was there already${lock}.`;
+  return [
+    unfinished === undefined
+      ? done
+      : `${formatBytes(sent)} sent. Paused at ${Math.floor(100 * unfinished)} %, and continued in its turn.`,
+    ...(deleted === 0 ? [] : [`${points(deleted)} deleted, whose date had passed.`]),
+    ...(notDeleted === undefined ? [] : [notDeleted]),
+  ].join(' ');
+}
+
 /** Throws `storage` if a restore point is damaged. */
-export function verifiedText({ points: count, problems }: BackupWorkResult<'verify'>): string {
+export function verifiedText({ points: count, sampled, problems }: BackupWorkResult<'verify'>): string {
   const [first] = problems;
+  if (first === undefined && sampled !== undefined)
+    return `A sample of the objects of ${points(count)} is what was written.`;
   if (first === undefined) return `All blocks of ${points(count)} are what was backed up.`;
   throw new MinimeError({
     kind: 'storage',

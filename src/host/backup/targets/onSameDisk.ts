@@ -1,6 +1,5 @@
 import { realpath } from 'node:fs/promises';
-import { isDiskPlace } from '../../../contract/backups/backupDisk.ts';
-import { isMachinePlace } from '../../../contract/backups/machinePlace.ts';
+import { parsePlace } from '../../../contract/backups/repositoryPlace.ts';
 import type { SameDisk } from '../../../contract/backups/sameDisk.ts';
 import type { Below } from '../../linux/machine/physicalDisks.ts';
 import { mountOf } from '../../util/proc.ts';
@@ -41,7 +40,7 @@ export async function onSameDisk(
 
 /** The device or export that holds this repository. Undefined if it is no folder of this host. */
 export async function mountedAt({ host }: Storage, place: string): Promise<string | undefined> {
-  if (isMachinePlace(place) || isDiskPlace(place)) return undefined;
+  if (parsePlace(place).kind !== 'folder') return undefined;
   // The folders of embedded hosts are not where their names say.
   const folder = await realpath(place).catch(() => place);
   return mountOf(folder, await host.machine.mounts())?.source;

@@ -1,11 +1,6 @@
-import { placeForms } from '../../../contract/backups/backup.ts';
-import { folderOfPlace, isDiskPlace, parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
-import {
-  isMachinePlace,
-  type MachinePlace,
-  parseMachinePlace,
-  shownPlace,
-} from '../../../contract/backups/machinePlace.ts';
+import { backupDiskFolder } from '../../../contract/backups/backupDisk.ts';
+import { type MachinePlace } from '../../../contract/backups/machinePlace.ts';
+import { parsePlace } from '../../../contract/backups/repositoryPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { type PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
@@ -13,7 +8,9 @@ import type { Images } from '../images/images.ts';
 import { holdsBackupDisk } from './cluster-disk/holdsDisk.ts';
 import { withOwnSignatures } from './ownSignatures.ts';
 import { openFolder } from './repository/folder/folderRepository.ts';
-import type { Repository } from './repository/repository.ts';
+import { signingKeys } from './repository/key.ts';
+import { notInVault, type ReadableRepository, type Repository } from './repository/repository.ts';
+import { type OpenStore } from './vault/catalog/vault.ts';
 
 /** How a host gets to its repositories. */
 export interface Storage {
@@ -23,6 +20,8 @@ export interface Storage {
   reach?: (place: MachinePlace) => Promise<Repository>;
   /** Opens the repository on a disk of the cluster, by the name of the disk. Undefined if this host has no such disks. */
   openDisk?: (name: string) => Promise<Repository>;
+  /** Reaches the store of a vault. */
+  openStore?: OpenStore;
   /** Undefined on embedded hosts. */
   physicalDisks?: () => Pick<PhysicalDisks, 'below'>;
 }
@@ -41,58 +40,45 @@ export async function openRepository(
     : await withOwnSignatures(repository, storage.host.paths.state);
 }
 
+/** Like `openRepository`, and also opens `vault://NAME`. */
+export async function openForReading(storage: Storage, address: string): Promise<ReadableRepository> {
+  const place = parsePlace(address);
+  if (place.kind !== 'vault') return await openRepository(storage, address);
+  // Backups do not load the ciphers.
+  const { openVault } = await import('./vault/settings.ts');
+  const { vaultRepository } = await import('./vault/read/vaultRepository.ts');
+  return vaultRepository(await openVault(storage, place.name), await signingKeys(storage.host));
+}
+
 async function openPlace(
   { images, reach, openDisk }: Omit<Storage, 'host'>,
-  place: string,
+  address: string,
 ): Promise<Repository> {
-  if (isDiskPlace(place)) {
-    if (openDisk === undefined) throw notEmbedded('Embedded hosts have no disks for backups.');
-    return { ...(await openDisk(diskOf(place))), address: place };
+  const place = parsePlace(address);
+  switch (place.kind) {
+    case 'folder':
+      return await openFolder(images, place.folder);
+    case 'machine':
+      if (reach === undefined) throw notEmbedded('Embedded hosts cannot reach other machines.');
+      return { ...(await reach(place.machine)), address };
+    case 'disk':
+      if (openDisk === undefined) throw notEmbedded('Embedded hosts have no disks for backups.');
+      return { ...(await openDisk(place.name)), address };
+    case 'vault':
+      throw notInVault(address);
   }
-  if (!isMachinePlace(place)) return await openFolder(images, mustBeFolder(place));
-  if (reach === undefined) throw notEmbedded('Embedded hosts cannot reach other machines.');
-  return { ...(await reach(machineOf(place))), address: place };
 }
 
 /**
  * The local folder where a repository is or can be created. Undefined if it is on another machine, or another
  * host holds its disk.
  */
-export async function folderHere(host: Host, place: string): Promise<string | undefined> {
-  if (isMachinePlace(place)) return undefined;
-  if (isDiskPlace(place) && !(await holdsBackupDisk(host, diskOf(place)))) return undefined;
-  return isDiskPlace(place) ? folderOfPlace(place) : mustBeFolder(place);
-}
-
-/** `nas:/backup` and `nfs://nas/backup` would be relative paths, but nobody means them as such. */
-function mustBeFolder(place: string): string {
-  if (!/^[^/\\]{2,}:/.test(place)) return place;
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: `${place} is no place of a repository.`,
-    remedy: placeForms,
-  });
-}
-
-function diskOf(place: string): string {
-  const name = parseDiskPlace(place);
-  if (name !== undefined) return name;
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: `${place} is no name of a backup disk.`,
-    remedy: 'Enter it like disk://san-1: lower-case letters, digits and hyphens, 32 at most.',
-  });
-}
-
-/** Throws `invalid-input` unless the place is a folder on another machine. */
-export function machineOf(place: string): MachinePlace {
-  const machine = parseMachinePlace(place);
-  if (machine !== undefined) return machine;
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: `${shownPlace(place)} is no folder of another machine.`,
-    remedy: 'Enter it like ssh://backup@nas.example/srv/backup, with a port after the name if it is not 22.',
-  });
+export async function folderHere(host: Host, address: string): Promise<string | undefined> {
+  const place = parsePlace(address);
+  if (place.kind === 'folder') return place.folder;
+  return place.kind === 'disk' && (await holdsBackupDisk(host, place.name))
+    ? backupDiskFolder(place.name)
+    : undefined;
 }
 
 const notEmbedded = (message: string): MinimeError =>

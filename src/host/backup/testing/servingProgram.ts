@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream';
 import { build } from 'esbuild';
 import { openProcess, type Transport } from '../../linux/ssh/ssh.ts';
 import { failuresOf } from '../targets/remote/failures.ts';
+import { repositoryCalls } from '../targets/remote/protocol.ts';
 import { openRemote } from '../targets/remote/remoteRepository.ts';
 import { RepositoryConnection } from '../targets/remote/repositoryConnection.ts';
 import { serveRepository } from '../targets/remote/serveRepository.ts';
@@ -68,5 +69,8 @@ export async function openServed(folder: string): Promise<Repository> {
 
 async function connect(folder: string, transport: Transport): Promise<Repository> {
   const name = `ssh://backup@nas${folder}`;
-  return await openRemote(await RepositoryConnection.open(failuresOf(name), transport), name);
+  return await openRemote(
+    await RepositoryConnection.open(repositoryCalls, failuresOf(name), transport),
+    name,
+  );
 }

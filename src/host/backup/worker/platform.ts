@@ -45,6 +45,8 @@ export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = 
     openDisk: whenNeeded(async () =>
       (await import('../targets/cluster-disk/openDisk.ts')).openDisks(host, images, open),
     ),
+    openStore: async (...given) =>
+      (await import('../targets/vault/openStore.ts')).linuxStores(host, open)(...given),
     physicalDisks: () => new PhysicalDisks(runner),
     forOneTask: async (work) => {
       const opened: Transport[] = [];

@@ -9,7 +9,9 @@ import type {
 } from '../../../contract/backups/backupWork.ts';
 import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
+import { machineOf } from '../../../contract/backups/repositoryPlace.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
+import { isVaultPlace, vaultNameOf } from '../../../contract/backups/vault.ts';
 import { limits } from '../../../contract/limits.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { aborted } from '../../../util/time.ts';
@@ -31,7 +33,7 @@ import { leaveQueue } from '../run/inTurn.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { mountedAt, onSameDisk } from '../targets/onSameDisk.ts';
-import { folderHere, machineOf, openRepository } from '../targets/openRepository.ts';
+import { folderHere, openRepository } from '../targets/openRepository.ts';
 import { publicKeysOf } from '../targets/remote/sshKey.ts';
 import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
@@ -41,6 +43,7 @@ import { type Point, restorable, storedDisk } from '../targets/repository/points
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
 import { deletePoint, endUsesOf, keep } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
+import { usesIn, writable } from '../targets/repository/repository.ts';
 import { timeZonesOf } from '../targets/repository/retention.ts';
 import { summaryOf, survey } from '../targets/repository/survey.ts';
 import { explainError, isUnwritable, withExplainedErrors } from '../targets/repository/trouble.ts';
@@ -83,7 +86,14 @@ export function workers(platform: Platform): Workers {
     disks: to.kind === 'new-vm' ? undefined : to.disks,
     turnOff: true,
   });
+  const vaults = () => import('./vaultWork.ts');
+
   return {
+    'set-vault': async (wanted, { signal }) => (await vaults()).setVaultSettings(platform, wanted, signal),
+    'tend-vault': async (params, { signal }) => (await vaults()).tendVault(platform, params, signal),
+    'copy-to-vault': async (params, options) =>
+      (await import('../run/copyToVault.ts')).copyToVault(platform, params, options),
+
     look: async ({ folder, make, onSystemDisk }) => {
       // A repository on another machine is created when that machine is set up, and one on a disk of the cluster
       // by the host that holds the disk.
@@ -122,10 +132,13 @@ export function workers(platform: Platform): Workers {
       );
     },
     'ssh-key': async ({ folder }) => publicKeysOf((await signingKeys(host))[0], machineOf(folder)),
-    survey: async ({ folder, recent }) => ({
-      ...(await survey(await openAt(folder), await signingKeys(host), recent)),
-      source: await mountedAt(platform, folder),
-    }),
+    survey: async ({ folder, recent }) =>
+      isVaultPlace(folder)
+        ? (await vaults()).surveyVault(platform, vaultNameOf(folder), recent)
+        : {
+            ...(await survey(await openAt(folder), await signingKeys(host), recent)),
+            source: await mountedAt(platform, folder),
+          },
     queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
     'leave-queue': async ({ folder, vm }) => {
       await leaveQueue(host, await openAt(folder), vm);
@@ -169,7 +182,7 @@ export function workers(platform: Platform): Workers {
         .flatMap((point) => point.manifest.disks.map((disk) => storedDisk(good, point, disk)));
       // A clone that is cut off never gets its name.
       await Promise.race([
-        withExplainedErrors(repository, () => repository.cloneAhead(last)),
+        withExplainedErrors(repository, () => writable(repository).cloneAhead(last)),
         aborted(signal),
       ]);
       signal.throwIfAborted();
@@ -178,7 +191,7 @@ export function workers(platform: Platform): Workers {
     points: async ({ folder, vm }) => {
       const { repository, ...all } = await allOf(folder, vm);
       const { good, bad } = restorable(all);
-      const uses = await repository.uses();
+      const uses = await usesIn(repository);
       const last = good.at(-1);
       return {
         ...(last === undefined ? {} : { name: last.manifest.vm.name }),
@@ -188,9 +201,13 @@ export function workers(platform: Platform): Workers {
     },
     changes: async ({ folder, vm, ...part }) => {
       const { repository, good } = await allOf(folder, vm);
-      return { points: await withExplainedErrors(repository, () => changesIn(repository, good, part)) };
+      return {
+        points: await withExplainedErrors(repository, () => changesIn(writable(repository), good, part)),
+      };
     },
     verify: async ({ folder, vm, point, andOldest = false }, options) => {
+      if (andOldest && isVaultPlace(folder))
+        return await (await vaults()).sampleVault(platform, vaultNameOf(folder), vm, options);
       const points = await allOf(folder, vm);
       const oldest = andOldest ? leastVerified(points, point) : undefined;
       const isWanted = (name: string): boolean => point === undefined || name === point || name === oldest;
@@ -273,7 +290,7 @@ export function workers(platform: Platform): Workers {
     delete: async ({ folder, vm, point }) => {
       const { repository, ...points } = await allOf(folder, vm);
       const at = { uuid: vm, name: point };
-      await withExplainedErrors(repository, () => deletePoint(repository, points, at));
+      await withExplainedErrors(repository, () => deletePoint(writable(repository), points, at));
       return {};
     },
   };

@@ -1,6 +1,6 @@
 import { Bullseye, Button, Spinner } from '@patternfly/react-core';
 import { useState } from 'react';
-import { type ClusterBackups, selectBackups } from '../../../health/site/backups.ts';
+import { type ClusterBackups, type Repository, selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
@@ -15,6 +15,9 @@ import { RepositoryDialog } from './RepositoryDialog.tsx';
 import { LostSettingsPanel } from './recovery/LostSettingsPanel.tsx';
 import { TasksPanel } from './TasksPanel.tsx';
 import { texts } from './texts/index.ts';
+import { VaultDialog } from './vaults/VaultDialog.tsx';
+import { VaultsPanel } from './vaults/VaultsPanel.tsx';
+import { type Purpose } from './vaults/vaultForm.ts';
 import { LostVmsPanel } from './vms/LostVmsPanel.tsx';
 import { recoverySheet } from './vms/recovery.ts';
 import { useStored } from './vms/useStored.ts';
@@ -44,6 +47,7 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
 function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups | undefined }) {
   const vms = useBackupVms(cluster);
   const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
+  const [vault, setVault] = useState<{ purpose: Purpose; repository?: Repository | undefined } | null>(null);
   const { id } = cluster;
   const stored = useStored(id ?? '', backups?.repositories ?? []);
   if (id === null) {
@@ -72,6 +76,13 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
               <Button variant="secondary" isDisabled={!backups.live} onClick={() => setDialog('recovery')}>
                 {texts.singleHost.restore}
               </Button>
+              <Button
+                variant="secondary"
+                isDisabled={!backups.live}
+                onClick={() => setVault({ purpose: 'open' })}
+              >
+                {texts.vaults.open}
+              </Button>
             </>
           }
         >
@@ -88,7 +99,22 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
             <JobsPanel clusterId={id} backups={backups} vms={vms} />
             <RepositoriesPanel clusterId={id} backups={backups} add={() => setDialog('set-up')} />
           </div>
+          <VaultsPanel
+            cluster={cluster}
+            clusterId={id}
+            backups={backups}
+            edit={(purpose, repository) => setVault({ purpose, repository })}
+          />
         </>
+      )}
+      {vault === null ? null : (
+        <VaultDialog
+          {...vault}
+          clusterId={id}
+          settings={backups.settings}
+          isEmbedded={cluster.viewFrom.embedded}
+          close={() => setVault(null)}
+        />
       )}
       {/* Stays open if another admin creates the first repository meanwhile. */}
       {dialog !== null ? (

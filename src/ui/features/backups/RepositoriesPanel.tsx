@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { isMachinePlace, shownPlace } from '../../../contract/backups/machinePlace.ts';
+import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import type { ClusterBackups, Repository } from '../../../health/site/backups.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { formatPart } from '../../components/format.ts';
@@ -51,51 +52,53 @@ export function RepositoriesPanel({ clusterId, backups, add }: RepositoriesPanel
             <Th screenReaderText={columns.actions} />
           </Tr>
         </Thead>
-        {backups.repositories.map((repository) => (
-          <Tbody key={repository.name}>
-            <Tr className="mm-repository">
-              <Td dataLabel={columns.name}>{repository.name}</Td>
-              <Td dataLabel={columns.state} modifier="breakWord">
-                <State repository={repository} />
-              </Td>
-              <Td dataLabel={columns.space}>
-                <Space repository={repository} />
-              </Td>
-              <Td dataLabel={columns.actions} modifier="fitContent">
-                <div className="mm-cell-actions">
-                  {isMachinePlace(repository.folder) ? (
+        {backups.repositories
+          .filter(({ folder }) => !isVaultPlace(folder))
+          .map((repository) => (
+            <Tbody key={repository.name}>
+              <Tr className="mm-repository">
+                <Td dataLabel={columns.name}>{repository.name}</Td>
+                <Td dataLabel={columns.state}>
+                  <State repository={repository} />
+                </Td>
+                <Td dataLabel={columns.space}>
+                  <Space repository={repository} />
+                </Td>
+                <Td dataLabel={columns.actions}>
+                  <div className="mm-cell-actions mm-wrapping">
+                    {isMachinePlace(repository.folder) ? (
+                      <CellAction
+                        text={words.setUpAgain}
+                        label={words.setUpAgainNamed(repository.name)}
+                        isDisabled={!backups.live}
+                        onClick={() => setRenewed(repository)}
+                      />
+                    ) : null}
+                    <RepositoryLimits clusterId={clusterId} backups={backups} repository={repository} />
                     <CellAction
-                      text={words.setUpAgain}
-                      label={words.setUpAgainNamed(repository.name)}
-                      isDisabled={!backups.live}
-                      onClick={() => setRenewed(repository)}
+                      text={words.remove}
+                      label={words.removeNamed(repository.name)}
+                      isDanger
+                      isDisabled={!backups.live || used.has(repository.name)}
+                      hint={used.has(repository.name) ? words.inUse : undefined}
+                      onClick={() => setRemoved(repository)}
                     />
-                  ) : null}
-                  <RepositoryLimits clusterId={clusterId} backups={backups} repository={repository} />
-                  <CellAction
-                    text={words.remove}
-                    label={words.removeNamed(repository.name)}
-                    isDanger
-                    isDisabled={!backups.live || used.has(repository.name)}
-                    hint={used.has(repository.name) ? words.inUse : undefined}
-                    onClick={() => setRemoved(repository)}
-                  />
-                </div>
-              </Td>
-            </Tr>
-            <Tr className="mm-repository-more">
-              <Td dataLabel={columns.place} colSpan={4}>
-                <div className="mm-code mm-place">
-                  {partsOf(shownPlace(repository.folder)).map((part, index) => (
-                    <span key={`${index} ${part}`}>{part}</span>
-                  ))}
-                </div>
-                <div className="mm-because">{factsOf(repository).join(' ')}</div>
-                <UseChart repository={repository} />
-              </Td>
-            </Tr>
-          </Tbody>
-        ))}
+                  </div>
+                </Td>
+              </Tr>
+              <Tr className="mm-repository-more">
+                <Td dataLabel={columns.place} colSpan={4}>
+                  <div className="mm-code mm-place">
+                    {partsOf(shownPlace(repository.folder)).map((part, index) => (
+                      <span key={`${index} ${part}`}>{part}</span>
+                    ))}
+                  </div>
+                  <div className="mm-because">{factsOf(repository).join(' ')}</div>
+                  <UseChart repository={repository} />
+                </Td>
+              </Tr>
+            </Tbody>
+          ))}
       </Table>
       {removed === null ? null : (
         <RemoveRepositoryDialog

@@ -1,4 +1,4 @@
-import { Alert } from '@patternfly/react-core';
+import { Alert, Button } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
 import { parseDiskPlace } from '../../../contract/backups/backupDisk.ts';
 import { sameDiskWarnings } from '../../../contract/backups/sameDisk.ts';
@@ -8,7 +8,9 @@ import type { ClusterBackups } from '../../../health/site/backups.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../components/format.ts';
+import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { BackupVms } from '../../store/useBackupVms.ts';
 import { ForeignPoints } from './ForeignPoints.tsx';
@@ -151,6 +153,11 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     install?.done(clusterId);
     return true;
   };
+  const toVault = useAction(async () => {
+    if (install === undefined || !(await install.confirm())) return;
+    install.done(await install.run());
+    close();
+  });
   const title =
     install?.title ?? (isRecovery ? texts.singleHost.restore : isFirst ? words.first : words.another);
   const jobFields = {
@@ -200,6 +207,19 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
           setProblems({});
         }}
       />
+      {isRecovery && install !== undefined ? (
+        <div>
+          <Button
+            variant="link"
+            isInline
+            isDisabled={install.isChecking || toVault.pending}
+            onClick={() => void toVault.run()}
+          >
+            {texts.vaults.afterInstalling}
+          </Button>
+          {toVault.error === null ? null : <ErrorNotice error={toVault.error} />}
+        </div>
+      ) : null}
       {isMissed ? <SeenPlaces seen={seen} missing={missing(seen, hostsOf(seen))} kind={form.kind} /> : null}
       {slow === undefined ? null : (
         <Alert variant="warning" isInline component="p" title={texts.slow.title(formatBytes(slow))}>

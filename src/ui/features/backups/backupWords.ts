@@ -1,5 +1,6 @@
 import type { BackupJob, BackupTask, Retention, VmBackup } from '../../../contract/backups/backup.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
+import { lockText } from '../../../contract/backups/vault.ts';
 import { count } from '../../../util/words.ts';
 import { formatPercent } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
@@ -72,15 +73,19 @@ export function copiedWord(
     failures,
     late,
     damage,
-  }: Pick<VmBackup, 'repository' | 'last' | 'failures' | 'late' | 'damage'>,
+    unfinished,
+  }: Pick<VmBackup, 'repository' | 'unfinished' | 'last' | 'failures' | 'late' | 'damage'>,
   now: number,
 ): Word {
   if (last === undefined) {
     return failures > 0
       ? { tone: 'error', word: `Never copied to ${repository}` }
-      : { tone: 'waiting', word: `First copy to ${repository} is due` };
+      : {
+          tone: 'waiting',
+          word: `First copy to ${repository} ${unfinished === undefined ? 'is due' : `is at ${formatPercent(100 * unfinished)}`}`,
+        };
   }
-  const upTo = `up to ${momentWord(last.at, now)}`;
+  const upTo = `up to ${momentWord(last.at, now)}${last.seal === undefined ? '' : `, ${lockText(last.seal, now)}`}`;
   if (damage !== undefined) return { tone: 'error', word: `Copied to ${repository} ${upTo}, damaged` };
   return late || failures > 2
     ? { tone: 'error', word: `Copied to ${repository} ${upTo}, overdue` }

@@ -55,6 +55,7 @@ export function hostBreakages(host: string): Breakage[] {
     breakage(ofHosts.damageDisk, { kind: 'quorum-disk', host, becomes: 'unreadable' }),
     breakage(ofHosts.removeDisk, { kind: 'quorum-disk', host, becomes: 'gone' }),
     breakage(ofHosts.fillStorage, { kind: 'vm-storage', host, becomes: 'full' }),
+    breakage(ofHosts.intruder, { kind: 'intruder', host }),
     breakage(ofHosts.breakFencing, { kind: 'fencing', host, works: false }),
     breakage(ofHosts.removeBridge, { kind: 'bridge', host, becomes: 'missing' }),
     breakage(ofHosts.hangHypervisor, { kind: 'hypervisor', host, answers: false }),

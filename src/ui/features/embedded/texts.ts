@@ -45,6 +45,11 @@ const hostBreakages = {
     label: 'Remove its quorum disk',
     watch: (host: string) => `The quorum disk of ${host} is gone from the shared storage.`,
   },
+  intruder: {
+    label: 'An intruder deletes everything',
+    watch: () =>
+      'The disks of the VMs and their restore points are gone. Copies in the vault are still there: restore them under Backups.',
+  },
   fillStorage: {
     label: 'Fill the storage of all VMs',
     watch: () =>

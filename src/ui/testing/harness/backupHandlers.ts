@@ -5,6 +5,7 @@ import { importPreview } from '../fixtures/vmware.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 import { guestScreen } from './guestScreen.ts';
 import { moveToNow } from './moveToNow.ts';
+import { vaultHandlers } from './vaultHandlers.ts';
 
 const names = ['kvm1', 'kvm2', 'kvm3'];
 
@@ -37,6 +38,7 @@ export const backupHandlers: Handlers = {
   'backups.disks': () => ({ disks: sharedDisks }),
   'backups.makeDisk': ({ name }) => ({ folder: `disk://${name}` }),
   'backups.leaveDisk': () => ({}),
+  ...vaultHandlers,
   'backups.trust': () => ({ trusted: 12, after: null }),
   'backups.stored': ({ folder }) => moveToNow(storedIn(folder)),
   'backups.ask': () => ({ id: 'task' }),

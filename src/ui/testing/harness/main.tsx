@@ -1,3 +1,4 @@
+import { withVaults } from '../fixtures/vaults.ts';
 import '@patternfly/react-core/dist/styles/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
@@ -39,6 +40,7 @@ const known: Record<string, () => Snapshot> = {
   afterLoss: backups.afterLoss,
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
+  withVaults,
   troubled: scenarios.troubled,
   withRisks: scenarios.withRisks,
   bare: scenarios.bare,

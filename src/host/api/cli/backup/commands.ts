@@ -1,5 +1,6 @@
 import { setPriority } from 'node:os';
 import type { Command } from 'commander';
+import { isVaultPlace, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import { openHeld } from '../../../backup/targets/cluster-disk/openHeld.ts';
 import { findSource } from '../../../backup/targets/findPoints.ts';
@@ -19,6 +20,7 @@ import { addRestoreCommands } from './restoreCommands.ts';
 import { addRunCommands } from './runCommands.ts';
 import { addBackupSettings } from './settingsCommand.ts';
 import { addBackupTasks } from './taskCommands.ts';
+import { addVaultCommands } from './vaultCommands.ts';
 
 type LinuxContext = HostContext & { runner: Runner };
 
@@ -35,6 +37,7 @@ export function addBackupCommands(backup: Command, linux: LinuxContext): void {
     addRepositoryCommands,
     addFilesCommand,
     addCopyCommand,
+    addVaultCommands,
     addRestoreCommands,
     addRemoteCommands,
     addServeVmCommand,
@@ -56,6 +59,12 @@ export const addImport = (program: Command, linux: LinuxContext): void =>
 export async function serveBackupDisk({ host, runner, terminal }: LinuxContext, name: string): Promise<void> {
   // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower one.
   setPriority(10);
+  if (isVaultPlace(name))
+    return await (await import('../../../backup/targets/vault/openStore.ts')).serveUsbDisk(
+      host,
+      vaultNameOf(name),
+      terminal,
+    );
   const { images } = linuxPlatform(host, runner);
   const { serveRepository } = await import('../../../backup/targets/remote/serveRepository.ts');
   await serveRepository(() => openHeld(host, images, name), terminal.input, terminal.output);

@@ -45,7 +45,7 @@ export const repositoryCommand = (backup: Command, usage: string, description: s
     .description(description)
     .requiredOption(
       '-r, --repository <place>',
-      'where the restore points are: a folder, ssh://USER@MACHINE/FOLDER, or disk://NAME for a disk of the cluster',
+      'where the restore points are: a folder, ssh://USER@MACHINE/FOLDER, disk://NAME for a disk of the cluster, or vault://NAME',
     );
 
 export const jsonOption = ['--json', 'print the result as JSON'] as const;

@@ -1,7 +1,11 @@
 import type { Command } from 'commander';
+import { parsePlace } from '../../../../contract/backups/repositoryPlace.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { size } from '../../../../util/words.ts';
-import { copyLatest } from '../../../backup/run/copy.ts';
+import { type CopyOptions, copyLatest } from '../../../backup/run/copy.ts';
+import { sentText } from '../../../backup/schedule/words.ts';
+import { type Storage } from '../../../backup/targets/openRepository.ts';
+import { type Manifest } from '../../../backup/targets/repository/points/manifest.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import {
@@ -29,8 +33,13 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
     'copy [vm]',
     'copy the latest restore point of a VM, or of each, to another repository',
   )
-    .requiredOption('--to <place>', 'the other repository')
-    .option('--limit <MiB>', 'read at most so much per second; 0: no limit', toNumber, 0)
+    .requiredOption('--to <place>', 'the other repository, or vault://NAME')
+    .option(
+      '--limit <MiB>',
+      'read at most so much per second, or send so much to a vault; 0: no limit',
+      toNumber,
+      0,
+    )
     .option(...jsonOption)
     .action(async (vm: string | undefined, flags: CopyFlags) => {
       const { repository, to, limit, json } = flags;
@@ -45,13 +54,12 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
       await untilStopped(async (signal) => {
         const options = { from: repository, to, limit, signal, onProgress };
         for (const { good } of found) {
-          const of = good[0]?.manifest.vm;
+          const of = good.at(-1)?.manifest.vm;
           if (of === undefined) continue;
           try {
-            const { point, read, made } = await copyLatest(platform, of.uuid, options);
-            const { vm: copy, name } = point.manifest;
-            const text = made ? `copied, ${size(read)} read` : 'is there already';
-            note({ vm: copy, name, read, made }, `${copy.name} ${name}: ${text}`);
+            const { result, text, isPartly } = await copyOne(platform, of, options);
+            note(result, text);
+            if (isPartly) exitCode = exitCodes.partly;
           } catch (error) {
             // One damaged restore point must not prevent the copies of all other VMs, night after night.
             if (found.length === 1 || signal.aborted) throw error;
@@ -63,4 +71,32 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
       });
       answer(context, flags, copied, [], exitCode);
     });
+}
+
+async function copyOne(
+  storage: Storage,
+  of: Manifest['vm'],
+  options: CopyOptions,
+): Promise<{ result: object; text: string; isPartly?: boolean }> {
+  const to = parsePlace(options.to);
+  if (to.kind !== 'vault') {
+    const { point, read, made } = await copyLatest(storage, of.uuid, options);
+    const { vm, name } = point.manifest;
+    return {
+      result: { vm, name, read, made },
+      text: `${vm.name} ${name}: ${made ? `copied, ${size(read)} read` : 'is there already'}`,
+    };
+  }
+  const { copyToVault } = await import('../../../backup/run/copyToVault.ts');
+  const copy = await copyToVault(
+    storage,
+    { folder: options.from, vm: of.uuid, name: to.name, limit: options.limit },
+    options,
+  );
+  const { point, ...totals } = copy;
+  return {
+    result: { vm: of, name: point?.name, seal: point?.seal, ...totals },
+    text: `${of.name} ${point?.name}: ${sentText(copy, storage.host.clock.now())}`,
+    isPartly: copy.notDeleted !== undefined,
+  };
 }

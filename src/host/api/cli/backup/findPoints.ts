@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../../contract/errors.ts';
-import { openRepository, type Storage } from '../../../backup/targets/openRepository.ts';
+import { openForReading, type Storage } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import {
   type BadPoint,
@@ -23,7 +23,7 @@ export async function findPoints(
   { repository: place, anyKey }: FindOptions,
   vm?: string,
 ): Promise<Points[]> {
-  const repository = await openRepository(storage, place);
+  const repository = await openForReading(storage, place);
   const keys = anyKey === true ? undefined : await signingKeys(storage.host);
   const all: Points[] = [];
   for (const uuid of await repository.vms()) all.push(await pointsOf(repository, uuid, keys));

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { Retention } from '../../../../contract/backups/backup.ts';
+import { lockText } from '../../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { size } from '../../../../util/words.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
@@ -43,6 +44,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
           ...point.manifest,
           kept: point.kept,
           verified: point.verified,
+          seal: point.seal,
           boot: flags.json && (await readBoot(point)),
         })),
       );
@@ -172,6 +174,7 @@ const describe = ({
   manifest: { vm, name, disks, consistency, leftOut = [] },
   kept,
   verified,
+  seal,
 }: Point): string =>
   [
     ...[
@@ -182,5 +185,6 @@ const describe = ({
     consistency === 'clean' ? 'clean file systems' : 'as after a power cut',
     ...(leftOut.length === 0 ? [] : [`without ${leftOut.map(({ target }) => target).join(', ')}`]),
     ...(kept ? ['kept'] : []),
+    ...(seal === undefined ? [] : [lockText(seal, Date.now())]),
     ...((verified?.problems.length ?? 0) > 0 ? ['damaged'] : []),
   ].join('  ');

@@ -3,10 +3,11 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { machineOf } from '../../../../contract/backups/repositoryPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { mustBeUnused } from '../../../../provision/unused.ts';
 import { size } from '../../../../util/words.ts';
-import { machineOf, openRepository } from '../../../backup/targets/openRepository.ts';
+import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { addMachine, removeMachine } from '../../../backup/targets/remote/machines.ts';
 import { sshKeysOf } from '../../../backup/targets/remote/sshKey.ts';
 import { openFolder } from '../../../backup/targets/repository/folder/folderRepository.ts';
@@ -21,7 +22,13 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
   backup
     .command('serve <folder>')
     .description('answer the hosts of a cluster about the repository in this folder; run by sshd')
-    .action(async (folder: string) => {
+    .option('--vault', 'the folder is a vault: refuse to change anything before its date')
+    .action(async (folder: string, { vault }: { vault?: true }) => {
+      if (vault) {
+        const { serveLockedFolder } = await import('../../../backup/targets/vault/stores/serveStore.ts');
+        await serveLockedFolder(resolve(folder), terminal);
+        return finish(exitCodes.done);
+      }
       const { serveRepository } = await import('../../../backup/targets/remote/serveRepository.ts');
       await serveRepository(
         () => openFolder(platform.images, resolve(folder)),

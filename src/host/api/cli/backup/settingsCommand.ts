@@ -4,15 +4,16 @@ import { type BackupSettings, backupSettingsSchema } from '../../../../contract/
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { limits, shownLimit } from '../../../../contract/limits.ts';
+import { limits } from '../../../../contract/limits.ts';
 import { readBackupSettings, setBackupSettings, tooNew } from '../../../backup/schedule/settings.ts';
 import { allTold } from '../../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../../host.ts';
 import { keptVms } from '../../../vmware/hosts/keptVms.ts';
 import { adminHere } from '../admin.ts';
-import type { Terminal } from '../context.ts';
-import { readTypedJson } from '../typedJson.ts';
+import { readInput, readTypedJson } from '../typedJson.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
+
+const remedy = 'Edit the output of "vmcl backup settings --json".';
 
 const editSchema = z.object({
   /** That of the settings which were edited. */
@@ -30,7 +31,9 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
     .option(...jsonOption)
     .action(async (flags: JsonFlag & { set?: boolean }) => {
       if (flags.set === true) {
-        const { settings, revision } = readEdit(await readInput(terminal.input));
+        const { settings, revision } = readEdit(
+          await readInput(terminal.input, limits.backupSettingsInput, remedy),
+        );
         await setBackupSettings(host, settings, { revision, by: await adminHere(host) });
         // Otherwise the agent notices it within a minute, as those of other hosts do.
         await host.agent.lookAtBackups().catch(() => undefined);
@@ -46,22 +49,6 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
     });
 }
 
-async function readInput(input: Terminal['input']): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of input as AsyncIterable<Buffer | string>) {
-    chunks.push(Buffer.from(chunk));
-    size += Buffer.byteLength(chunk);
-    if (size <= limits.backupSettingsInput.value) continue;
-    throw new MinimeError({
-      kind: 'invalid-input',
-      message: `The input has more than ${shownLimit(limits.backupSettingsInput)}. Nothing was changed.`,
-      remedy: 'Edit the output of "vmcl backup settings --json".',
-    });
-  }
-  return Buffer.concat(chunks);
-}
-
 function readEdit(edited: Buffer): z.infer<typeof editSchema> {
   const read = readTypedJson(edited, editSchema);
   if ('value' in read) return read.value;
@@ -69,7 +56,7 @@ function readEdit(edited: Buffer): z.infer<typeof editSchema> {
     kind: 'invalid-input',
     message: 'These are no backup settings. Nothing was changed.',
     cause: read.problem,
-    remedy: 'Edit the output of "vmcl backup settings --json".',
+    remedy,
   });
 }
 

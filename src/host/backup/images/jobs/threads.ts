@@ -1,12 +1,11 @@
 import type { FileHandle } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { Worker } from 'node:worker_threads';
-import { MinimeError } from '../../../../contract/errors.ts';
 import { blockBytes } from '../blocks.ts';
 import { writeAll } from '../rawImage.ts';
 import { jobBlocks, type Known, type Scanned, type Span } from './job.ts';
 import { scan } from './scan.ts';
 import type { Answer, Order } from './thread.ts';
+import { Thread } from './workerThread.ts';
 
 /** The text of `thread.ts`. Only the host program has it: embedded hosts run the same code without threads. */
 declare const VMCL_THREAD: string | undefined;
@@ -20,59 +19,10 @@ const startsAt = [512, 6000, 32_768] as const;
 /** The main thread needs a core too. */
 const mostThreads = (): number => Math.max(1, availableParallelism() - 1);
 
-class Thread {
-  isReady = false;
-  readonly waiting: { resolve: (answer: Answer) => void; reject: (error: Error) => void }[] = [];
-  readonly #worker: Worker;
-
-  constructor(code: string, onEnd: () => void) {
-    // Its output is kept from ours, which may be a protocol.
-    this.#worker = new Worker(code, {
-      eval: true,
-      stdout: true,
-      resourceLimits: { maxYoungGenerationSizeMb: 4 },
-    });
-    let cause: string | undefined;
-    this.#worker.on('online', () => {
-      this.isReady = true;
-    });
-    this.#worker.on('message', (answer: Answer) => {
-      const order = this.waiting.shift();
-      if (this.waiting.length === 0) this.#worker.unref();
-      if (answer.error === undefined) order?.resolve(answer);
-      else order?.reject(Object.assign(new Error(answer.error.message), answer.error));
-    });
-    this.#worker.on('error', (error) => {
-      cause = String(error);
-    });
-    this.#worker.on('exit', () => {
-      onEnd();
-      for (const { reject } of this.waiting.splice(0)) reject(threadEnded(cause));
-    });
-    this.#worker.unref();
-  }
-
-  order(order: Order): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      this.#worker.postMessage(order);
-      this.#worker.ref();
-      this.waiting.push({ resolve, reject });
-    });
-  }
-}
-
-const threadEnded = (cause: string | undefined): MinimeError =>
-  new MinimeError({
-    kind: 'tool-failed',
-    message: 'A thread that copies the data of disks has ended unexpectedly.',
-    cause,
-    remedy: 'The host may be short of memory. Try again.',
-  });
-
 /** Hashes and writes jobs beside the main thread, which stays free to guard the guest. Small work starts no thread. */
 export class Threads {
   readonly #code: string | undefined;
-  readonly #running = new Set<Thread>();
+  readonly #running = new Set<Thread<Order, Answer>>();
   readonly #buffers: Buffer[] = [];
   #started = 0;
   #blocks = 0;
@@ -103,7 +53,7 @@ export class Threads {
       // Under a limit of virtual memory, a thread that finds no room would abort the process.
       if (this.#started++ >= mostThreads() || alignedMemory() === undefined) continue;
       try {
-        const thread: Thread = new Thread(code, () => this.#running.delete(thread));
+        const thread: Thread<Order, Answer> = new Thread(code, () => this.#running.delete(thread));
         this.#running.add(thread);
       } catch (error) {
         // The host is at its limit of tasks. The main thread does the work then.
@@ -142,7 +92,7 @@ export class Threads {
         await writeAll(file, position, data.subarray(at, at + length));
   }
 
-  #leastBusy(): Thread | undefined {
+  #leastBusy(): Thread<Order, Answer> | undefined {
     const ready = [...this.#running].filter(({ isReady }) => isReady);
     return ready.sort((one, other) => one.waiting.length - other.waiting.length)[0];
   }

@@ -11,6 +11,8 @@ export interface Pace {
   lanes: number;
   /** The most blocks in one request. */
   inRequest: number;
+  /** Other threads are busy with this data, so the main one has time to hash it. */
+  hasOwnThreads?: boolean;
 }
 
 const usualPace: Pace = { lanes: 6, inRequest: 16 };
@@ -55,7 +57,7 @@ export async function transfer(
   sections: AsyncIterable<Section> | Iterable<Section>,
   { signal, limiter, onRead }: TransferOptions,
 ): Promise<void> {
-  const jobs = jobsOf(sections, () => (limiter?.step ?? Number.POSITIVE_INFINITY) / blockBytes);
+  const jobs = jobsOf(sections, from.pace, () => (limiter?.step ?? Number.POSITIVE_INFINITY) / blockBytes);
   const inTurn = pLimit(readers);
   const errors: unknown[] = [];
   let reached = 0;
@@ -101,10 +103,12 @@ export async function transfer(
 /** A section with nothing to do gives an empty job, which shows that the work goes on. */
 async function* jobsOf(
   sections: AsyncIterable<Section> | Iterable<Section>,
+  pace: Pace | undefined,
   mostRead: () => number,
 ): AsyncGenerator<Next, void> {
   for await (const { first, ranges, areZeros = false } of sections) {
-    threads.expect(ranges.reduce((sum, { start, end }) => sum + end - start, 0));
+    if (pace?.hasOwnThreads !== true)
+      threads.expect(ranges.reduce((sum, { start, end }) => sum + end - start, 0));
     const most = areZeros ? jobBlocks : Math.min(jobBlocks, Math.floor(mostRead()));
     let blocks: number[] = [];
     const job = (): Next => ({ blocks, areZeros, end: ((blocks.at(-1) ?? first - 1) + 1) * blockBytes });

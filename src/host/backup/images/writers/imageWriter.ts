@@ -51,6 +51,13 @@ export const plainWriter = (image: Image): ImageWriter => ({
 
 /** Writes only what differs, also of blocks that are not compared yet. Resolves with the number of those bytes. */
 export async function putDifferent(image: ImageWriter, given: Job): Promise<number> {
+  const job = await compared(image, given);
+  await image.put(job);
+  return bytesIn(spansOf(job));
+}
+
+/** The same job, in which blocks that were not compared yet have only the pieces marked that differ from `image`. */
+export async function compared(image: Pick<Image, 'read'>, given: Job): Promise<Job> {
   const job = { ...given, marks: given.marks.map((mark) => ((mark & marks.uncompared) === 0 ? mark : 0)) };
   const compare = async ({ at, length, position }: Span): Promise<void> => {
     const old = await image.read(position, length);
@@ -62,6 +69,5 @@ export async function putDifferent(image: ImageWriter, given: Job): Promise<numb
     }
   };
   await allSucceed(spansWith(given, marks.uncompared).map(compare));
-  await image.put(job);
-  return bytesIn(spansOf(job));
+  return job;
 }

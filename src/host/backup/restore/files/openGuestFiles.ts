@@ -6,7 +6,7 @@ import type { Runner } from '../../../ports/runner.ts';
 import { serveDisk } from '../../images/nbd/server.ts';
 import { type Served, serveImage } from '../../images/qemuImage.ts';
 import { storedDisk } from '../../targets/repository/points/points.ts';
-import type { Repository, StoredDisk } from '../../targets/repository/repository.ts';
+import type { ReadableRepository, StoredDisk } from '../../targets/repository/repository.ts';
 import { explainError } from '../../targets/repository/trouble.ts';
 import { GuestFiles } from './guestFiles.ts';
 import { Guestfish } from './guestfish.ts';
@@ -68,7 +68,7 @@ export const openGuestFiles =
  */
 async function showDisk(
   runner: Runner,
-  repository: Repository,
+  repository: ReadableRepository,
   disk: StoredDisk,
   onError: (error: unknown) => void,
 ): Promise<Pick<Served, 'socket' | 'close'>> {

@@ -8,6 +8,7 @@ import type { Progress } from '../../progress.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { placeOfPoint } from '../../targets/repository/points/points.ts';
 import type { PointUse } from '../../targets/repository/repository.ts';
+import { writable } from '../../targets/repository/repository.ts';
 import { type DiskFile, restoreFiles } from '../diskFiles.ts';
 import { imageBelow, mustBeServed } from './served/imageBelow.ts';
 
@@ -21,6 +22,8 @@ export async function onPoint(
   files: readonly DiskFile[],
   { instant = false, readOnly }: { instant?: boolean | undefined; readOnly: readonly string[] },
 ): Promise<readonly DiskFile[]> {
+  // The repository must note that a VM runs from it.
+  if (instant) writable(source.point.repository);
   const canWait = ({ format, disk }: DiskFile): boolean =>
     instant && format === source.images.vmFormat && !readOnly.includes(disk.target);
   return await Promise.all(
@@ -65,7 +68,8 @@ export async function useRestored(
     files.flatMap(({ below }) => below ?? []),
   );
   const before = await diskFilesOf(host, vm.uuid);
-  const isNoted = files.some(({ below }) => below !== undefined) && (await repository.noteUse(at, vm));
+  const isNoted =
+    files.some(({ below }) => below !== undefined) && (await writable(repository).noteUse(at, vm));
   let isUsed = false;
   const onKept = (): void => {
     isUsed = true;
@@ -89,7 +93,7 @@ export async function useRestored(
       () => work(define),
     );
   } catch (error) {
-    if (isNoted && !isUsed) await repository.endUse(at, vm.uuid);
+    if (isNoted && !isUsed) await writable(repository).endUse(at, vm.uuid);
     throw error;
   }
 }

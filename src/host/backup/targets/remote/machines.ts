@@ -19,9 +19,19 @@ const keysFor = async (host: Host, place: MachinePlace) => publicKeysOf((await s
  * Makes a folder on a machine outside the cluster a repository, as the console does. Safe to repeat. Resolves with
  * its place, which contains the machine's host key, so that every host of the cluster can use it.
  */
-export const addMachine = ({ host, runner }: Deps, place: MachinePlace, program: Buffer): Promise<string> =>
+export const addMachine = (
+  { host, runner }: Deps,
+  place: MachinePlace,
+  program: Buffer,
+  isVault = false,
+): Promise<string> =>
   asAdmin(runner, place, async ({ machine, hostKey }) => {
-    await prepareMachine(machine, { folder: place.folder, ...(await keysFor(host, place)), program });
+    await prepareMachine(machine, {
+      folder: place.folder,
+      ...(await keysFor(host, place)),
+      program,
+      isVault,
+    });
     const known = await hostKey();
     const usable = isFipsMode() && isEd25519(known) ? (await fipsHostKey(machine)).key : known;
     return formatMachinePlace({ ...place, hostKey: usable });

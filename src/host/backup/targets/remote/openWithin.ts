@@ -1,6 +1,7 @@
 import type { Transport } from '../../../linux/ssh/ssh.ts';
 import type { Repository } from '../repository/repository.ts';
 import type { Failures } from './failures.ts';
+import { type Calls, repositoryCalls } from './protocol.ts';
 import { openRemote } from './remoteRepository.ts';
 import { RepositoryConnection } from './repositoryConnection.ts';
 
@@ -15,15 +16,24 @@ interface Options {
 }
 
 /** Opens the repository at the other end of `transport`. */
-export async function openWithin(
+export const openWithin = (
   transport: Transport,
   { name, failures, onBroken }: Options,
-): Promise<Repository> {
+): Promise<Repository> =>
+  connectWithin(transport, repositoryCalls, failures, (connection) => {
+    void connection.broken.then(onBroken);
+    return openRemote(connection, name);
+  });
+
+export async function connectWithin<C extends Calls, T>(
+  transport: Transport,
+  calls: C,
+  failures: Failures,
+  greet: (connection: RepositoryConnection<C>) => Promise<T>,
+): Promise<T> {
   const timer = setTimeout(() => transport.stop(), openingMs);
   try {
-    const connection = await RepositoryConnection.open(failures, transport);
-    void connection.broken.then(onBroken);
-    return await openRemote(connection, name);
+    return await greet(await RepositoryConnection.open(calls, failures, transport));
   } catch (error) {
     transport.stop();
     throw error;

@@ -166,7 +166,8 @@ export const repositoryCalls = {
   'draft.abandon': { params: inDraft, result: nothing },
 } as const;
 
-export type RepositoryCall = keyof typeof repositoryCalls;
+export type Calls = Record<string, { params: z.ZodType<object>; result: z.ZodType }>;
+type RepositoryCall = keyof typeof repositoryCalls;
 export type CallParams<K extends RepositoryCall> = z.infer<(typeof repositoryCalls)[K]['params']>;
 export type CallResult<K extends RepositoryCall> = z.infer<(typeof repositoryCalls)[K]['result']>;
 

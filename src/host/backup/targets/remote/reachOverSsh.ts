@@ -25,19 +25,31 @@ export const reachOverSsh = (
   host: Host,
   open: OpenTransport = openProcess,
 ): ((place: MachinePlace) => Promise<Repository>) =>
-  keepOpen<MachinePlace>(async (place, onBroken) => {
-    const name = shownPlace(formatMachinePlace(place));
-    const folder = await folderFor(host, place);
-    try {
-      const transport = open(await commandTo(host, place, folder));
-      return await openWithin(transport, { name, failures: failuresOf(name), onBroken });
-    } catch (error) {
-      throw explainedByFips(error, { name, hostKey: place.hostKey, remedy: setUpAgain });
-    } finally {
-      // By now ssh has logged in, or never will.
-      await rm(folder, { recursive: true, force: true });
-    }
-  }, formatMachinePlace);
+  keepOpen<MachinePlace>(
+    (place, onBroken) =>
+      loggingIn(host, place, (argv, name) =>
+        openWithin(open(argv), { name, failures: failuresOf(name), onBroken }),
+      ),
+    formatMachinePlace,
+  );
+
+/** `connect` gets the command line of ssh, whose keys are there until it ends. */
+export async function loggingIn<T>(
+  host: Host,
+  place: MachinePlace,
+  connect: (argv: string[], name: string) => Promise<T>,
+): Promise<T> {
+  const name = shownPlace(formatMachinePlace(place));
+  const folder = await folderFor(host, place);
+  try {
+    return await connect(await commandTo(host, place, folder), name);
+  } catch (error) {
+    throw explainedByFips(error, { name, hostKey: place.hostKey, remedy: setUpAgain });
+  } finally {
+    // By now ssh has logged in, or never will.
+    await rm(folder, { recursive: true, force: true });
+  }
+}
 
 /**
  * A folder for the key, which ssh reads only from a file. systemd keeps `/run` in memory. Removes the folders

@@ -11,13 +11,12 @@ import type { Transport } from '../../../linux/ssh/ssh.ts';
 import { boundedConnection } from '../../../util/boundedConnection.ts';
 import type { Failures } from './failures.ts';
 import {
-  type CallParams,
   type CallResult,
+  type Calls,
   failureSchema,
   progressType,
   REPOSITORY_PREAMBLE,
   REPOSITORY_PROTOCOL,
-  type RepositoryCall,
   repositoryCalls,
 } from './protocol.ts';
 import { withBytes } from './withBytes.ts';
@@ -32,7 +31,8 @@ interface AskOptions {
  * A connection to one `vmcl backup serve`. Everything it receives is checked against the schemas of the
  * protocol.
  */
-export class RepositoryConnection {
+export class RepositoryConnection<C extends Calls = typeof repositoryCalls> {
+  readonly #calls: C;
   readonly #failures: Failures;
   readonly #transport: Transport;
   readonly #connection: MessageConnection;
@@ -41,7 +41,8 @@ export class RepositoryConnection {
   /** Resolves when the connection is no longer usable. */
   readonly broken: Promise<void>;
 
-  private constructor(failures: Failures, transport: Transport) {
+  private constructor(calls: C, failures: Failures, transport: Transport) {
+    this.#calls = calls;
     this.#failures = failures;
     this.#transport = transport;
     this.#connection = boundedConnection(transport.output, transport.input, { codec: withBytes });
@@ -52,28 +53,32 @@ export class RepositoryConnection {
   }
 
   /** If the other side does not answer, rejects with the reason. */
-  static async open(failures: Failures, transport: Transport): Promise<RepositoryConnection> {
+  static async open<C extends Calls>(
+    calls: C,
+    failures: Failures,
+    transport: Transport,
+  ): Promise<RepositoryConnection<C>> {
     const isThere = await Promise.race([
       skipToPreamble(transport.output, REPOSITORY_PREAMBLE),
       transport.ended.then(() => false),
     ]);
-    if (isThere) return new RepositoryConnection(failures, transport);
+    if (isThere) return new RepositoryConnection(calls, failures, transport);
     transport.stop();
     throw failures.refusal(await transport.ended);
   }
 
   /** Rejects with `protocol-mismatch`, or with the reason why the repository there cannot be opened. */
-  async hello(): Promise<CallResult<'hello'>> {
+  async hello(this: RepositoryConnection): Promise<CallResult<'hello'>> {
     const answer = await this.ask('hello', { protocol: REPOSITORY_PROTOCOL });
     if (answer.protocol !== REPOSITORY_PROTOCOL) throw this.#failures.otherProgram();
     return answer;
   }
 
-  async ask<K extends RepositoryCall>(
+  async ask<K extends keyof C & string>(
     name: K,
-    params: CallParams<K>,
+    params: z.infer<C[K]['params']>,
     { signal, onProgress }: AskOptions = {},
-  ): Promise<CallResult<K>> {
+  ): Promise<z.infer<C[K]['result']>> {
     if (this.#brokenBy !== undefined) throw this.#brokenBy;
     const cancellation = new CancellationTokenSource();
     const cancel = (): void => cancellation.cancel();
@@ -86,7 +91,7 @@ export class RepositoryConnection {
     try {
       const asked = telling === undefined ? params : { ...params, progressToken };
       const answer = await this.#connection.sendRequest<unknown>(name, asked, cancellation.token);
-      const schema = repositoryCalls[name].result as unknown as z.ZodType<CallResult<K>>;
+      const schema = this.#calls[name]?.result as z.ZodType<z.infer<C[K]['result']>>;
       const result = schema.safeParse(answer);
       if (result.success) return result.data;
       throw this.#failures.otherProgram();

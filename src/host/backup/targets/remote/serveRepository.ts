@@ -1,97 +1,22 @@
-import { setMaxListeners } from 'node:events';
 import { basename } from 'node:path';
 import type { Readable } from 'node:stream';
-import { type CancellationToken, ResponseError } from 'vscode-jsonrpc/node';
-import { z } from 'zod';
 import { pointOfFile } from '../../../../contract/backups/pointPlace.ts';
-import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { boundedConnection } from '../../../util/boundedConnection.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { isZero } from '../../images/blocks.ts';
 import type { ImageFile } from '../../images/image.ts';
 import type { DiskReader, Draft, Repository, StoredDisk } from '../repository/repository.ts';
-import {
-  type CallParams,
-  type CallResult,
-  type Failure,
-  progressType,
-  REPOSITORY_PREAMBLE,
-  REPOSITORY_PROTOCOL,
-  type RepositoryCall,
-  repositoryCalls,
-} from './protocol.ts';
+import { REPOSITORY_PROTOCOL, repositoryCalls } from './protocol.ts';
+import { done, type Handlers, serveCalls } from './serveCalls.ts';
 import { ServedDisk } from './servedDisk.ts';
-import { withBytes } from './withBytes.ts';
 
-interface Context {
-  signal: AbortSignal;
-  onProgress: (bytes: number) => void;
-}
-
-type Handlers = {
-  [K in RepositoryCall]: (params: CallParams<K>, context: Context) => Promise<CallResult<K>>;
-};
-
-/** In the range that JSON-RPC reserves for servers. `data` holds the actual error. */
-const errorCode = -32_000;
-const progressToken = z.object({ progressToken: z.string().optional() });
-
-/**
- * Serves a repository of this machine to a host until the input ends. Then removes every restore point that
- * is not finished.
- */
+/** Serves a repository of this machine to a host until the input ends. Then removes every restore point that is not finished. */
 export async function serveRepository(
   open: () => Promise<Repository>,
   input: Readable,
   output: NodeJS.WritableStream,
 ): Promise<void> {
-  const connection = boundedConnection(input, output, { codec: withBytes });
   const session = new Session(open);
-  const handlers = session.handlers;
-  const gone = new AbortController();
-  // Each request listens until it ends, and a host sends many at a time.
-  setMaxListeners(0, gone.signal);
-  for (const name of Object.keys(repositoryCalls) as RepositoryCall[]) {
-    // Each handler takes what the schema of the same name returns.
-    const handle = handlers[name] as (params: unknown, context: Context) => Promise<unknown>;
-    connection.onRequest(name, async (given: unknown, token: CancellationToken) => {
-      const stop = new AbortController();
-      const end = (): void => stop.abort();
-      const cancellation = token.onCancellationRequested(end);
-      gone.signal.addEventListener('abort', end, { once: true });
-      try {
-        const params = repositoryCalls[name].params.safeParse(given);
-        if (!params.success) throw unclear(name);
-        const wanted = progressToken.parse(given).progressToken;
-        const onProgress = (bytes: number): void => {
-          if (wanted === undefined) return;
-          // The host may have disconnected, which ends this program in a moment.
-          connection.sendProgress(progressType, wanted, bytes).catch(() => undefined);
-        };
-        return await handle(params.data, { signal: stop.signal, onProgress });
-      } catch (error) {
-        return new ResponseError(errorCode, 'failed', failureOf(error));
-      } finally {
-        cancellation.dispose();
-        gone.signal.removeEventListener('abort', end);
-      }
-    });
-  }
-  const closed = new Promise<void>((resolve) => connection.onClose(resolve));
-  // If an answer cannot be delivered, this program must still clean up before it exits.
-  connection.onError(() => undefined);
-  output.on('error', () => undefined);
-  output.write(`${REPOSITORY_PREAMBLE}\n`);
-  connection.listen();
-  await closed;
-  gone.abort();
-  await session.end();
-  connection.dispose();
-}
-
-function failureOf(error: unknown): Failure {
-  const { code, path, message } = error as NodeJS.ErrnoException;
-  if (error instanceof MinimeError || typeof code !== 'string') return { info: toErrorInfo(error) };
-  return { system: { code, message, path } };
+  await serveCalls(repositoryCalls, session.handlers, { input, output }, () => session.end());
 }
 
 /** What one host has open. */
@@ -119,7 +44,7 @@ class Session {
     return this.#repository;
   }
 
-  get handlers(): Handlers {
+  get handlers(): Handlers<typeof repositoryCalls> {
     const there = (): Promise<Repository> => this.#there();
     return {
       hello: async () => {
@@ -218,11 +143,6 @@ class Session {
   }
 }
 
-async function done(work: Promise<unknown> | undefined): Promise<Record<string, never>> {
-  await work;
-  return {};
-}
-
 /** A host's key gives access to the repository, and to nothing else on this machine. */
 function mustBeWithin(repository: Repository, { target, image, hashes }: StoredDisk): void {
   mustBeOfPoint(repository, hashes.path, `${target}.hashes`);
@@ -238,12 +158,6 @@ function mustBeOfPoint({ folder }: Repository, path: string, name: string): void
     message: `${path} belongs to no restore point in ${folder}.`,
   });
 }
-
-const unclear = (name: string): MinimeError =>
-  new MinimeError({
-    kind: 'invalid-input',
-    message: `The parameters of ${name} are not what they should be.`,
-  });
 
 function notOpen(): never {
   throw new MinimeError({ kind: 'conflict', message: 'Nothing like that is open in this connection.' });

@@ -12,7 +12,7 @@ import {
   placeOfPoint,
   readKeepMark,
 } from './points/points.ts';
-import { type PointUse, type Repository, readNote } from './repository.ts';
+import { type PointUse, type Repository, readNote, writable } from './repository.ts';
 import { expired } from './retention.ts';
 
 type IsSpared = (point: Point) => boolean;
@@ -39,7 +39,7 @@ export async function disposable(
   now: number,
   isSpared: IsSpared = () => false,
 ): Promise<Point[]> {
-  const uses = (await good[0]?.repository.uses()) ?? [];
+  const uses = good[0] === undefined ? [] : await writable(good[0].repository).uses();
   const used = new Set(uses.map(({ point }) => point));
   const below = new Set(bad.flatMap((point) => belowBad(good, point)));
   const isNeeded = ({ kept, neededUntil = 0, folder, manifest }: Point): boolean =>
@@ -83,7 +83,7 @@ export async function prune(
     // ones, which come next.
     const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));
     if (kept || now < neededUntil) break;
-    await point.repository.remove(placeOfPoint(point));
+    await writable(point.repository).remove(placeOfPoint(point));
     deleted.push(point);
   }
   return deleted;
@@ -175,12 +175,13 @@ export async function whileKept<T>(point: Point, now: number, work: () => Promis
  * Resolves with what puts the former mark back: others may read the point too, and for longer. The mark is read now,
  * since an admin may have decided to keep the point after it was read. Read-only repositories can be read from too.
  */
-async function keepUntil(point: Point, until: number): Promise<() => Promise<void>> {
+export async function keepUntil(point: Point, until: number): Promise<() => Promise<void>> {
   const { repository } = point;
   const at = placeOfPoint(point);
   try {
     const before = await markOf(point);
-    if (readKeepMark(before).kept) return async () => undefined;
+    const { kept, neededUntil = 0 } = readKeepMark(before);
+    if (kept || neededUntil >= until) return async () => undefined;
     const mark = Buffer.from(String(until));
     await repository.note(at, keepMark, mark);
     return async () => {

@@ -1,7 +1,9 @@
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
-import type { ErrorInfo } from '../../../../contract/errors.ts';
+import { type SealView } from '../../../../contract/backups/vault.ts';
+import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
 import type { JobTarget, Known } from '../../images/jobs/job.ts';
+import { type Pace } from '../../images/jobs/transfer.ts';
 import type { ManifestDisk, PointPlace, WrittenDisk } from './points/manifest.ts';
 
 /**
@@ -14,16 +16,13 @@ export interface BlockSink extends JobTarget {
   known(blocks: readonly number[]): Promise<Known>;
 }
 
-/**
- * Restore points in a folder, either on this host (`folder/folderRepository.ts`) or on another machine
- * (`../remote`). The repository knows no keys: the host that uses it checks signatures and signs.
- */
-export interface Repository {
+/** What restores and verifications need. A vault offers only this. */
+export interface ReadableRepository {
   /** Part of the names of checkpoints, since each repository has its own sequence of points. */
   readonly id: string;
   /** Path on the machine where the repository is. */
   readonly folder: string;
-  /** Shown to admins: its folder, `ssh://USER@MACHINE/FOLDER` or `disk://NAME`. */
+  /** Shown to admins: its folder, `ssh://USER@MACHINE/FOLDER`, `disk://NAME` or `vault://NAME`. */
   readonly name: string;
   /** True if its images are files on this host, which QEMU can open. */
   readonly isHere: boolean;
@@ -32,10 +31,6 @@ export interface Repository {
    * folder of this host, whose images VMs read as files.
    */
   readonly address?: string;
-  /** Rejects with `not-found` if the repository is not mounted any more. */
-  room(): Promise<Room>;
-  /** Writes these bytes to stable storage and removes them again, which shows whether and how fast that works. */
-  tryWriting(bytes: Buffer): Promise<void>;
   /** UUIDs of the VMs that have a folder in the repository. */
   vms(): Promise<string[]>;
   /** Names of all points of a VM, good or not, oldest first. */
@@ -44,6 +39,25 @@ export interface Repository {
   read(at: PointPlace, file: string): Promise<Buffer>;
   /** Writes one of the files beside a point that may change; null removes it. */
   note(at: PointPlace, note: Note, bytes: Buffer | null): Promise<void>;
+  /** Only in a vault. */
+  sealOf?(at: PointPlace): Promise<SealView>;
+  openDisk(disk: StoredDisk): Promise<DiskReader>;
+  /**
+   * Reads a whole disk on the machine where it is stored, and rejects unless every block is what was backed
+   * up. `onRead` gets the number of bytes just read.
+   */
+  verify(disk: StoredDisk, options: { signal: AbortSignal; onRead: (bytes: number) => void }): Promise<void>;
+}
+
+/**
+ * Restore points in a folder, either on this host (`folder/folderRepository.ts`) or on another machine
+ * (`../remote`). The repository knows no keys: the host that uses it checks signatures and signs.
+ */
+export interface Repository extends ReadableRepository {
+  /** Rejects with `not-found` if the repository is not mounted any more. */
+  room(): Promise<Room>;
+  /** Writes these bytes to stable storage and removes them again, which shows whether and how fast that works. */
+  tryWriting(bytes: Buffer): Promise<void>;
   /** Removes a point. Does nothing if it is already gone. */
   remove(at: PointPlace): Promise<void>;
   uses(): Promise<PointUse[]>;
@@ -61,12 +75,6 @@ export interface Repository {
   takeTurn(vm: string, writer?: string): Promise<Turn>;
   /** Gives up the place. With `writer`, only this writer ends, and the VM keeps its place. */
   endTurn(vm: string, writer?: string): Promise<void>;
-  openDisk(disk: StoredDisk): Promise<DiskReader>;
-  /**
-   * Reads a whole disk on the machine where it is stored, and rejects unless every block is what was backed
-   * up. `onRead` gets the number of bytes just read.
-   */
-  verify(disk: StoredDisk, options: { signal: AbortSignal; onRead: (bytes: number) => void }): Promise<void>;
   /**
    * Counts how many blocks differ between each hash list and the one before it, in each of `parts` equal
    * parts.
@@ -79,6 +87,25 @@ export interface Repository {
   /** Does now what takes longest in the next `begin` with these disks, which are of one point. */
   cloneAhead(last: readonly StoredDisk[]): Promise<void>;
 }
+
+/** No VM runs from a vault. */
+export const usesIn = async (repository: ReadableRepository | Repository): Promise<PointUse[]> =>
+  'uses' in repository ? await repository.uses() : [];
+
+/** Throws `unsupported` for a vault. */
+export function writable(repository: ReadableRepository | Repository): Repository {
+  if ('uses' in repository) return repository;
+  throw notInVault(repository.name);
+}
+
+export const notInVault = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: `That is not possible with ${name}.`,
+    cause: 'A vault only takes copies, keeps each until its date, and is too slow to run a VM from.',
+    remedy:
+      'Its points can be verified, test-booted, browsed, copied, and restored completely before the VM starts.',
+  });
 
 export interface Room {
   size: number;
@@ -118,6 +145,7 @@ export interface StoredDisk {
 }
 
 export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {
+  pace?: Pace;
   /** Hashes as stored there, unchecked. Beyond the end of the list they are zeros. */
   hashes(firstBlock: number, count: number): Promise<Buffer>;
 }

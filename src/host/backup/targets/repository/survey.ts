@@ -7,6 +7,7 @@ import type { SigningKeys } from './key.ts';
 import { type Point, parentsOf, readPoint } from './points/points.ts';
 import { objectsOf, sitesOf } from './points/siteFiles.ts';
 import type { Repository } from './repository.ts';
+import { type ReadableRepository, usesIn } from './repository.ts';
 import { isLost, withExplainedErrors } from './trouble.ts';
 
 /** Growth is estimated from this many of the latest points of each VM. */
@@ -14,9 +15,17 @@ const sampledPoints = 4;
 
 export function summaryOf({
   manifest: { name, consistency, disks, takes, leftOut = [] },
-}: Point): PointSummary {
+  seal,
+}: Pick<Point, 'manifest' | 'seal'>): PointSummary {
   const stored = takes ?? disks.reduce((sum, disk) => sum + disk.stored, 0);
-  return { name, at: timeOf(name), consistency, stored, leftOut: leftOut.length === 0 ? undefined : leftOut };
+  return {
+    name,
+    at: timeOf(name),
+    consistency,
+    stored,
+    seal,
+    leftOut: leftOut.length === 0 ? undefined : leftOut,
+  };
 }
 
 /**
@@ -24,7 +33,7 @@ export function summaryOf({
  * how many points of each VM to return what they stored; 0 for none.
  */
 export async function survey(
-  repository: Repository,
+  repository: ReadableRepository & Pick<Repository, 'room'>,
   keys: SigningKeys,
   recent = 0,
 ): Promise<RepositorySurvey> {
@@ -61,7 +70,7 @@ export async function survey(
       });
       perDay += growthOf(last.slice(0, sampledPoints));
     }
-    const users = [...new Set((await repository.uses()).map(({ user }) => user.uuid))];
+    const users = [...new Set((await usesIn(repository)).map(({ user }) => user.uuid))];
     const sites = recent === 0 ? undefined : await sitesOf(latestOfSites);
     // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
     const room = await repository.room();
@@ -74,7 +83,7 @@ const storedOf = ({ stored }: PointSummary): number => stored;
 
 /** Up to `wanted` points of a VM, latest first, without those that cannot be trusted or build on one that is gone. */
 async function lastGood(
-  repository: Repository,
+  repository: ReadableRepository,
   { uuid, names }: { uuid: string; names: readonly string[] },
   keys: SigningKeys,
   wanted: number,
@@ -97,7 +106,7 @@ async function lastGood(
 }
 
 /** Bytes per day. Excludes the size of the oldest of these points, since it may have been a full backup. */
-function growthOf(latestFirst: readonly PointSummary[]): number {
+export function growthOf(latestFirst: readonly PointSummary[]): number {
   const [newest, oldest] = [latestFirst[0], latestFirst.at(-1)];
   if (newest === undefined || oldest === undefined || newest === oldest) return 0;
   const stored = latestFirst.slice(0, -1).reduce((sum, point) => sum + point.stored, 0);

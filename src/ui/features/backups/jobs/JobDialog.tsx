@@ -1,7 +1,9 @@
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
+import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -29,7 +31,9 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
   const [backups] = useState(now);
   const { jobs, repositories } = backups.settings;
   const [form, setForm] = useState<JobForm>(() =>
-    job === undefined ? newJob(repositories[0]?.name ?? '') : formOf(job),
+    job === undefined
+      ? newJob((repositories.find(({ folder }) => !isVaultPlace(folder)) ?? repositories[0])?.name ?? '')
+      : formOf(job),
   );
   const [problems, setProblems] = useState<JobProblems>({});
   const set = useSettings(clusterId, backups);
@@ -37,7 +41,12 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
     setForm((old) => ({ ...old, ...part }));
     setProblems({});
   };
+  const isToVault = isVaultJob(backups.settings, form);
   const submit = async () => {
+    if (isToVault && form.from === '') {
+      setProblems({ repository: texts.vaults.onlyCopies });
+      return false;
+    }
     const others = jobs.filter((other) => other.name !== job?.name);
     const read = readJob(
       form,
@@ -103,7 +112,7 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
           </div>
         )}
       </FormGroup>
-      <JobFields form={form} problems={problems} change={change} vms={vms} />
+      <JobFields form={form} problems={problems} change={change} vms={vms} isToVault={isToVault} />
     </FormDialog>
   );
 }

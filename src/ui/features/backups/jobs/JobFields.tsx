@@ -18,12 +18,13 @@ interface JobFieldsProps {
   problems: JobProblems;
   change: (part: Partial<JobForm>) => void;
   vms: BackupVms;
+  isToVault?: boolean;
 }
 
 const rhythms = Object.entries(words.rhythms).map(([perDay, label]) => ({ perDay: Number(perDay), label }));
 
 /** Which VMs are backed up, when, and how long their restore points are kept. */
-export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
+export function JobFields({ form, problems, change, vms, isToVault = false }: JobFieldsProps) {
   return (
     <>
       <VmsFields form={form} problems={problems} change={change} vms={vms} />
@@ -49,8 +50,12 @@ export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
           />
         </>
       ) : null}
-      <WhenFields form={form} problems={problems} change={change} />
-      <RetentionFields value={form.retention} onChange={(retention) => change({ retention })} />
+      <WhenFields form={form} problems={problems} change={change} isToVault={isToVault} />
+      {isToVault ? (
+        <p className="mm-dim">{texts.vaults.byDates}</p>
+      ) : (
+        <RetentionFields value={form.retention} onChange={(retention) => change({ retention })} />
+      )}
       <FormGroup label={words.speed} role="group" fieldId="limit">
         <NumberField
           label={words.limit}
@@ -67,7 +72,7 @@ export function JobFields({ form, problems, change, vms }: JobFieldsProps) {
           value={form.verify}
           onChange={(_event, value) => change({ verify: value as JobForm['verify'] })}
         >
-          {Object.entries(words.checks).map(([value, label]) => (
+          {Object.entries(isToVault ? texts.vaults.checks : words.checks).map(([value, label]) => (
             <FormSelectOption key={value} value={value} label={label} />
           ))}
         </FormSelect>
@@ -131,7 +136,7 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
   );
 }
 
-export function WhenFields({ form, problems, change }: Omit<JobFieldsProps, 'vms'>) {
+export function WhenFields({ form, problems, change, isToVault = false }: Omit<JobFieldsProps, 'vms'>) {
   const id = useId();
   const { perDay, times, days } = form;
   return (
@@ -161,10 +166,10 @@ export function WhenFields({ form, problems, change }: Omit<JobFieldsProps, 'vms
         />
       )}
       <TextField
-        label={words.latestStart}
+        label={isToVault ? texts.vaults.pauseAt : words.latestStart}
         value={form.until}
         problem={problems.until}
-        help={words.latestStartHelp}
+        help={isToVault ? texts.vaults.pauseHelp : words.latestStartHelp}
         onChange={(until) => change({ until })}
       />
       <FormGroup role="group" label={words.on} fieldId={`${id}-days`}>

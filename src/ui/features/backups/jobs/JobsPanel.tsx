@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
+import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
@@ -94,7 +95,9 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
                 </Td>
                 <Td dataLabel={columns.schedule}>
                   {scheduleWord(job.schedule)}
-                  <div className="mm-dim">{retentionWord(job.retention)}</div>
+                  <div className="mm-dim">
+                    {isVaultJob(backups.settings, job) ? texts.vaults.byDates : retentionWord(job.retention)}
+                  </div>
                   {heldOf(backups, job).length === 0 ? null : (
                     <div>
                       <Status tone="warning">

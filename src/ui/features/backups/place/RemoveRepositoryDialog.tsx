@@ -2,6 +2,7 @@ import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { isDiskPlace } from '../../../../contract/backups/backupDisk.ts';
 import { parseMachinePlace, shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { isVaultPlace, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import type { ClusterBackups, Repository } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -22,7 +23,8 @@ export function RemoveRepositoryDialog({ clusterId, backups, repository, close }
   const call = useCall();
   const set = useSettings(clusterId, backups);
   const { name, folder } = repository;
-  const machine = parseMachinePlace(folder)?.machine;
+  const address = repository.vault?.address ?? folder;
+  const machine = parseMachinePlace(address)?.machine;
   const [leaves, setLeaves] = useState(machine !== undefined);
   return (
     <ActionDialog
@@ -30,7 +32,9 @@ export function RemoveRepositoryDialog({ clusterId, backups, repository, close }
       action={words.action}
       isDanger
       perform={async () => {
-        if (leaves) await call('backups.leaveMachine', { clusterId, folder });
+        if (leaves) await call('backups.leaveMachine', { clusterId, folder: address });
+        if (isVaultPlace(folder))
+          return void (await call('vault.remove', { clusterId, name: vaultNameOf(folder) }));
         if (isDiskPlace(folder)) await call('backups.leaveDisk', { clusterId, folder });
         await set((settings) => ({
           ...settings,
@@ -39,7 +43,7 @@ export function RemoveRepositoryDialog({ clusterId, backups, repository, close }
       }}
       close={close}
     >
-      <p>{words.meaning(shownPlace(folder))}</p>
+      <p>{isVaultPlace(folder) ? texts.vaults.removal : words.meaning(shownPlace(folder))}</p>
       {machine === undefined ? null : (
         <Checkbox
           id={id}

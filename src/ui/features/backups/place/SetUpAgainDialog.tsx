@@ -1,4 +1,5 @@
 import { parseMachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { vaultNameOf } from '../../../../contract/backups/vault.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
@@ -14,7 +15,8 @@ const words = texts.renewal;
 export function SetUpAgainDialog({ clusterId, backups, repository, close }: OfRepositoryProps) {
   const call = useCall();
   const set = useSettings(clusterId, backups);
-  const place = parseMachinePlace(repository.folder);
+  const { vault } = repository;
+  const place = parseMachinePlace(vault?.address ?? repository.folder);
   if (place === undefined) return null;
   const { machine: address, port, user, folder } = place;
   return (
@@ -23,7 +25,19 @@ export function SetUpAgainDialog({ clusterId, backups, repository, close }: OfRe
       action={words.action}
       perform={async () => {
         const machine = { address, port, user };
-        const made = await call('backups.prepareMachine', { clusterId, machine, folder });
+        const made = await call('backups.prepareMachine', {
+          clusterId,
+          machine,
+          folder,
+          isVault: vault && true,
+        });
+        if (vault !== undefined)
+          return void (await call('vault.set', {
+            clusterId,
+            name: vaultNameOf(repository.folder),
+            store: { address: made.folder },
+            save: true,
+          }));
         if (made.folder === repository.folder) return;
         await set((settings) => ({
           ...settings,

@@ -16,7 +16,8 @@ export interface PointActions {
   testBoot: (point: PointView) => void;
   showScreen: (point: PointView) => void;
   keep: (point: PointView) => void;
-  remove: (point: Pick<PointView, 'name' | 'at'>) => void;
+  /** Undefined in a vault, where only the date of a point counts. */
+  remove: ((point: Pick<PointView, 'name' | 'at'>) => void) | undefined;
 }
 
 const inList = { variant: 'link', isInline: true } as const;
@@ -51,8 +52,12 @@ export function PointButtons({ point, actions, isProminent = false }: PointButto
         items={[
           { label: words.verify, onClick: () => actions.verify(point) },
           { label: words.testBoot, onClick: () => actions.testBoot(point) },
-          { label: point.kept ? words.keepNoLonger : words.keep, onClick: () => actions.keep(point) },
-          { label: words.deleteInMenu, isDanger: true, onClick: () => actions.remove(point) },
+          ...(actions.remove === undefined
+            ? []
+            : [
+                { label: point.kept ? words.keepNoLonger : words.keep, onClick: () => actions.keep(point) },
+                { label: words.deleteInMenu, isDanger: true, onClick: () => actions.remove?.(point) },
+              ]),
         ]}
       />
     </div>

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
 import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
@@ -195,7 +196,7 @@ function Points(props: PointsProps) {
             </Button>
             <Button
               variant="secondary"
-              isDisabled={(points?.points.length ?? 0) === 0}
+              isDisabled={(points?.points.length ?? 0) === 0 || isVaultPlace(folder)}
               onClick={() => setOpen({ kind: 'changes' })}
             >
               {words.showChanges}
@@ -222,7 +223,7 @@ function Points(props: PointsProps) {
                 testBoot: ({ name: point }) => void ask.run({ kind: 'test-boot', point }),
                 showScreen: (point) => setOpen({ kind: 'screen', point }),
                 keep: (point) => void keep.run(point),
-                remove: (point) => setOpen({ kind: 'delete', point }),
+                remove: isVaultPlace(folder) ? undefined : (point) => setOpen({ kind: 'delete', point }),
               }}
             />
           )}

@@ -1,5 +1,6 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
+import { lockText } from '../../../../contract/backups/vault.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -64,7 +65,7 @@ function UnusableLine({ slot, remove }: { slot: Slot; remove: PointActions['remo
         <div className="mm-because">{slot.problem}</div>
       </Td>
       <Td dataLabel={columns.actions} modifier="fitContent">
-        <DeleteButton moment={moment} onClick={() => remove(slot)} />
+        {remove && <DeleteButton moment={moment} onClick={() => remove(slot)} />}
       </Td>
     </Tr>
   );
@@ -82,6 +83,7 @@ function PointLine({ point, actions }: { point: PointView; actions: PointActions
         <div className="mm-dim">
           <Age at={at} /> {words.on(host)}
         </div>
+        {point.seal === undefined ? null : <div className="mm-dim">{lockText(point.seal, now)}</div>}
         {usedBy.length === 0 ? null : <div className="mm-because">{words.usedBy(usedBy)}</div>}
       </Td>
       <Td dataLabel={columns.state}>

@@ -239,6 +239,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
         <StartChoice
           value={start}
           keepsRunning={isRollback}
+          isFromVault={point.seal !== undefined}
           {...(kind === 'new-vm' && !isGone ? { besides: vm.name } : {})}
           onChange={setStart}
         />

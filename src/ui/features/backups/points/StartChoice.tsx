@@ -13,25 +13,29 @@ interface StartChoiceProps {
   keepsRunning: boolean;
   /** The VM of which this one is a copy, if both can run at the same time. */
   besides?: string;
+  /** No VM runs from a vault. */
+  isFromVault: boolean;
   onChange: (value: RestoreStart) => void;
 }
 
 /** When a restored VM starts. */
-export function StartChoice({ value, keepsRunning, besides, onChange }: StartChoiceProps) {
+export function StartChoice({ value, keepsRunning, besides, isFromVault, onChange }: StartChoiceProps) {
   const id = useId();
   return (
     <FormGroup role="radiogroup" className="mm-kinds" label={words.title} fieldId={id}>
-      {starts.map((start) => (
-        <Radio
-          key={start}
-          id={`${id}-${start}`}
-          name={id}
-          label={words.choices[start].label}
-          description={words.choices[start].description(keepsRunning, besides)}
-          isChecked={value === start}
-          onChange={() => onChange(start)}
-        />
-      ))}
+      {starts
+        .filter((start) => !isFromVault || start !== 'at-once')
+        .map((start) => (
+          <Radio
+            key={start}
+            id={`${id}-${start}`}
+            name={id}
+            label={words.choices[start].label}
+            description={words.choices[start].description(keepsRunning, besides)}
+            isChecked={value === start}
+            onChange={() => onChange(start)}
+          />
+        ))}
     </FormGroup>
   );
 }

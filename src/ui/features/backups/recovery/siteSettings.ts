@@ -1,10 +1,12 @@
 import {
   type BackupJob,
   type BackupSettings,
+  isVaultJob,
   type RepositorySettings,
 } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { type SiteRecord } from '../../../../contract/backups/site.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import {
   type NotificationSettings,
   type NotificationView,
@@ -33,6 +35,7 @@ export function recoveredJobs(
       : jobsOfSite(site.backups, namesNow(site, vms, now), now);
   return [...new Map(found.map((one) => [one.job.name, one])).values()]
     .filter(({ job }) => !now.jobs.some(({ name }) => name === job.name))
+    .filter(({ job }) => job.from !== undefined || !isVaultJob(now, job))
     .map(({ job, adds }) => ({ job: { ...job, prunesOthers: false }, adds }));
 }
 
@@ -41,6 +44,10 @@ function namesNow(site: SiteRecord, vms: readonly StoredVm[], now: BackupSetting
   const { repositories = [], jobs = [] } = site.backups ?? {};
   const names = new Map<string, string>();
   const match = (then: string | undefined, name: string | undefined): void => {
+    if (
+      isVaultJob({ repositories }, { repository: then ?? '' }) !== isVaultJob(now, { repository: name ?? '' })
+    )
+      return;
     if (then !== undefined && name !== undefined && !names.has(then) && ![...names.values()].includes(name))
       names.set(then, name);
   };
@@ -49,6 +56,10 @@ function namesNow(site: SiteRecord, vms: readonly StoredVm[], now: BackupSetting
   match(first, written);
   for (const { name, folder } of repositories)
     match(name, now.repositories.find((one) => shownPlace(one.folder) === shownPlace(folder))?.name);
+  const vaultsOf = (all: readonly RepositorySettings[]): string[] =>
+    all.flatMap(({ name, folder }) => (isVaultPlace(folder) ? name : []));
+  const [vault, secondVault] = vaultsOf(repositories).filter((name) => !names.has(name));
+  if (secondVault === undefined) for (const name of vaultsOf(now.repositories)) match(vault, name);
   // A backup from a shell may have reached the repository by another path.
   const [target, second] = new Set(jobs.flatMap(({ from, repository }) => from ?? repository));
   if (second === undefined) match(target, written);

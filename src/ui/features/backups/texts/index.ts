@@ -5,5 +5,15 @@ import * as points from './points.ts';
 import * as repositories from './repositories.ts';
 import * as restore from './restore.ts';
 import * as timeLine from './timeLine.ts';
+import * as vaults from './vaults.ts';
 
-export const texts = { ...overview, ...repositories, ...jobs, ...points, ...restore, ...files, ...timeLine };
+export const texts = {
+  ...overview,
+  ...repositories,
+  ...jobs,
+  ...points,
+  ...restore,
+  ...files,
+  ...timeLine,
+  ...vaults,
+};

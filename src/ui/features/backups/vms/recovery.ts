@@ -1,4 +1,5 @@
 import type { BackupSettings } from '../../../../contract/backups/backup.ts';
+import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { retentionWord, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
@@ -15,7 +16,7 @@ export function recoverySheet(
   return `${[
     words.sheetTitle(name, new Date(now).toISOString().slice(0, 10)),
     `${words.sheetRepositories}\n${list(repositories.map((each) => `${each.name}: ${shownPlace(each.folder)}`))}`,
-    `${words.sheetJobs}\n${list(jobs.map((job) => `${job.name}: to ${job.repository}, ${scheduleWord(job.schedule)}; keeps ${retentionWord(job.retention)}`))}`,
+    `${words.sheetJobs}\n${list(jobs.map((job) => `${job.name}: to ${job.repository}, ${scheduleWord(job.schedule)}; keeps ${isVaultJob({ repositories }, job) ? texts.vaults.onOwnSheet : retentionWord(job.retention)}`))}`,
     `${words.sheetVms}\n${list(vms)}`,
     words.sheetSteps,
   ].join('\n\n')}\n`;

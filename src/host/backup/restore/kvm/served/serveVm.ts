@@ -4,12 +4,12 @@ import { openProcess } from '../../../../linux/ssh/ssh.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { type Client, type Disk, serveClient } from '../../../images/nbd/server.ts';
 import { findSource, missing } from '../../../targets/findPoints.ts';
-import { folderHere, openRepository, type Storage } from '../../../targets/openRepository.ts';
+import { folderHere, openForReading, type Storage } from '../../../targets/openRepository.ts';
 import { failuresOf } from '../../../targets/remote/failures.ts';
 import { openWithin } from '../../../targets/remote/openWithin.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
 import { damaged, storedDisk } from '../../../targets/repository/points/points.ts';
-import type { Repository } from '../../../targets/repository/repository.ts';
+import type { ReadableRepository } from '../../../targets/repository/repository.ts';
 import { CheckedDisk } from './checkedDisk.ts';
 import { readDiskName } from './diskName.ts';
 import { SteadyReader } from './steadyReader.ts';
@@ -71,9 +71,9 @@ async function openForVm(storage: Storage, name: string, signal: AbortSignal): P
  * that disk, it ends all processes that have a file of it open. This one must stay, so that the VM only waits until another
  * host has the disk.
  */
-async function openApart(storage: Storage, place: string): Promise<Repository> {
+async function openApart(storage: Storage, place: string): Promise<ReadableRepository> {
   const folder = isDiskPlace(place) ? await folderHere(storage.host, place) : undefined;
-  if (folder === undefined) return await openRepository(storage, place);
+  if (folder === undefined) return await openForReading(storage, place);
   const transport = openProcess([process.execPath, process.argv[1] ?? '', 'backup', 'serve', folder]);
   return await openWithin(transport, { name: place, failures: failuresOf(place), onBroken: () => undefined });
 }

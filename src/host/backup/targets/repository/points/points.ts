@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import pMap from 'p-map';
+import { type SealView } from '../../../../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
 import { pathOfError } from '../../../../util/pathOfError.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { SigningKeys } from '../key.ts';
-import { type Note, type Repository, readNote, type StoredDisk } from '../repository.ts';
+import { type Note, type ReadableRepository, readNote, type StoredDisk } from '../repository.ts';
 import { isDamage, isLost } from '../trouble.ts';
 import { type Manifest, type ManifestDisk, type PointPlace, readManifest, sha256 } from './manifest.ts';
 import { readVerified, type Verified } from './verified.ts';
@@ -15,7 +16,7 @@ import { readVerified, type Verified } from './verified.ts';
  * A restore point whose manifest is valid. Its images are checked against the manifest when they are read.
  */
 export interface Point {
-  repository: Repository;
+  repository: ReadableRepository;
   /** On the machine where the repository is. */
   folder: string;
   manifest: Manifest;
@@ -25,6 +26,8 @@ export interface Point {
   neededUntil?: number;
   /** Absent if it was never verified. */
   verified?: Verified | undefined;
+  /** Only in a vault. */
+  seal?: SealView | undefined;
 }
 
 /** A file with this name in the folder of a point marks it as kept: until the time that it names, if any. */
@@ -61,7 +64,7 @@ export const placeOfPoint = ({ manifest: { vm, name } }: Point): PointPlace => (
 
 /** Without `keys` any signature is accepted. Rejects if the point cannot be read or trusted. */
 export async function readPoint(
-  repository: Repository,
+  repository: ReadableRepository,
   at: PointPlace,
   keys: SigningKeys | undefined,
 ): Promise<Point> {
@@ -80,12 +83,13 @@ export async function readPoint(
     ...readKeepMark(mark),
     manifest: readManifest(manifest, signature.toString(), keys, at),
     verified,
+    seal: await repository.sealOf?.(at),
   };
 }
 
 /** All points of a VM; without `keys`, whoever signed them. A damaged point does not hide the others. */
 export async function pointsOf(
-  repository: Repository,
+  repository: ReadableRepository,
   uuid: string,
   keys: SigningKeys | undefined,
 ): Promise<Points> {

@@ -1,12 +1,12 @@
 import type { z } from 'zod';
 import { nextText } from '../../../../util/storedFile.ts';
-import { type Note, type Repository, readNote } from '../repository.ts';
+import { type Note, type ReadableRepository, readNote } from '../repository.ts';
 import { isLost } from '../trouble.ts';
 import type { PointPlace } from './manifest.ts';
 
 /** Writes a JSON note of a point. Keeps unknown fields, and rejects with `NewerError`. */
 export async function writeJsonNote<T>(
-  repository: Repository,
+  repository: ReadableRepository,
   at: PointPlace,
   { name, schema, value }: { name: Note; schema: z.ZodType<T>; value: T },
 ): Promise<void> {

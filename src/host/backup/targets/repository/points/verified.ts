@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseJson } from '../../../../util/json.ts';
-import { type Repository, readNote } from '../repository.ts';
+import { type ReadableRepository, readNote } from '../repository.ts';
 import { isLost } from '../trouble.ts';
 import type { PointPlace } from './manifest.ts';
 import { writeJsonNote } from './storedNote.ts';
@@ -22,7 +22,10 @@ const verifiedSchema = z.object({
 export type Verified = z.infer<typeof verifiedSchema>;
 
 /** Undefined if the point was never verified, or the file cannot be read: the point itself may still be good. */
-export async function readVerified(repository: Repository, at: PointPlace): Promise<Verified | undefined> {
+export async function readVerified(
+  repository: Pick<ReadableRepository, 'read'>,
+  at: PointPlace,
+): Promise<Verified | undefined> {
   const bytes = await readNote(repository, at, fileName).catch((error: unknown) => {
     if (isLost(error)) throw error;
     return undefined;
@@ -30,5 +33,9 @@ export async function readVerified(repository: Repository, at: PointPlace): Prom
   return bytes === undefined ? undefined : verifiedSchema.safeParse(parseJson(bytes.toString())).data;
 }
 
-export const noteVerified = (repository: Repository, at: PointPlace, verified: Verified): Promise<void> =>
+export const noteVerified = (
+  repository: ReadableRepository,
+  at: PointPlace,
+  verified: Verified,
+): Promise<void> =>
   writeJsonNote(repository, at, { name: fileName, schema: verifiedSchema, value: verified });

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import type { PointView } from '../../../../../contract/backups/backupWork.ts';
 import { inClearText, isGap } from '../../../../../contract/backups/leftOut.ts';
 import type { RetentionRule } from '../../../../../contract/backups/retention.ts';
+import { lockText } from '../../../../../contract/backups/vault.ts';
 import { formatBytes } from '../../../../../util/words.ts';
 import { Status } from '../../../../components/status/Status.tsx';
 import { Age } from '../../../../components/time/Age.tsx';
@@ -30,14 +31,15 @@ interface PointDetailsProps {
 /** Everything about the selected restore point, and what can be done with it. */
 export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps) {
   const { at, point, problem } = slot;
-  const moment = momentWord(at, useNow());
+  const now = useNow();
+  const moment = momentWord(at, now);
   if (point === undefined) {
     return (
       <div className="mm-point">
         <h3 className="mm-point-title">{moment}</h3>
         <Status tone="error">{texts.point.unusable}</Status>
         <p>{problem}</p>
-        <DeleteButton moment={moment} onClick={() => actions.remove(slot)} />
+        {actions.remove && <DeleteButton moment={moment} onClick={() => actions.remove?.(slot)} />}
       </div>
     );
   }
@@ -86,7 +88,7 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
             )}
           </Fact>
           <Fact name={words.facts.keeping}>
-            {keepingWord(point, rules)}
+            {point.seal === undefined ? keepingWord(point, rules) : lockText(point.seal, now)}
             {point.usedBy.length === 0 ? null : (
               <div className="mm-because">{texts.point.usedBy(point.usedBy)}</div>
             )}

@@ -1,0 +1,137 @@
+import pMap from 'p-map';
+import { type VaultKeys } from '../../../../../contract/backups/vault.ts';
+import { MinimeError } from '../../../../../contract/errors.ts';
+import { limits } from '../../../../../contract/limits.ts';
+import { NewerError } from '../../../../../contract/stored/stored.ts';
+import { damageKey, dataFolder, parseKey, sealsFolder } from '../../../../../vault/names.ts';
+import { type Listed, type ObjectStore, type ObjectVersion } from '../../../../../vault/objectStore.ts';
+import { sha256 } from '../../repository/points/manifest.ts';
+import { isDamage, isLost } from '../../repository/trouble.ts';
+import { decodeSeal, type Part, type Seal } from '../format/seal.ts';
+import { fetchSigned, periodOf } from '../format/signed.ts';
+import { chainOf, partsOf, pointsIn, type Sealed, type SealedPoint, type Seals } from './chains.ts';
+import { type Vault } from './vault.ts';
+
+/** What a vault has of one VM. */
+export interface Catalog {
+  seals: Seals;
+  /** By key: seals of which no version can be used. */
+  unusable: Map<string, MinimeError>;
+  /** When the last of these was written. */
+  unusableAt: number;
+  /** True if one of them may be good all the same, and need others. */
+  isUnsure: boolean;
+  /** By key: why the store did not give us a seal. That says nothing about the seal. */
+  refused: Map<string, MinimeError>;
+}
+
+type Readable = Pick<Vault, 'store' | 'keys'>;
+
+export async function vmsIn(store: ObjectStore): Promise<string[]> {
+  const uuids = new Set<string>();
+  for await (const { key, isMarker } of store.list(sealsFolder)) {
+    const uuid = parseKey(key)?.uuid;
+    if (uuid !== undefined && !isMarker) uuids.add(uuid);
+  }
+  return [...uuids].sort();
+}
+
+export async function fetchSeal(
+  { store, keys }: { store: Pick<ObjectStore, 'get'>; keys: VaultKeys },
+  object: Listed,
+): Promise<Sealed & Seal> {
+  const stored = await fetchSigned(store, object);
+  return {
+    ...(await decodeSeal(object.key, stored, keys)),
+    period: periodOf(object.key),
+    fingerprint: sha256(stored),
+    object,
+  };
+}
+
+/** False for trouble that says nothing about one object. An intruder can also write objects that the store refuses to give us. */
+export const isBadObject = (error: unknown): error is MinimeError =>
+  error instanceof MinimeError && !isLost(error) && error.kind !== 'cancelled';
+
+const identityOf = ({ key, version, bytes, etag }: Listed): string => `${key} ${version} ${bytes} ${etag}`;
+
+/** Tries every version of every seal, so that nothing which was written over one hides it. `known` ones are not fetched again. */
+export async function readCatalog(
+  vault: Readable,
+  uuid: string,
+  known: readonly Sealed[] = [],
+): Promise<Catalog> {
+  const cached = new Map(known.map((seal) => [identityOf(seal.object), seal]));
+  const found = new Map<string, Sealed>();
+  const others: Omit<Catalog, 'seals'> = {
+    unusable: new Map(),
+    unusableAt: 0,
+    isUnsure: false,
+    refused: new Map(),
+  };
+  const get: ObjectStore['get'] = (...given) =>
+    vault.store.get(...given).catch((error: unknown) => {
+      others.isUnsure = true;
+      if (isBadObject(error) && !isDamage(error) && others.refused.size < limits.vaultJunk.value)
+        others.refused.set(given[0].key, error);
+      throw error;
+    });
+  const read = async (object: Listed): Promise<void> => {
+    if (object.isMarker || parseKey(object.key) === undefined) return;
+    try {
+      const seal = {
+        ...(cached.get(identityOf(object)) ??
+          (await fetchSeal({ keys: vault.keys, store: { get } }, object))),
+        object,
+        files: undefined,
+      };
+      const twin = found.get(seal.fingerprint);
+      if (twin === undefined || object.at < twin.object.at) found.set(seal.fingerprint, seal);
+    } catch (error) {
+      if (!isBadObject(error)) throw error;
+      others.unusableAt = Math.max(others.unusableAt, object.at);
+      others.isUnsure ||= error instanceof NewerError;
+      if (others.unusable.size < limits.vaultJunk.value) others.unusable.set(object.key, error);
+    }
+  };
+  await pMap(vault.store.list(`${sealsFolder}${uuid}/`), read, { concurrency: 8 });
+  for (const { object } of found.values())
+    for (const bad of [others.unusable, others.refused]) bad.delete(object.key);
+  const sorted = [...found].sort(
+    ([, one], [, other]) =>
+      one.period - other.period || one.number - other.number || (one.id < other.id ? -1 : 1),
+  );
+  return { ...others, seals: new Map(sorted) };
+}
+
+/** Resolves with the keys of those parts that the listing lacks, and the IDs of the points that are marked as damaged. */
+export async function compareParts(
+  store: ObjectStore,
+  uuid: string,
+  wanted: readonly (Part & ObjectVersion)[],
+): Promise<{ missing: Set<string>; damaged: Set<string> }> {
+  const missing = new Map(wanted.map((part) => [part.key, part]));
+  const damaged = new Set<string>();
+  for await (const { key, version, bytes, isMarker } of store.list(`${dataFolder}${uuid}/`)) {
+    const part = missing.get(key);
+    if (!isMarker && part?.version === version && part.bytes === bytes) missing.delete(key);
+    const id = part === undefined ? parseKey(key)?.id : undefined;
+    if (id !== undefined && key === damageKey(id)) damaged.add(id);
+  }
+  return { missing: new Set(missing.keys()), damaged };
+}
+
+/** The points whose chain has all its objects, and no damage that a verification has found. */
+export async function intactIn(store: ObjectStore, uuid: string, seals: Seals): Promise<SealedPoint[]> {
+  const points = pointsIn(seals);
+  const { missing, damaged } = await compareParts(store, uuid, points.flatMap(partsOf));
+  const broken = new Set<Sealed>(
+    points.filter(
+      (seal) =>
+        (seal.base !== null && !seals.has(seal.base)) ||
+        damaged.has(seal.id) ||
+        partsOf(seal).some(({ key }) => missing.has(key)),
+    ),
+  );
+  return points.filter((point) => !chainOf(seals, point).some((seal) => broken.has(seal)));
+}

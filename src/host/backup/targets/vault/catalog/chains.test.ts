@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { isFirstOfMonth, isWornOut, lockDate } from './chains.ts';
+
+const sealOf = (bytes: number) => ({ id: 'x', disks: [{ data: [{ bytes }], hashes: [] }] });
+
+test('a full copy is due after 60 points, or once the changes outweigh the last', () => {
+  const chain = (count: number, bytes: number) => [
+    sealOf(1000),
+    ...Array.from({ length: count }, () => sealOf(bytes)),
+  ];
+  expect([chain(58, 1), chain(59, 1), chain(2, 500), chain(2, 501), []].map(isWornOut)).toEqual([
+    false,
+    true,
+    false,
+    true,
+    true,
+  ]);
+});
+
+test('the first point of a month, by the time zone of the host, stays for months', () => {
+  const earlier = [{ isMonthly: true, manifest: { name: '2026-12-01T02-00-00Z' } }];
+  expect(isFirstOfMonth('2026-12-31T20-00-00Z', earlier, 'UTC')).toBe(false);
+  expect(isFirstOfMonth('2026-12-31T20-00-00Z', earlier, 'Asia/Tokyo')).toBe(true);
+  const until = lockDate({ days: 30, months: 12 }, Date.parse('2026-12-01'), true);
+  expect(new Date(until).toISOString()).toMatch(/^2027-12-(0|10)/);
+});

@@ -1,0 +1,4 @@
+import { MinimeError } from '../../../../../contract/errors.ts';
+
+/** `why`: completes "… is damaged:". */
+export const damage = (why: string): MinimeError => new MinimeError({ kind: 'storage', message: why });

@@ -1,0 +1,139 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { keysForHosts, newSheetKey } from '../../../../../vault/keys.ts';
+import { hashBytes, hashesOf } from '../../../images/blocks.ts';
+import { plainTarget } from '../../../images/writers/imageWriter.ts';
+import { nameAt } from '../../repository/folder/folderDraft.ts';
+import { readChecked } from '../../repository/images/readChecked.ts';
+import { type Manifest, sha256 } from '../../repository/points/manifest.ts';
+import { type Point, type Points, pointsOf, storedDisk } from '../../repository/points/points.ts';
+import type { ReadableRepository } from '../../repository/repository.ts';
+import type { Vault } from '../catalog/vault.ts';
+import { planVault } from '../planVault.ts';
+import { vaultRepository } from '../read/vaultRepository.ts';
+import { type Sent, sendLatest } from '../send/sendPoint.ts';
+import { MemoryStore } from './memoryStore.ts';
+
+export const vm = { uuid: '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e', name: 'payroll-database' };
+export const definition = Buffer.from(`<domain><name>${vm.name}</name></domain>`);
+export const { signal } = new AbortController();
+const keys = [Buffer.alloc(32, 1)] as const;
+const bucket = {
+  kind: 's3',
+  address: 'https://s3.example/b',
+  region: 'r',
+  accessKey: 'a',
+  secretKey: 's',
+} as const;
+
+type Disks = Record<string, Buffer>;
+
+export const sumsOf = (disks: Disks): Record<string, string> =>
+  Object.fromEntries(Object.entries(disks).map(([target, bytes]) => [target, sha256(bytes)]));
+
+/** A VM, its repository and a vault, all in memory. */
+export class SampleVault {
+  readonly store = new MemoryStore();
+  sheetKey = newSheetKey();
+  disks: Disks = {};
+  /** Those of the repository. */
+  points: Point[] = [];
+  /** What it has stored, by the name of the point. */
+  readonly images = new Map<string, Disks>();
+  vault!: Vault;
+
+  /** As a host that has nothing but the sheet. */
+  async open({ sheetKey = this.sheetKey, ...wanted } = {}): Promise<this> {
+    const { store } = this;
+    const notes = await mkdtemp(join(tmpdir(), 'minime-vault-'));
+    onTestFinished(() => rm(notes, { recursive: true }));
+    const usual = {
+      name: 'test',
+      save: true,
+      store: bucket,
+      keys: await keysForHosts(sheetKey, ++store.time),
+      retention: { days: 30, months: 0 },
+      isReadOnly: false,
+      intruder: this.vault && 'none',
+    } as const;
+    const { settings } = await planVault({ store, notesOf: () => notes }, { ...usual, ...wanted });
+    this.vault = { ...settings, place: 'vault://test', store, notes };
+    return this;
+  }
+
+  backUp(name = nameAt(this.store.time)): string {
+    const images = Object.fromEntries(
+      Object.entries(this.disks).map(([target, bytes]) => [target, Buffer.from(bytes)]),
+    );
+    this.images.set(name, images);
+    this.points.push(pointOf(name, images));
+    return name;
+  }
+
+  copy(options = {}): Promise<Sent> {
+    const { points } = this;
+    return sendLatest(this.vault, points, points.at(-1) as Point, {
+      signal,
+      clock: { now: () => this.store.time, elapsed: () => 0 },
+      onProgress: () => undefined,
+      hold: async () => undefined,
+      reading: (_point, work) => work,
+      ...options,
+    });
+  }
+
+  stored(anyKey = false): Promise<Points> {
+    return pointsOf(vaultRepository(this.vault, keys), vm.uuid, anyKey ? undefined : keys);
+  }
+}
+
+/** Resolves with `sumsOf` its disks. */
+export async function restored(point: Point): Promise<Record<string, string>> {
+  const disks: Disks = {};
+  for (const disk of point.manifest.disks) {
+    const bytes = Buffer.alloc(disk.size);
+    const to = plainTarget(async (offset, data) => void data.copy(bytes, offset));
+    // Also the blocks of zeros, which "Files…" and the README read.
+    await readChecked({ repository: point.repository, signal }, storedDisk([], point, disk), to, {
+      select: async (_first, hashes) => [{ start: 0, end: hashes.length / hashBytes }],
+    });
+    disks[disk.target] = bytes;
+  }
+  return sumsOf(disks);
+}
+
+function pointOf(name: string, images: Disks): Point {
+  const lists = new Map(Object.entries(images).map(([target, bytes]) => [target, hashesOf(bytes)]));
+  const manifest: Manifest = {
+    format: 1,
+    name,
+    number: 1,
+    vm,
+    host: 'n1',
+    consistency: 'clean',
+    checkpoint: null,
+    files: [{ path: 'domain.xml', sha256: sha256(definition) }],
+    disks: Object.entries(images).map(([target, bytes]) => ({
+      target,
+      size: bytes.length,
+      image: { file: `${target}.raw`, format: 'raw', parent: null },
+      hashes: { file: `${target}.hashes`, sha256: sha256(lists.get(target) as Buffer) },
+      read: { what: 'all' },
+      stored: 0,
+      changed: [],
+    })),
+  };
+  const repository: Pick<ReadableRepository, 'read' | 'openDisk'> = {
+    read: async () => definition,
+    openDisk: async ({ target, size }) => ({
+      size,
+      read: async (offset, length) => (images[target] as Buffer).subarray(offset, offset + length),
+      hashes: async (first, count) =>
+        (lists.get(target) as Buffer).subarray(first * hashBytes, (first + count) * hashBytes),
+      close: async () => undefined,
+    }),
+  };
+  return { repository: repository as ReadableRepository, folder: name, manifest, kept: false };
+}

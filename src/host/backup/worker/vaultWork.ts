@@ -1,0 +1,119 @@
+import {
+  type BackupWorkParams,
+  type BackupWorkResult,
+  type RepositorySurvey,
+  type WorkProgress,
+} from '../../../contract/backups/backupWork.ts';
+import { shownPlace } from '../../../contract/backups/machinePlace.ts';
+import { usbDisksOf } from '../../../contract/backups/vault.ts';
+import { type VaultPlan, type WantedVault } from '../../../contract/backups/vaultWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { openForReading, type Storage } from '../targets/openRepository.ts';
+import { signingKeys } from '../targets/repository/key.ts';
+import { survey } from '../targets/repository/survey.ts';
+import { type Catalog, isBadObject } from '../targets/vault/catalog/catalog.ts';
+import { removeExpired } from '../targets/vault/catalog/upkeep.ts';
+import { checkVault, sampleParts } from '../targets/vault/checkVault.ts';
+import { estimateCopies } from '../targets/vault/estimate.ts';
+import { planVault, wantedStore } from '../targets/vault/planVault.ts';
+import { vaultRepository } from '../targets/vault/read/vaultRepository.ts';
+import { Sealing } from '../targets/vault/send/sealing.ts';
+import {
+  notesOf,
+  openStoreOf,
+  openVault,
+  readVaultSettings,
+  saveVault,
+  vaultNames,
+} from '../targets/vault/settings.ts';
+
+// Loaded only for work on a vault, since backups need no ciphers.
+
+export async function setVaultSettings(
+  storage: Storage,
+  wanted: WantedVault,
+  signal?: AbortSignal,
+): Promise<VaultPlan> {
+  const { host } = storage;
+  const { name } = wanted;
+  const before = await readVaultSettings(host, name);
+  const place = wantedStore(wanted, before?.store);
+  for (const other of (await vaultNames(host)).filter((each) => each !== name)) {
+    const { address = '' } = (await readVaultSettings(host, other))?.store ?? {};
+    if (
+      shownPlace(address) === shownPlace(place.address) ||
+      usbDisksOf(address).some((disk) => usbDisksOf(place.address).includes(disk))
+    )
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `The vault ${other} is there already.`,
+        remedy: 'Change that one, or choose another place.',
+      });
+  }
+  const store = await openStoreOf(
+    storage,
+    { name, store: place },
+    {
+      signal,
+      isSetUp: true,
+      makes:
+        wanted.isReadOnly !== true &&
+        ((place.address !== before?.store.address && wanted.intruder === undefined) || place.kind === 'usb'),
+    },
+  );
+  const { settings, plan } = await planVault(
+    { store, notesOf: (keys) => notesOf(host, keys, store.disk ?? place.address) },
+    wanted,
+    before,
+  );
+  if (wanted.from !== undefined && plan.mode !== 'read-only')
+    plan.estimate = await estimateCopies(await openForReading(storage, wanted.from), host, store, plan);
+  if (wanted.save) await saveVault(host, name, settings);
+  return plan;
+}
+
+export async function surveyVault(
+  storage: Storage,
+  name: string,
+  recent?: number,
+): Promise<RepositorySurvey> {
+  const vault = await openVault(storage, name);
+  const keys = await signingKeys(storage.host);
+  const found = await survey(vaultRepository(vault, keys), keys, recent);
+  return { ...found, retention: undefined, disk: vault.store.disk };
+}
+
+export const sampleVault = async (
+  storage: Storage,
+  name: string,
+  vm: string,
+  { signal, onProgress }: { signal: AbortSignal; onProgress: (progress: WorkProgress) => void },
+): Promise<BackupWorkResult<'verify'>> =>
+  await sampleParts(await openVault(storage, name, signal), vm, (progress) => {
+    signal.throwIfAborted();
+    onProgress(progress);
+  });
+
+/** Trouble with one VM must not let the locks of the others end. */
+export async function tendVault(
+  storage: Storage,
+  { name, renew, checks, probes }: BackupWorkParams<'tend-vault'>,
+  signal: AbortSignal,
+): Promise<BackupWorkResult<'tend-vault'>> {
+  const vault = await openVault(storage, name, signal);
+  const failures = new Set<string>();
+  const attempt = async (work: () => Promise<unknown>): Promise<void> => {
+    signal.throwIfAborted();
+    try {
+      if (vault.mode !== 'read-only') await work();
+    } catch (error) {
+      if (!isBadObject(error)) throw error;
+      failures.add([error.info.message, error.info.cause, error.info.remedy].filter(Boolean).join(' '));
+    }
+  };
+  for (const uuid of renew) await attempt(async () => (await Sealing.read(vault, uuid)).renew());
+  const each = (uuid: string, catalog: Catalog): Promise<void> =>
+    attempt(() => removeExpired(vault, uuid, catalog));
+  const found = checks ? (await checkVault(vault, { probes, each })).problems : [];
+  return { problems: [...found, ...failures] };
+}

@@ -1,0 +1,83 @@
+import { ExpandableSection } from '@patternfly/react-core';
+import { type ReactNode, useState } from 'react';
+import { CopyButton } from '../../../components/CopyButton.tsx';
+import { LongTextField } from '../../../components/fields/LongTextField.tsx';
+import { TextField } from '../../../components/fields/TextField.tsx';
+import { texts } from '../texts/index.ts';
+import { type AccessForm, type VaultFieldsProps } from './vaultForm.ts';
+
+const words = texts.vaultDialog;
+
+interface AccessFieldsProps extends VaultFieldsProps<AccessForm> {
+  policy: string;
+  policyNote?: string | undefined;
+  /** True if empty fields keep what is stored. */
+  isKnown: boolean;
+  children?: ReactNode;
+}
+
+/** How a bucket is reached. */
+export function AccessFields({
+  form,
+  problems,
+  change,
+  policy,
+  policyNote,
+  isKnown,
+  children,
+}: AccessFieldsProps) {
+  const [showsNetwork, setShowsNetwork] = useState(false);
+  const need = isKnown ? { help: words.stays } : { isRequired: true };
+  return (
+    <>
+      <div className="mm-pair-of-fields">
+        <TextField
+          label={words.accessKey}
+          {...need}
+          value={form.accessKey}
+          problem={problems.accessKey}
+          onChange={(accessKey) => change({ accessKey })}
+        />
+        <TextField
+          label={words.secretKey}
+          {...need}
+          type="password"
+          value={form.secretKey}
+          problem={problems.secretKey}
+          onChange={(secretKey) => change({ secretKey })}
+        />
+      </div>
+      <ExpandableSection toggleText={words.permissions}>
+        {policyNote ?? (
+          <>
+            <CopyButton text={policy} label={words.copyPolicy} />
+            <pre className="mm-code">{policy}</pre>
+          </>
+        )}
+      </ExpandableSection>
+      <ExpandableSection
+        toggleText={words.network}
+        isExpanded={showsNetwork || (problems.proxy ?? problems.certificate) !== undefined}
+        onToggle={(_event, shows) => setShowsNetwork(shows)}
+      >
+        <div className="mm-stack">
+          <TextField
+            label={words.proxy}
+            help={words.proxyHelp}
+            value={form.proxy}
+            problem={problems.proxy}
+            onChange={(proxy) => change({ proxy })}
+          />
+          <LongTextField
+            label={words.certificate}
+            help={words.certificateHelp}
+            value={form.certificate}
+            problem={problems.certificate}
+            onChange={(certificate) => change({ certificate })}
+          />
+          {children}
+        </div>
+      </ExpandableSection>
+    </>
+  );
+}

@@ -1,0 +1,137 @@
+import { Button, Checkbox, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { useId, useState } from 'react';
+import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
+import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
+import { TextField } from '../../../components/fields/TextField.tsx';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { useAnswer } from '../../../components/useAnswer.ts';
+import { useCall } from '../../../store/ConsoleContext.tsx';
+import { texts } from '../texts/index.ts';
+import { AccessFields } from './AccessFields.tsx';
+import { addressOfForm, kindOfForm, providers, type VaultFieldsProps, type VaultForm } from './vaultForm.ts';
+
+const words = texts.vaultDialog;
+
+/** Where a vault is. */
+export function StoreFields({
+  clusterId,
+  isKnown,
+  ...fields
+}: VaultFieldsProps & { clusterId: string; isKnown: boolean }) {
+  const id = useId();
+  const { form, problems, change } = fields;
+  const kind = kindOfForm(form);
+  const choose = (place: VaultForm['place']): void =>
+    change({ place, address: '', node: undefined, region: providers[place]?.region ?? 'us-east-1' });
+  return (
+    <>
+      {isKnown ? null : (
+        <FormGroup label={words.where} fieldId={id}>
+          <FormSelect
+            id={id}
+            value={form.place}
+            onChange={(_event, place) => choose(place as VaultForm['place'])}
+          >
+            {Object.entries(words.places).map(([place, label]) => (
+              <FormSelectOption key={place} value={place} label={label} />
+            ))}
+          </FormSelect>
+        </FormGroup>
+      )}
+      {kind === 'usb' ? (
+        <UsbDisks clusterId={clusterId} {...fields} />
+      ) : (
+        <div className={kind === 's3' ? 'mm-pair-of-fields' : ''}>
+          {form.place in providers ? (
+            <TextField
+              label={words.bucket}
+              isRequired
+              help={words.bucketHelp}
+              value={form.bucket}
+              problem={problems.address && words.badBucket}
+              onChange={(bucket) => change({ bucket })}
+            />
+          ) : (
+            <TextField
+              label={words.address}
+              isRequired
+              help={words.addressHelp[kind]}
+              value={form.address}
+              problem={problems.address}
+              onChange={(address) => change({ address })}
+            />
+          )}
+          {kind === 's3' ? (
+            <TextField
+              label={words.region}
+              isRequired
+              value={form.region}
+              problem={problems.region}
+              onChange={(region) => change({ region })}
+            />
+          ) : null}
+        </div>
+      )}
+      {kind === 's3' ? (
+        <AccessFields
+          {...fields}
+          isKnown={isKnown}
+          policy={bucketPolicy(addressOfForm(form), form.isReadOnly ? 'reading' : form)}
+          policyNote={form.place === 'b2' ? words.b2 : undefined}
+        >
+          {isKnown ? (
+            <Checkbox
+              id={`${id}-clear`}
+              label={words.clearNetwork}
+              isChecked={form.clearsNetwork}
+              onChange={(_event, clearsNetwork) => change({ clearsNetwork })}
+            />
+          ) : null}
+        </AccessFields>
+      ) : null}
+    </>
+  );
+}
+
+function UsbDisks({ clusterId, form, problems, change }: VaultFieldsProps & { clusterId: string }) {
+  const id = useId();
+  const call = useCall();
+  const [looks, setLooks] = useState(0);
+  const { answer, error } = useAnswer(() => call('vault.disks', { clusterId }), String(looks));
+  const chosen = usbDisksOf(form.address).filter(Boolean);
+  const [known] = useState(chosen);
+  const present = new Map(answer?.disks.map((disk) => [disk.uuid, disk]));
+  const set = (uuids: string[]): void =>
+    change({ address: usbAddress(uuids), node: uuids.flatMap((uuid) => present.get(uuid)?.host ?? [])[0] });
+  return (
+    <FormGroup role="group" label={words.disks} fieldId={id}>
+      {[...new Set([...known, ...present.keys(), ...chosen])].map((uuid) => {
+        const disk = present.get(uuid);
+        return (
+          <Checkbox
+            key={uuid}
+            id={`${id}-${uuid}`}
+            label={disk === undefined ? uuid : words.diskLabel(disk)}
+            description={disk && uuid}
+            isChecked={chosen.includes(uuid)}
+            onChange={(_event, isChosen) =>
+              set(isChosen ? [...chosen, uuid] : chosen.filter((other) => other !== uuid))
+            }
+          />
+        );
+      })}
+      <p className="mm-dim">
+        {words.disksHelp}{' '}
+        <Button variant="link" isInline onClick={() => setLooks(looks + 1)}>
+          {words.lookAgain}
+        </Button>
+      </p>
+      {error === null ? null : <ErrorNotice error={error} />}
+      {problems.address === undefined ? null : (
+        <div role="status" className="mm-field-problem">
+          {words.noDisk}
+        </div>
+      )}
+    </FormGroup>
+  );
+}

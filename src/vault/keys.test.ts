@@ -1,0 +1,43 @@
+import { createHmac } from 'node:crypto';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { keysForHosts, keysOfPeriod, newSheetKey, typedSheetKey } from './keys.ts';
+import { recoverySheetOf } from './sheet.ts';
+
+const key = newSheetKey();
+
+test('the key may be typed in groups and in lower case, and each wrong character is found', () => {
+  expect(typedSheetKey(` ${key.toLowerCase().replace(/.{5}/g, '$& ')}\r\n`)).toBe(key);
+  for (let at = 0; at < key.length; at++)
+    expect(() => typedSheetKey(key.slice(0, at) + (key[at] === 'Q' ? 'P' : 'Q') + key.slice(at + 1))).toThrow(
+      'mistyped',
+    );
+});
+
+test('the whole sheet may be pasted, also from a word processor', () => {
+  expect(
+    typedSheetKey(
+      `\uFEFF${recoverySheetOf('https://s3.example/b', key).replaceAll('-', '\u2011').replaceAll('\n', '\r\n')}`,
+    ),
+  ).toBe(key);
+});
+
+test('the keys of hosts open each earlier period, and hold nothing of a later one', async () => {
+  const property = fc.asyncProperty(
+    fc.integer({ min: 1, max: 2 ** 42 }),
+    fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 2 ** 42 })),
+    async (period, later) => {
+      const [old, present] = [await keysForHosts(key, period), await keysForHosts(key, period + later)];
+      expect(keysOfPeriod(present, period)).toEqual(keysOfPeriod(old));
+      expect(() => keysOfPeriod(old, present.period)).toThrow('newer keys');
+      // No node on the way down to the later period is among the old ones.
+      let node = Buffer.from(key);
+      for (const bit of present.period.toString(2).padStart(44, '0')) {
+        node = createHmac('sha256', node).update(bit).digest();
+        expect(old.nodes).not.toContain(node.toString('hex'));
+      }
+      expect(present.nodes.at(-1)).toBe(node.toString('hex'));
+    },
+  );
+  await fc.assert(property, { numRuns: 30 });
+});

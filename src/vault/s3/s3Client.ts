@@ -1,0 +1,162 @@
+import { createHash } from 'node:crypto';
+import { Agent, type IncomingMessage, type RequestOptions, request } from 'node:http';
+import { stringify } from 'node:querystring';
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { callbackify } from 'node:util';
+import aws4 from 'aws4';
+import pLimit from 'p-limit';
+import type { Bucket } from '../../contract/backups/vault.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { limits } from '../../contract/limits.ts';
+import { connectToServer, timedOut, tunnelTo, unreachable } from '../../network/connectToServer.ts';
+import { timeLimit } from '../../util/time.ts';
+import { bytesOf, type PutOptions, type StoreClock } from '../objectStore.ts';
+import { type S3Answer, s3Error } from './s3Errors.ts';
+
+export interface S3Request extends Pick<PutOptions, 'pace' | 'sha256'> {
+  method: 'GET' | 'PUT' | 'DELETE';
+  /** In the bucket. Empty for the bucket itself. */
+  key: string;
+  query?: Record<string, string>;
+  headers?: Record<string, string>;
+  content?: readonly Buffer[];
+  /** The size of the answer, if it may exceed the usual limit. */
+  expected?: number;
+  /** Refusals that the caller deals with. */
+  allows?: (answer: S3Answer) => boolean;
+}
+
+const connectMs = 15_000;
+const silenceMs = 60_000;
+/** Before each further try. The first is at once, since a server may close an idle connection just as it is used. */
+const waitsS = [0, 1, 2, 4, 8, 15, 30, 60];
+/** A server that has never answered more likely has a mistyped name. */
+const firstWaitsS = waitsS.slice(0, 3);
+
+/** Signs and sends requests to one bucket, and repeats those whose failure may pass. Follows no redirect. */
+export class S3Client {
+  readonly #bucket: Bucket;
+  readonly #clock: StoreClock;
+  readonly #signal: AbortSignal | undefined;
+  readonly #agent: Agent;
+  readonly #inTurn = pLimit(8);
+  #waitsS = firstWaitsS;
+
+  constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal) {
+    this.#bucket = bucket;
+    this.#clock = clock;
+    this.#signal = signal;
+    this.#agent = agentFor(bucket);
+  }
+
+  async call(wanted: S3Request): Promise<S3Answer> {
+    for (let tried = 0; ; tried++) {
+      try {
+        const answer = await this.#inTurn(() => this.#send(wanted));
+        this.#waitsS = waitsS;
+        if (answer.status < 300 || wanted.allows?.(answer) === true) return answer;
+        throw s3Error(this.#bucket, `${wanted.method} ${wanted.key}`, answer);
+      } catch (error) {
+        this.#signal?.throwIfAborted();
+        const waitS = this.#waitsS[tried];
+        if (waitS === undefined || toErrorInfo(error).kind !== 'unreachable') throw error;
+        await this.#clock.sleep(waitS * 1000, this.#signal).catch(() => this.#signal?.throwIfAborted());
+      }
+    }
+  }
+
+  async #send(wanted: S3Request): Promise<S3Answer> {
+    const { content = [], pace, expected = 0 } = wanted;
+    const { host } = new URL(this.#bucket.address);
+    const outgoing = request({ ...this.#signed(wanted), agent: this.#agent, signal: this.#signal });
+    outgoing.setTimeout(silenceMs, () => outgoing.destroy(timedOut()));
+    const paced = async function* (): AsyncGenerator<Buffer> {
+      for (const chunk of content) {
+        await pace?.(chunk.length);
+        yield chunk;
+      }
+    };
+    try {
+      const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
+        outgoing.on('response', resolve).on('error', reject);
+        pipeline(paced, outgoing).catch(reject);
+      });
+      const body = await bodyOf(incoming, Math.max(expected, limits.vaultAnswer.value), host);
+      // A server may refuse before it has all of the content.
+      if (!outgoing.writableEnded) outgoing.destroy();
+      return { status: incoming.statusCode ?? 0, headers: incoming.headers, body };
+    } catch (error) {
+      outgoing.destroy();
+      throw error instanceof MinimeError ? error : unreachable(host, error);
+    }
+  }
+
+  #signed({ method, key, query = {}, headers: given, content, sha256 }: S3Request): RequestOptions {
+    const { address, region, accessKey, secretKey } = this.#bucket;
+    const { host } = new URL(address);
+    const names = [address.split('/')[3] ?? '', ...(key === '' ? [] : key.split('/'))];
+    const digest = (algorithm: string): Buffer =>
+      (content ?? []).reduce((hash, chunk) => hash.update(chunk), createHash(algorithm)).digest();
+    const { path, headers } = aws4.sign(
+      {
+        service: 's3',
+        region,
+        method,
+        host,
+        path: `/${names.map(encodeURIComponent).join('/')}?${stringify(query)}`.replace(/\?$/, ''),
+        headers: {
+          ...given,
+          'X-Amz-Date': new Date(this.#clock.now()).toISOString().replace(/[:-]|\.\d+/g, ''),
+          'X-Amz-Content-Sha256': sha256 ?? digest('sha256').toString('hex'),
+          // Locks need a checksum, and several providers refuse the newer kinds.
+          ...(content && {
+            'Content-Length': bytesOf(content),
+            'Content-MD5': digest('md5').toString('base64'),
+          }),
+        },
+      },
+      { accessKeyId: accessKey, secretAccessKey: secretKey },
+    );
+    return { method, path, headers };
+  }
+}
+
+function agentFor({ address, certificate, proxy }: Bucket): Agent {
+  const open = async (): Promise<Duplex> => {
+    const tunnel = proxy === undefined ? undefined : await tunnelTo(address, proxy, connectMs);
+    const { socket, trusted } = connectToServer(address, certificate, tunnel);
+    const limit = timeLimit(connectMs, () => socket.destroy(timedOut()));
+    try {
+      await trusted;
+      return socket.setNoDelay();
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    } finally {
+      limit.cancel();
+    }
+  };
+  return Object.assign(new Agent({ keepAlive: true }), {
+    createConnection: callbackify((_options: unknown) => open()),
+  });
+}
+
+async function bodyOf(incoming: IncomingMessage, most: number, host: string): Promise<Buffer> {
+  // Data is copied at once, so that its chunks die young.
+  const whole = Buffer.allocUnsafe(Math.min(Number(incoming.headers['content-length']) || 0, most));
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of incoming as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > most)
+      throw new MinimeError({
+        kind: 'tool-failed',
+        message: `${host} sends far more than it was asked for.`,
+        remedy: 'Check that this is the address of an S3 service.',
+      });
+    if (whole.length === 0) chunks.push(chunk);
+    else chunk.copy(whole, size - chunk.length);
+  }
+  return whole.length === 0 ? Buffer.concat(chunks) : whole.subarray(0, size);
+}
