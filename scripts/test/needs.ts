@@ -5,13 +5,14 @@ import { chromiumPackages, chromiumPath, headlessPath } from '../../test/e2e/pre
 import { lackOfWindows } from '../../test/e2e/windows/windowsNode.ts';
 import { machinePackages } from '../../test/lab/machines/prerequisites.ts';
 import { missingPackages, unsuitable } from '../../test/lab/prerequisites.ts';
+import { cephPackages } from '../../test/lab/s3/starters.ts';
 import { install, isDebian, notInstalled } from './debian.ts';
 import type { Need } from './suites.ts';
 
 const systemPackages = [
   ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
   ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
-  ...['python3-aiosmtpd', 'openssl'],
+  ...['python3-aiosmtpd', 'openssl', 'age', 'zstd'],
   // For simulated ESXi hosts.
   ...['busybox', 'gcc', 'libc6-dev', 'nasm', 'openssh-server', 'qemu-system-x86', 'iputils-ping'],
   ...['dosfstools', 'mtools', 'fdisk', 'libxml2-utils'],
@@ -27,6 +28,7 @@ const findMissing: Record<Need, () => Promise<string[]>> = {
   packagers: () => notInstalled(['squashfs-tools', 'desktop-file-utils', 'p7zip-full']),
   // The test fetches that Node itself. These give it a user, a terminal and a checkout.
   lts: () => notInstalled(['passwd', 'bsdutils', 'git', 'ca-certificates']),
+  s3: () => notInstalled([...cephPackages, 'python3-boto3']),
   pyvmomi: () => notInstalled(['python3-pyvmomi']),
   machines: () => notInstalled(machinePackages),
   // VMware's simulator of its API, which Debian has only as a library.

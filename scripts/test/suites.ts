@@ -9,6 +9,7 @@ export type Need =
   | 'packagers'
   | 'lts'
   | 'pyvmomi'
+  | 's3'
   | 'vcsim'
   | 'windows';
 

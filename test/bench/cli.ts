@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { agentBench } from './agent.ts';
 import { backupBench } from './backup/backup.ts';
+import { vaultBench } from './backup/vault.ts';
 import { consoleBench } from './console/console.ts';
 import { deployBench } from './deploy.ts';
 import { dragBench } from './drag.ts';
@@ -27,6 +28,7 @@ const benches: Record<string, () => Promise<object>> = {
   start: startBench,
   sync: syncBench,
   trial: trialBench,
+  vault: vaultBench,
   vmware: vmwareBench,
   'vmware-failover': vmwareFailoverBench,
 };

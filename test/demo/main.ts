@@ -44,7 +44,11 @@ async function stopGroup(child: ChildProcess): Promise<void> {
 
 const command = new Command('demo')
   .addArgument(
-    new Argument('[kind]', 'with simulated ESXi hosts, or of a total loss').choices(['vmware', 'recovery']),
+    new Argument('[kind]', 'with simulated ESXi hosts, of a total loss, or of an intrusion').choices([
+      'vmware',
+      'recovery',
+      'vault',
+    ]),
   )
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .parse();

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { install, notInstalled } from '../../scripts/test/debian.ts';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { type DiskTrouble, diskTroubles } from './brokenDisks.ts';
 import { drill } from './drill.ts';
@@ -15,6 +16,8 @@ import { laySerialCable, serialPortTo } from './machine/serialCable.ts';
 import { labPassword, labUsers, likes, maximumHosts, type Release, releases } from './names.ts';
 import { labNetworks } from './network.ts';
 import { installPrerequisites, requirePrerequisites } from './prerequisites.ts';
+import { S3Server } from './s3/server.ts';
+import { cephPackages } from './s3/starters.ts';
 import { listLabs, readState } from './state.ts';
 
 const say = (message: string): void => console.log(message);
@@ -126,6 +129,18 @@ program
     }
     await Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
     await bmcs.stop();
+  });
+
+program
+  .command('s3')
+  .description('a real S3 server with object lock on loopback, until Ctrl-C')
+  .action(async () => {
+    await install(await notInstalled(cephPackages));
+    const server = await S3Server.start('ceph');
+    const { address, accessKey, secretKey } = await server.makeBucket('vault');
+    say(`  ${address}  ${JSON.stringify({ accessKey, secretKey })}`);
+    await Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
+    await server.stop();
   });
 
 program

@@ -7,6 +7,7 @@ import { openGuestFiles } from '../../src/host/backup/restore/files/openGuestFil
 import type { Content, PointFiles } from '../../src/host/backup/restore/files/pointFiles.ts';
 import type { Source } from '../../src/host/backup/targets/repository/images/readChecked.ts';
 import { pointsOf } from '../../src/host/backup/targets/repository/points/points.ts';
+import { SampleVault } from '../../src/host/backup/targets/vault/testing/sampleVault.ts';
 import {
   images,
   runner,
@@ -140,4 +141,16 @@ test('files can also come from a repository on another machine', async () => {
     await remote.close();
     await program.end();
   }
+});
+
+test('and from a vault', async () => {
+  const site = await new SampleVault().open();
+  for (const point of source.points) {
+    site.points.push(point);
+    await site.copy();
+  }
+  const { good: points } = await site.stored();
+  const inVault = await open({ images, points, point: points[1], signal });
+  onTestFinished(() => inVault.close());
+  expect(String(await all(await inVault.read({ volume, folders: ['etc'], names: ['hosts'] })))).toBe('new');
 });

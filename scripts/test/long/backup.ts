@@ -64,6 +64,20 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/targets/remote', 'src/host/backup/targets/repository', 'test/lab/chains'],
   },
   {
+    name: 'vault',
+    needs: ['system', 'lab', 's3'],
+    runs: [lab('vault'), { argv: ['npm', 'run', 'demo:vault'] }],
+    minutes: 7,
+    guards: ['src/network', 'src/vault', 'src/host/backup/targets/vault', 'test/lab/s3'],
+  },
+  {
+    name: 'vault-cluster',
+    needs: ['lab', 's3'],
+    runs: [lab('vaultCluster')],
+    minutes: 8,
+    guards: ['src/host/backup/targets/vault'],
+  },
+  {
     name: 'self-test',
     needs: ['lab'],
     runs: [lab('selfTest')],

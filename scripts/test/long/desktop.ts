@@ -25,7 +25,7 @@ export const desktopSuites: readonly LongSuite[] = [
     needs: ['chromium'],
     runs: [
       e2e('backup-screens', 'embedded-deployment', 'embedded-screens'),
-      e2e('embedded-vmware', 'priorities', 'small-windows', 'vm-list'),
+      e2e('embedded-vault', 'embedded-vmware', 'priorities', 'small-windows', 'vm-list'),
     ],
     minutes: 7,
     guards: ['src/ui', 'test/e2e', 'test/ui'],
@@ -62,7 +62,13 @@ export const desktopSuites: readonly LongSuite[] = [
     needs: ['windows', 'chromium', 'lab', 'sshd'],
     runs: [
       {
-        ...e2e('first-minute', 'embedded-deployment', 'embedded-screens', 'embedded-vmware'),
+        ...e2e(
+          'first-minute',
+          'embedded-deployment',
+          'embedded-screens',
+          'embedded-vault',
+          'embedded-vmware',
+        ),
         env: { MINIME_ON_WINDOWS: '1' },
       },
       e2e('windows', 'windows-ssh'),

@@ -50,7 +50,7 @@ export async function night(host: BenchHost): Promise<object> {
   };
 }
 
-async function setUpAlone({ lab, host }: BackupSite): Promise<void> {
+export async function setUpAlone({ lab, host }: BackupSite): Promise<void> {
   const console_ = await LabConsole.open(lab);
   try {
     await console_.addHosts();

@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core';
 import { CLUSTER, press, type Shot } from './shot.ts';
+import { vaultShots } from './vaults.ts';
 
 const openFiles = (page: Page): Promise<void> =>
   page
@@ -34,6 +35,7 @@ export const backupsShots: readonly Shot[] = [
     },
   },
   { name: 'backups-fail', scenario: 'backupsFail', hash: `#/clusters/${CLUSTER}/backups` },
+  ...vaultShots,
   { name: 'backups-none', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/backups` },
   {
     name: 'backups-set-up',
