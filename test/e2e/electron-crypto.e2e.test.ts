@@ -2,7 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
+import { decrypt, encrypt } from '../../src/host/backup/targets/vault/format/age.ts';
+import { newSheetKey, recipientOf } from '../../src/vault/keys.ts';
 import { makeFolder, projectFolder, removeFolder } from './electron/shell.ts';
 
 const ed448 = JSON.stringify(
@@ -62,4 +65,26 @@ test("the double has only BoringSSL's algorithms, in workers too", () => {
     ...present.map(() => true),
   ];
   expect(JSON.parse(output)).toEqual([expected, expected]);
+});
+
+test('embedded hosts read and write the files of a vault with those algorithms', async () => {
+  const folder = makeFolder();
+  onTestFinished(() => removeFolder(folder));
+  const [key, plain] = [newSheetKey(), Buffer.alloc(70_000, 'data')];
+  const input = Buffer.concat(await encrypt(plain, [await recipientOf(key)]));
+  const contents = `
+    import { decrypt, encrypt } from './src/host/backup/targets/vault/format/age.ts';
+    import { recipientOf } from './src/vault/keys.ts';
+    const plain = await decrypt(Buffer.from('${input.toString('hex')}', 'hex'), '${key}');
+    process.stdout.write(Buffer.concat(await encrypt(plain, [await recipientOf('${key}')])), () => process.exit());`;
+  buildSync({
+    stdin: { contents, resolveDir: projectFolder },
+    outfile: join(folder, 'main.mjs'),
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+  });
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'app', main: 'main.mjs' }));
+  const output = execFileSync(join(projectFolder, 'test/electron-double/electron'), [folder]);
+  expect((await decrypt(output, key)).equals(plain)).toBe(true);
 });

@@ -1,20 +1,18 @@
 // Files of age (https://age-encryption.org/v1). The library makes and opens their headers. It reads no ranges, and its
 // cipher in JavaScript is seven times as slow as Node's, so the payload is done here.
 
-import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
+import { hkdfSync } from 'node:crypto';
 import { Decrypter, Encrypter } from 'age-encryption';
+import { decryptChunk, encryptChunk, tagBytes } from './cipher.ts';
 import { damage } from './damage.ts';
-import { free } from './memory.ts';
 
 export const chunkBytes = 64 * 1024;
-const tagBytes = 16;
 const nonceBytes = 16;
 const storedBytes = chunkBytes + tagBytes;
 /** Ours have two recipients, and 282 bytes with their nonce. */
 const mostHeadBytes = 1024;
 /** The header and the first chunk are within so many bytes. */
 export const beginningBytes = mostHeadBytes + storedBytes;
-const algorithm = 'chacha20-poly1305';
 
 const payloadKey = (fileKey: Uint8Array, head: Buffer): Buffer =>
   Buffer.from(hkdfSync('sha256', fileKey, head.subarray(-nonceBytes), 'payload', 32));
@@ -50,14 +48,9 @@ export async function encrypt(
   const key = payloadKey(fileKey, head);
   const count = Math.max(1, Math.ceil(plain.length / chunkBytes));
   const chunks = Array.from({ length: count }, (_, index) => {
-    const cipher = createCipheriv(algorithm, key, nonceOf(index, index === count - 1), {
-      authTagLength: tagBytes,
-    });
-    const chunk = cipher.update(plain.subarray(index * chunkBytes, (index + 1) * chunkBytes));
-    cipher.final();
+    const chunk = plain.subarray(index * chunkBytes, (index + 1) * chunkBytes);
     const stored = into.subarray(index * storedBytes, index * storedBytes + chunk.length + tagBytes);
-    cipher.getAuthTag().copy(stored, chunk.copy(stored));
-    free(chunk);
+    encryptChunk(key, nonceOf(index, index === count - 1), chunk, stored);
     return stored;
   });
   return [head, ...chunks];
@@ -102,13 +95,8 @@ export class AgeFile {
   /** `bytes`: of the file, from `start` on. */
   chunk(index: number, bytes: Buffer, start = 0): Buffer {
     const stored = bytes.subarray(this.startOf(index) - start, this.startOf(index + 1) - start);
-    const decipher = createDecipheriv(algorithm, this.#key, nonceOf(index, index === this.chunks - 1), {
-      authTagLength: tagBytes,
-    });
     try {
-      const plain = decipher.setAuthTag(stored.subarray(-tagBytes)).update(stored.subarray(0, -tagBytes));
-      decipher.final();
-      return plain;
+      return decryptChunk(this.#key, nonceOf(index, index === this.chunks - 1), stored);
     } catch {
       throw damage('it was changed or cut after it was encrypted');
     }

@@ -26,7 +26,7 @@ export function sweep(bytes: number): void {
   unswept = 0;
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
-    collect = runInNewContext('gc') as typeof collect;
+    collect = runInNewContext('globalThis.gc') as typeof collect;
     // The code cache is valid only for the usual flags.
     setFlagsFromString('--no-expose-gc');
   }
