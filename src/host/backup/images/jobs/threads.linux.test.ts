@@ -45,7 +45,7 @@ it('the death of a thread fails its job, with the cause', async () => {
 });
 
 it('a host at its limit of tasks does the work without threads', async () => {
-  const refusal = vi.fn(function refuse() {
+  const refusal = vi.fn<() => void>(function refuse() {
     throw Object.assign(new Error('EAGAIN'), { code: 'ERR_WORKER_INIT_FAILED' });
   });
   vi.resetModules().doMock('node:worker_threads', () => ({ Worker: refusal }));
