@@ -22,7 +22,7 @@ export interface Timed {
   seconds: number;
   /** Processor seconds of the command, its children, QEMU and libvirtd. */
   cpu: number;
-  /** Memory of its largest process. */
+  /** Memory of its largest process, with that for zstd. */
   mb: number;
 }
 

@@ -2,7 +2,7 @@
 
 virtnbdbackup brings Python and its libvirt module.
 """
-import ctypes, glob, json, os, random, resource, subprocess, sys, tempfile, time
+import ctypes, glob, json, os, random, resource, subprocess, sys, tempfile, threading, time
 
 PIECE = 4096
 PR_SET_CHILD_SUBREAPER = 36
@@ -69,11 +69,23 @@ def reap():
         pass
 
 
+def watch_zstd(child, peaks):
+    """A vault's zstd runs in a process of its own, whose memory counts too. In KiB."""
+    while child.returncode is None:
+        try:
+            for pid in open(f'/proc/{child.pid}/task/{child.pid}/children').read().split():
+                if 'libzstd' in open(f'/proc/{pid}/cmdline').read():
+                    peaks.append(int(open(f'/proc/{pid}/status').read().split('VmHWM:')[1].split()[0]))
+        except (OSError, IndexError):
+            pass
+        time.sleep(0.1)
+
+
 def timed(argv, order=None, flush=None):
     """Times either an `order` for `vmcl backup work`, or a command and the `flush` of the folder that it wrote to."""
     # Processes that outlive their parent count too.
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    result = None
+    result, beside = None, 0
     before, start = hypervisor_cpu(), time.monotonic()
     if order is None:
         subprocess.run(argv, stdout=sys.stderr, check=True)
@@ -81,12 +93,16 @@ def timed(argv, order=None, flush=None):
         seconds = time.monotonic() - start
     else:
         with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as child:
+            zstd = []
+            if 'vault' in json.dumps(order):
+                threading.Thread(target=watch_zstd, args=(child, zstd), daemon=True).start()
             result = result_of(child, order)
             seconds = time.monotonic() - start
+            beside = max(zstd, default=0)
     reap()
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     cpu = used.ru_utime + used.ru_stime + hypervisor_cpu() - before
-    return {'seconds': seconds, 'cpu': cpu, 'mb': used.ru_maxrss * 1024 / 1e6, 'result': result}
+    return {'seconds': seconds, 'cpu': cpu, 'mb': (used.ru_maxrss + beside) * 1024 / 1e6, 'result': result}
 
 
 print(json.dumps({'change': change, 'timed': timed}[sys.argv[1]](**json.load(sys.stdin))))

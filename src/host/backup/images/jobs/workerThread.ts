@@ -43,7 +43,7 @@ export class Thread<Order, Answer extends { error?: { message: string } }> {
   }
 }
 
-const threadEnded = (cause: string | undefined): MinimeError =>
+export const threadEnded = (cause: string | undefined): MinimeError =>
   new MinimeError({
     kind: 'tool-failed',
     message: 'A thread that copies the data of disks has ended unexpectedly.',

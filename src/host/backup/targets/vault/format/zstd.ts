@@ -1,42 +1,46 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { type Limit, shownLimit } from '../../../../../contract/limits.ts';
-import { MiB } from '../../../../../util/units.ts';
 import { Thread } from '../../../images/jobs/workerThread.ts';
 import { damage } from './damage.ts';
 import { ownMemory } from './memory.ts';
+import { mostNativeBytes, NativeZstd } from './nativeZstd.ts';
 import { type ZstdAnswer, type ZstdOrder } from './zstdWork.ts';
 
 /** The text of `zstdThread.ts`. Only the host program has it. */
 declare const VMCL_ZSTD_THREAD: string | undefined;
 
-/** Together they pack about 180 MiB/s. Each costs some 20 MB. */
-const mostThreads = 2;
-const running = new Set<Thread<ZstdOrder, ZstdAnswer>>();
+/** Level 3 saves another 4 %, and takes a tenth longer. */
+const packLevel = 2;
 
-/** A second thread starts only for much to pack. One unpacks as fast as the main thread checks and writes. */
-function inThread(code: string, order: ZstdOrder): Promise<ZstdAnswer> {
-  let [thread] = [...running].sort((one, other) => one.waiting.length - other.waiting.length);
-  if (
-    thread === undefined ||
-    (thread.waiting.length > 2 && order.packs && order.bytes.length > MiB / 2 && running.size < mostThreads)
-  ) {
-    const started: Thread<ZstdOrder, ZstdAnswer> = new Thread(code, () => running.delete(started));
-    running.add(started);
-    thread = started;
-  }
+let thread: Thread<ZstdOrder, ZstdAnswer> | undefined;
+let starting: Promise<NativeZstd | undefined> | undefined;
+
+async function inWebAssembly(order: ZstdOrder): Promise<ZstdAnswer> {
+  if (typeof VMCL_ZSTD_THREAD !== 'string') return (await import('./zstdWork.ts')).carryOutZstd(order);
+  thread ??= new Thread(VMCL_ZSTD_THREAD, () => {
+    thread = undefined;
+  });
   return thread.order(order, ownMemory(order.bytes));
 }
 
-async function withZstd(order: ZstdOrder): Promise<Buffer | undefined> {
-  const { bytes } = await (typeof VMCL_ZSTD_THREAD === 'string'
-    ? inThread(VMCL_ZSTD_THREAD, order)
-    : (await import('./zstdWork.ts')).carryOutZstd(order));
+async function natively(bytes: number): Promise<NativeZstd | undefined> {
+  if (typeof VMCL_ZSTD_THREAD !== 'string' || bytes > mostNativeBytes) return undefined;
+  starting ??= NativeZstd.start();
+  const native = await starting;
+  return native?.hasEnded === false ? native : undefined;
+}
+
+/** `size`: that of the plain data. Without a level it unpacks. */
+async function withZstd(given: Buffer, size: number, level?: number): Promise<Buffer | undefined> {
+  const native = await natively(Math.max(given.length, size));
+  if (native !== undefined) return await native.order(given, level);
+  const { bytes } = await inWebAssembly({ bytes: given, level });
   return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /** Makes one frame. Frees `plain`. */
 export async function pack(plain: Buffer): Promise<Buffer> {
-  const frame = await withZstd({ bytes: plain, packs: true });
+  const frame = await withZstd(plain, plain.length, packLevel);
   if (frame === undefined)
     throw new MinimeError({
       kind: 'tool-failed',
@@ -50,7 +54,7 @@ export async function pack(plain: Buffer): Promise<Buffer> {
 export async function unpack(frame: Buffer, limit: Limit): Promise<Buffer> {
   // The library allocates whatever the frame states.
   if (statedSize(frame) > limit.value) throw damage(`it unpacks to more than ${shownLimit(limit)}`);
-  const plain = await withZstd({ bytes: frame, packs: false });
+  const plain = await withZstd(frame, statedSize(frame));
   if (plain === undefined) throw damage('it cannot be unpacked');
   return plain;
 }

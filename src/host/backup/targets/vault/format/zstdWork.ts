@@ -1,12 +1,10 @@
 import { compress, decompress, init } from '@bokuweb/zstd-wasm';
 import { free } from './memory.ts';
 
-/** Level 3 saves another 4 %, and takes a tenth longer. */
-const level = 2;
-
 export interface ZstdOrder {
   bytes: Uint8Array;
-  packs: boolean;
+  /** Undefined to unpack. */
+  level: number | undefined;
 }
 export interface ZstdAnswer {
   bytes?: Uint8Array;
@@ -16,11 +14,11 @@ export interface ZstdAnswer {
 let loading: Promise<void> | undefined;
 
 /** The answer has no bytes if zstd refuses. */
-export async function carryOutZstd({ bytes, packs }: ZstdOrder): Promise<ZstdAnswer> {
+export async function carryOutZstd({ bytes, level }: ZstdOrder): Promise<ZstdAnswer> {
   loading ??= init();
   await loading;
   try {
-    return { bytes: packs ? compress(bytes, level) : decompress(bytes) };
+    return { bytes: level === undefined ? decompress(bytes) : compress(bytes, level) };
   } catch {
     return {};
   } finally {
