@@ -63,6 +63,8 @@ export class HashList {
   /** Recently used pages: concurrent readers are close to each other. */
   readonly #pages = new Map<number, Promise<Buffer>>();
 
+  #lastPage = -1;
+
   private constructor(from: Pick<DiskReader, 'hashes'>, blocks: number) {
     this.#from = from;
     this.#blocks = blocks;
@@ -94,6 +96,9 @@ export class HashList {
       this.#pages.set(page, bytes);
       const [oldest] = this.#pages.keys();
       if (this.#pages.size > keptPages && oldest !== undefined) this.#pages.delete(oldest);
+      // Who reads in order does not come back.
+      if (this.#lastPage === page - 1) this.#pages.delete(page - 2);
+      this.#lastPage = page;
       // The storage may work again the next time.
       bytes.catch(() => this.#pages.delete(page));
     }

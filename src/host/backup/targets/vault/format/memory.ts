@@ -16,8 +16,9 @@ export function free(bytes: Uint8Array): void {
 }
 
 const sweptBytes = 4 * 2 ** 20;
-let collect: ((options: { type: 'minor' }) => void) | undefined;
+let collect: ((options?: { type: 'minor' }) => void) | undefined;
 let unswept = 0;
+let sweeps = 0;
 
 /** Tells that about so many bytes in short-lived buffers are dead. */
 export function sweep(bytes: number): void {
@@ -30,5 +31,7 @@ export function sweep(bytes: number): void {
     // The code cache is valid only for the usual flags.
     setFlagsFromString('--no-expose-gc');
   }
-  collect?.({ type: 'minor' });
+  // What was in use during two sweeps needs a full one.
+  if (++sweeps % 128 === 0) collect?.();
+  else collect?.({ type: 'minor' });
 }

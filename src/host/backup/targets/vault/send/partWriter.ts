@@ -33,16 +33,17 @@ const smallParts = 4096;
 /** The index is put before the frames once they are known. */
 const framesAt = indexBytes(mostFrames);
 
-export type PartBuffers = Record<'plain' | 'encrypted', Buffer>;
+export type PartBuffers = Record<'plain' | 'encrypted' | 'onItsWay', Buffer>;
 /** One file after the other uses them. */
 export const newPartBuffers = (): PartBuffers => ({
   plain: Buffer.allocUnsafeSlow(partBytes),
   encrypted: Buffer.allocUnsafeSlow(encryptedBytes(partBytes)),
+  onItsWay: Buffer.allocUnsafeSlow(encryptedBytes(partBytes)),
 });
 
 const complete = Number.MAX_SAFE_INTEGER;
 
-/** Sends what the draft lacks of one file. One part is on its way while the next is filled. A change may be stored twice. */
+/** Sends what the draft lacks of one file. One part is on its way while the next is filled and encrypted. A change may be stored twice. */
 export async function sendFile(upload: Upload, file: string, work: FileWork): Promise<Part[]> {
   const steps = (): VaultDraft['steps'] => upload.draft.steps.filter((step) => step.file === file);
   const from = steps().at(-1)?.reached ?? 0;
@@ -93,7 +94,6 @@ class PartWriter {
   }
 
   async send(reached: number): Promise<void> {
-    await this.sending;
     if (this.#frames.length === 0) return;
     const { store, draft, recipients, buffers, afterPart, ...options } = this.#upload;
     const index = encodeIndex(this.#frames);
@@ -103,10 +103,13 @@ class PartWriter {
       recipients,
       buffers.encrypted,
     );
+    const sum = content.reduce((hash, chunk) => hash.update(chunk), createHash('sha256')).digest('hex');
+    await this.sending;
+    [buffers.encrypted, buffers.onItsWay] = [buffers.onItsWay, buffers.encrypted];
     const facts = {
       name: `${this.#file}.${numberedName(draft.steps.length)}`,
       bytes: bytesOf(content),
-      sha256: content.reduce((hash, chunk) => hash.update(chunk), createHash('sha256')).digest('hex'),
+      sha256: sum,
       head: sha256(content[0]),
       start: Math.min(...this.#frames.map(({ start }) => start)),
       end: Math.max(...this.#frames.map(({ end }) => end)),
