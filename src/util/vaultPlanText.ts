@@ -23,7 +23,9 @@ export function vaultPlanText(plan: VaultPlan): string[] {
           `${unproven} of them may be the intruder's. The fingerprints in a backup summary from before the intrusion prove those that are not.`,
         ]),
   ];
-  return mode === 'read-only' ? found : [...found, ...consequences(plan), ...costs(plan)];
+  return mode === 'read-only'
+    ? found
+    : [...found, ...consequences(plan), ...costs(plan), ...lackOfRoom(plan)];
 }
 
 function consequences({
@@ -61,5 +63,14 @@ function costs({ estimate }: VaultPlan): string[] {
   return [
     `The first copy uploads about ${formatBytes(first)}: ${time} at ${Math.ceil(rate / 125_000)} Mbit/s.`,
     `Each day then adds about ${formatBytes(perDay)}, and the vault settles at about ${formatBytes(stored)}.`,
+  ];
+}
+
+function lackOfRoom({ estimate, points }: VaultPlan): string[] {
+  if (estimate?.free === undefined || estimate.free >= estimate.stored || points > 0) return [];
+  return [
+    estimate.free < estimate.first
+      ? 'It has too little room even for the first copy.'
+      : 'It has too little room to keep copies for so long.',
   ];
 }

@@ -37,6 +37,8 @@ export interface PutOptions {
 export interface ObjectStore {
   /** Of USB disks that take turns: the UUID of this one. */
   readonly disk?: string | undefined;
+  /** Bytes. Only a folder or a disk of this host tells. */
+  free?(): Promise<number>;
   now(): Promise<number>;
   /** Rejects with `unsupported` if it says that it has no locks. Some only pretend. One without versions may refuse a known name with `conflict`. */
   put(key: string, content: readonly Buffer[], options?: PutOptions): Promise<ObjectVersion>;

@@ -36,7 +36,7 @@ export interface WatchedVm {
 const isGuarded = (key: string): boolean => key === readmeKey || parseKey(key) !== undefined;
 
 /** Counts the objects that were lately overwritten or hidden. Stores list the versions of a name together, the latest first. */
-export async function countTouched(listing: AsyncIterable<Listed>, now: number): Promise<number> {
+export async function countTouched(listing: AsyncIterable<Listed>, now: number, since = 0): Promise<number> {
   let latest: Listed | undefined;
   let counted = '';
   let touched = 0;
@@ -46,7 +46,7 @@ export async function countTouched(listing: AsyncIterable<Listed>, now: number):
     const change = object.isMarker ? object : latest?.etag === object.etag ? undefined : latest;
     if (
       change === undefined ||
-      change.at < now - touchedForMs ||
+      change.at < Math.max(since, now - touchedForMs) ||
       object.key === counted ||
       !isGuarded(object.key)
     )

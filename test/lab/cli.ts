@@ -139,7 +139,8 @@ program
     const server = await S3Server.start('ceph');
     const { address, accessKey, secretKey } = await server.makeBucket('vault');
     say(`  ${address}  ${JSON.stringify({ accessKey, secretKey })}`);
-    await Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal)));
+    // npm passes a Ctrl-C on, so it comes twice.
+    await new Promise((resolve) => process.on('SIGINT', resolve).on('SIGTERM', resolve));
     await server.stop();
   });
 

@@ -6,6 +6,7 @@ import { allListed } from '../../src/host/backup/targets/vault/catalog/upkeep.ts
 import { destroyAll } from '../../src/host/backup/targets/vault/stores/destroyAll.ts';
 import { systemClock } from '../../src/host/ports/clock.ts';
 import { dayMs } from '../../src/util/units.ts';
+import { newSheetKey } from '../../src/vault/keys.ts';
 import { parseKey } from '../../src/vault/names.ts';
 import { S3Store } from '../../src/vault/s3/s3Store.ts';
 import { runBackupTask } from '../support/backupTasks.ts';
@@ -149,6 +150,22 @@ describe('vaults of a cluster', { concurrent: false }, () => {
     expect(
       await runBackupTask(console_, host, { kind: 'restore', vm, repository: 'machine', point, to }),
     ).toContain('are restored');
+  });
+
+  test('a shell adds such a vault, and takes the key of the hosts away again', async () => {
+    const { address, sshPort = 22 } = console_.host('n1');
+    const place = `ssh://root@${address}:${sshPort}/srv/second`;
+    const backup = (args, stdin = '') => lab.exec('n1', ['vmcl', 'backup', ...args, '--yes'], { stdin });
+    await lab.exec('n1', [
+      'sh',
+      '-ec',
+      `cd /root/.ssh; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub >>authorized_keys; ssh-keyscan -p ${sshPort} ${address} >>known_hosts`,
+    ]);
+    await backup(['vault', 'add', 'second', place], JSON.stringify({ sheetKey: newSheetKey() }));
+    await expect(backup(['remove-machine', place])).rejects.toThrow('That is the vault second');
+    expect(await backup(['vault', 'remove', 'second'])).toContain('remove-machine');
+    await backup(['remove-machine', place]);
+    expect(await lab.exec('n1', ['cat', '/root/.ssh/authorized_keys'])).not.toContain('/srv/second');
   });
 
   test('disks in turn, on any host, each get a whole copy, and are mounted only for that', async () => {

@@ -8,6 +8,7 @@ import { uuidOf } from '../../src/embedded/description.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { jobFor } from '../../src/host/api/monitoring/testing/statuses.ts';
 import { pack } from '../../src/host/backup/targets/vault/format/zstd.ts';
+import { readVaultSettings, saveVault } from '../../src/host/backup/targets/vault/settings.ts';
 import { propose, restoreOf, storedVms } from '../../src/ui/features/backups/recovery/proposal.ts';
 import { keysForHosts, newSheetKey } from '../../src/vault/keys.ts';
 
@@ -116,3 +117,23 @@ it('after a failover, the next host builds on the copies, verifies and boots the
     );
   });
 });
+
+it('a copy is not sealed with keys that were replaced while it ran', () =>
+  VmwareSite.run(design, async (site) => {
+    await fill(site);
+    await setVault(site, { intruder: 'none' });
+    const [host, before] = [site.host('n2'), await readVaultSettings(site.host('n2'), 'far')];
+    let saving;
+    const onProgress = () => {
+      saving ??= saveVault(host, 'far', {
+        ...before,
+        keys: { ...before.keys, period: before.keys.period + 1 },
+      });
+    };
+    const copy = host.backupWork.do(
+      'copy-to-vault',
+      { folder: repository, vm: db.uuid, name: 'far', limit: 0.001 },
+      { onProgress },
+    );
+    await expect(site.outcome(copy)).rejects.toThrow('were changed during this copy');
+  }));

@@ -1,5 +1,5 @@
-import type { BackupTask } from '../../src/contract/backups/backup.ts';
 import type { BackupRequest } from '../../src/contract/backups/backupRequest.ts';
+import type { BackupTask } from '../../src/contract/backups/backupStatus.ts';
 import type { LabConsole } from './labConsole.ts';
 
 /** Asks a host for a task and waits for its end. Resolves with the sentence that reports its result. */

@@ -8,10 +8,10 @@ import {
   backupJobSchema,
   backupOptionsSchema,
   folderSchema,
-  pointSummarySchema,
   repositoryPlaceSchema,
   retentionSchema,
 } from './backup.ts';
+import { pointSummarySchema } from './backupStatus.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { sameDiskSchema } from './sameDisk.ts';
 import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';

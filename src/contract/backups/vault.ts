@@ -44,7 +44,7 @@ export const bucketSchema = z.object({
     .max(1000)
     .refine(
       (text) => /^http:\/\/[^/\s]+\/?$/i.test(text) && z.url().safeParse(text).success,
-      'Enter the proxy like http://proxy.example.com:3128.',
+      'Enter the proxy like http://proxy.example.com:3128. In a password, write # as %23, / as %2F and ? as %3F.',
     )
     .optional(),
 });
@@ -67,7 +67,12 @@ const usbScheme = 'usb://';
 /** `usb://UUID,UUID`: the file systems of disks that take turns. */
 export const usbAddress = (uuids: readonly string[]): string => usbScheme + uuids.join(',');
 export const usbDisksOf = (address: string): string[] =>
-  address.startsWith(usbScheme) ? address.slice(usbScheme.length).split(',') : [];
+  address.startsWith(usbScheme)
+    ? address
+        .slice(usbScheme.length)
+        .split(',')
+        .map((uuid) => (uuid.length === 36 ? uuid.toLowerCase() : uuid))
+    : [];
 
 export const vaultStoreSchema = z.discriminatedUnion('kind', [
   bucketSchema.extend({ kind: z.literal('s3') }),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { vmUuidSchema } from '../vm/vm.ts';
-import { pointSummarySchema, repositoryPlaceSchema } from './backup.ts';
+import { repositoryPlaceSchema } from './backup.ts';
+import { pointSummarySchema } from './backupStatus.ts';
 import {
   fingerprintLength,
   vaultKeysSchema,
@@ -53,7 +54,9 @@ export const vaultPlanSchema = vaultViewSchema.extend({
   until: count,
   monthlyUntil: count,
   /** Compressed bytes, and bytes per second. Absent if there is nothing to copy yet. */
-  estimate: z.object({ first: count, perDay: count, stored: count, rate: count }).optional(),
+  estimate: z
+    .object({ first: count, perDay: count, stored: count, rate: count, free: count.optional() })
+    .optional(),
 });
 export type VaultPlan = z.infer<typeof vaultPlanSchema>;
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backupsSectionSchema } from '../backups/backup.ts';
+import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backupsSectionSchema } from '../backups/backup.ts';
+import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { acknowledgementSchema } from '../cluster/acknowledgement.ts';
 import { clusterSectionSchema, fencingMethodSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema } from '../cluster/events.ts';

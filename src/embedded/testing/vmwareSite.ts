@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
-import type { BackupTask } from '../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../contract/backups/backupRequest.ts';
+import type { BackupTask } from '../../contract/backups/backupStatus.ts';
 import type {
   BackupWorkName,
   BackupWorkParams,

@@ -1,4 +1,4 @@
-import type { BackupsSection, RepositoryView } from '../../contract/backups/backup.ts';
+import type { BackupsSection, RepositoryView } from '../../contract/backups/backupStatus.ts';
 import { parseMachinePlace } from '../../contract/backups/machinePlace.ts';
 import type { Acknowledgement } from '../../contract/cluster/acknowledgement.ts';
 import type { Vm, VmsSection } from '../../contract/host-api/hostState.ts';

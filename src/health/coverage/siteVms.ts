@@ -1,4 +1,4 @@
-import type { BackupsSection } from '../../contract/backups/backup.ts';
+import type { BackupsSection } from '../../contract/backups/backupStatus.ts';
 import { isChosen } from '../../contract/backups/chosenVms.ts';
 import { isActive, isStuck } from '../../contract/vm/vm.ts';
 import {

@@ -1,4 +1,4 @@
-import type { BackupsSection } from '../../contract/backups/backup.ts';
+import type { BackupsSection } from '../../contract/backups/backupStatus.ts';
 import { type Finding, severityRank } from '../../contract/finding.ts';
 import type {
   FailoverSection,

@@ -1,13 +1,12 @@
+import type { BackupSettings, Retention } from '../../contract/backups/backup.ts';
+import { isVaultJob } from '../../contract/backups/backup.ts';
+import { parseDiskPlace } from '../../contract/backups/backupDisk.ts';
 import type {
-  BackupSettings,
   BackupsSection,
   BackupTask,
   RepositoryView,
-  Retention,
   VmBackup,
-} from '../../contract/backups/backup.ts';
-import { isVaultJob } from '../../contract/backups/backup.ts';
-import { parseDiskPlace } from '../../contract/backups/backupDisk.ts';
+} from '../../contract/backups/backupStatus.ts';
 import { widest } from '../../contract/backups/retention.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';

@@ -1,4 +1,4 @@
-import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backup.ts';
+import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backupStatus.ts';
 import { lockText } from '../../contract/backups/vault.ts';
 import { namesOf } from '../../health/coverage/risk.ts';
 import { titleWithHost, troublesOf } from '../../health/judge.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { VmBackup } from '../../contract/backups/backup.ts';
+import type { VmBackup } from '../../contract/backups/backupStatus.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import { dayMs, GiB, hourMs } from '../../util/units.ts';
 import { hostStatusWith, type Monitored, statusWith, vmNamed } from '../api/monitoring/testing/statuses.ts';

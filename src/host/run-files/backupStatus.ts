@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { backupsSectionSchema, backupTaskSchema } from '../../contract/backups/backup.ts';
+import { backupsSectionSchema, backupTaskSchema } from '../../contract/backups/backupStatus.ts';
 import type { Host } from '../host.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { StatusFile } from './statusFile.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { BackupTask } from '../../contract/backups/backup.ts';
+import type { BackupTask } from '../../contract/backups/backupStatus.ts';
 import { followRates, type TaskRates } from './taskRates.ts';
 
 const task = (id: string, rate?: number): BackupTask => ({

@@ -1,4 +1,4 @@
-import type { BackupTask } from '../../contract/backups/backup.ts';
+import type { BackupTask } from '../../contract/backups/backupStatus.ts';
 
 /** How many bytes a task read per second, at a time by its host's clock. */
 export interface RatePoint {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BackupJob, BackupsSection, BackupTask } from '../../../src/contract/backups/backup.ts';
+import type { BackupJob } from '../../../src/contract/backups/backup.ts';
+import type { BackupsSection, BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { backupDefaults } from '../../../src/contract/backups/defaults.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { HostStatus } from '../../../src/contract/host-api/hostState.ts';

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { BackupTask } from '../../../src/contract/backups/backup.ts';
+import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import type { SnapshotChange } from '../../../src/contract/vm/vmSnapshot.ts';
 import { runBackupTask } from '../../support/backupTasks.ts';

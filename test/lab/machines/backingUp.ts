@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { BackupTask } from '../../../src/contract/backups/backup.ts';
 import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
+import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { vm } from './guest.ts';
 import type { HostName } from './hardware.ts';
 import { during, say } from './progress.ts';

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BackupJob, type BackupTask } from '../../../src/contract/backups/backup.ts';
+import { type BackupJob } from '../../../src/contract/backups/backup.ts';
+import { type BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import { type Sections } from '../../../src/contract/host-api/hostState.ts';
 import { type Manifest } from '../../../src/host/backup/targets/repository/points/manifest.ts';

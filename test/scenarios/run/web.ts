@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { BackupTask } from '../../../src/contract/backups/backup.ts';
+import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 

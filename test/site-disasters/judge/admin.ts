@@ -1,4 +1,4 @@
-import type { BackupTask } from '../../../src/contract/backups/backup.ts';
+import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { type Finding, inSentences } from '../../../src/contract/finding.ts';
 import { isOfFamily } from '../../../src/contract/findingIds.ts';

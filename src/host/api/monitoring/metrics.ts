@@ -1,5 +1,5 @@
-import type { VmBackup } from '../../../contract/backups/backup.ts';
-import { isUnplugged } from '../../../contract/backups/backup.ts';
+import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
+import { isUnplugged } from '../../../contract/backups/backupStatus.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
 import { troublesOf } from '../../../health/judge.ts';
 import type { Judged } from '../../health/readHealth.ts';

@@ -1,4 +1,5 @@
-import { type BackupsSection, noBackups } from '../../../contract/backups/backup.ts';
+import { noBackups } from '../../../contract/backups/backup.ts';
+import { type BackupsSection } from '../../../contract/backups/backupStatus.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { configIfGood, type Host } from '../../host.ts';

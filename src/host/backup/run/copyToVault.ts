@@ -11,13 +11,13 @@ import { keepUntil } from '../targets/repository/prune.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { askOtherHosts, sendingLock } from '../targets/vault/otherHosts.ts';
 import { type SendOptions, type Sent, sendLatest } from '../targets/vault/send/sendPoint.ts';
-import { openVault } from '../targets/vault/settings.ts';
+import { openVault, readVaultSettings } from '../targets/vault/settings.ts';
 import { type CopyOptions, nothingThere, notingDamage } from './copy.ts';
 import { Limiter, limiterOf } from './limiter.ts';
 
 /** A line may be down for a holiday. */
 const longCopyMs = 14 * dayMs;
-const askAgainMs = 15_000;
+const askAgainMs = 5000;
 
 /** Copies the latest restore point of a VM to a vault. The limits count the bytes that are sent. */
 export async function copyToVault(
@@ -52,9 +52,27 @@ export async function copyToVault(
   };
   const reading: SendOptions['reading'] = (point, work) =>
     withExplainedErrors(repository, () => notingDamage(point, clock, work));
+  const mustGoOn = async (): Promise<void> => {
+    // A cluster engine that is down ends no copy.
+    const now = await readVaultSettings(host, name).catch(() => vault);
+    if (now?.keys.period === vault.keys.period && now.uploadMbit === vault.uploadMbit) return;
+    throw new MinimeError({
+      kind: 'busy',
+      message: `The keys or the limit of ${vault.place} were changed during this copy.`,
+      remedy: 'Copy again. A job does that by itself.',
+    });
+  };
   const send = async (): Promise<Sent> => {
     await mustNotDelayFailover(host);
-    return await sendLatest(vault, points, latest, { ...options, clock, pauseAt, pace, hold, reading });
+    return await sendLatest(vault, points, latest, {
+      ...options,
+      clock,
+      pauseAt,
+      pace,
+      hold,
+      reading,
+      mustGoOn,
+    });
   };
   return await host.exclusively(sendingLock(name), send, 2);
 }

@@ -1,4 +1,5 @@
-import type { BackupSettings, BackupTask } from '../../../contract/backups/backup.ts';
+import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { GiB, MiB } from '../../../util/units.ts';
 import type { Known } from './due.ts';

@@ -1,11 +1,6 @@
-import type {
-  BackupJob,
-  BackupSettings,
-  PointSummary,
-  Schedule,
-  VmBackup,
-} from '../../../contract/backups/backup.ts';
+import type { BackupJob, BackupSettings, Schedule } from '../../../contract/backups/backup.ts';
 import { isVaultJob } from '../../../contract/backups/backup.ts';
+import type { PointSummary, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { minuteMs } from '../../../util/units.ts';

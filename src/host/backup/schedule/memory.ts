@@ -5,7 +5,7 @@ import {
   pointSummarySchema,
   type RepositoryUse,
   repositoryUseSchema,
-} from '../../../contract/backups/backup.ts';
+} from '../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
 import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo, errorInfoSchema } from '../../../contract/errors.ts';
@@ -134,7 +134,8 @@ export class BackupMemory {
       const found = vms.find((vm) => vm.uuid === uuid);
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
-      if (at > 0 || (before.last ?? before.upToDateAt) !== undefined) times.push(at);
+      if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
+        times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
       const { last: _, ...rest } = before;
       this.#content.known[keyOf(repository, uuid)] = {

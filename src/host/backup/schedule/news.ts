@@ -1,4 +1,4 @@
-import type { VmBackup } from '../../../contract/backups/backup.ts';
+import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { count } from '../../../util/words.ts';
 import { noteOutage } from '../../history/note.ts';

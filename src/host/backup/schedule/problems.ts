@@ -1,5 +1,5 @@
-import type { RepositoryView, VmBackup } from '../../../contract/backups/backup.ts';
-import { isUnplugged } from '../../../contract/backups/backup.ts';
+import type { RepositoryView, VmBackup } from '../../../contract/backups/backupStatus.ts';
+import { isUnplugged } from '../../../contract/backups/backupStatus.ts';
 import { isGap, type LeftOut, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';

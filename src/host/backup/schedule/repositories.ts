@@ -1,9 +1,5 @@
-import type {
-  BackupSettings,
-  RepositoryUse,
-  RepositoryView,
-  VmBackup,
-} from '../../../contract/backups/backup.ts';
+import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import type { RepositoryUse, RepositoryView, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
 import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';

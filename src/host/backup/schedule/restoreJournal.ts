@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type BackupTask, backupTaskSchema } from '../../../contract/backups/backup.ts';
+import { type BackupTask, backupTaskSchema } from '../../../contract/backups/backupStatus.ts';
 import { oneAtATime } from '../../../util/queue.ts';
 import { isOrderedHere } from '../../copies/order.ts';
 import { knownCopies } from '../../copies/store.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { BackupTask } from '../../../contract/backups/backup.ts';
+import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { systemClock } from '../../ports/clock.ts';
 import { Tasks, type TaskWork } from './tasks.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { BackupTask } from '../../../contract/backups/backup.ts';
+import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Clock } from '../../ports/clock.ts';

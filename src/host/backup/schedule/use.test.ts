@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RepositoryUse } from '../../../contract/backups/backup.ts';
+import type { RepositoryUse } from '../../../contract/backups/backupStatus.ts';
 import { growthPerDay, noteUse } from './use.ts';
 
 const day = 86_400_000;

@@ -1,4 +1,4 @@
-import type { RepositoryUse } from '../../../contract/backups/backup.ts';
+import type { RepositoryUse } from '../../../contract/backups/backupStatus.ts';
 import { dayMs } from '../../../util/units.ts';
 
 const keptDays = 30;

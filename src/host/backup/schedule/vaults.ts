@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type BackupSettings, type RepositoryView } from '../../../contract/backups/backup.ts';
+import { type BackupSettings } from '../../../contract/backups/backup.ts';
+import { type RepositoryView } from '../../../contract/backups/backupStatus.ts';
 import { isVaultPlace, vaultNameOf } from '../../../contract/backups/vault.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { type Finding } from '../../../contract/finding.ts';

@@ -47,7 +47,7 @@ export async function setVaultSettings(
       throw new MinimeError({
         kind: 'conflict',
         message: `The vault ${other} is there already.`,
-        remedy: 'Change that one, or choose another place.',
+        remedy: `Let your jobs copy to ${other}, and remove ${name} if it is listed. Or choose another place.`,
       });
   }
   const store = await openStoreOf(
@@ -68,6 +68,7 @@ export async function setVaultSettings(
   );
   if (wanted.from !== undefined && plan.mode !== 'read-only')
     plan.estimate = await estimateCopies(await openForReading(storage, wanted.from), host, store, plan);
+  if (plan.estimate !== undefined) plan.estimate.free = await store.free?.();
   if (wanted.save) await saveVault(host, name, settings);
   return plan;
 }

@@ -1,4 +1,4 @@
-import type { PointSummary } from '../../../contract/backups/backup.ts';
+import type { PointSummary } from '../../../contract/backups/backupStatus.ts';
 import type { PointView } from '../../../contract/backups/backupWork.ts';
 import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';

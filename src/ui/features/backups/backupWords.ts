@@ -1,4 +1,5 @@
-import type { BackupJob, BackupTask, Retention, VmBackup } from '../../../contract/backups/backup.ts';
+import type { BackupJob, Retention } from '../../../contract/backups/backup.ts';
+import type { BackupTask, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { lockText } from '../../../contract/backups/vault.ts';
 import { count } from '../../../util/words.ts';

@@ -64,7 +64,7 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
             // One damaged restore point must not prevent the copies of all other VMs, night after night.
             if (found.length === 1 || signal.aborted) throw error;
             const info = toErrorInfo(error);
-            note({ vm: of, error: info }, `${of.name}: ${info.message}`);
+            note({ vm: of, error: info }, `${of.name}: ${info.message} ${info.remedy ?? ''}`.trimEnd());
             exitCode = exitCodes.partly;
           }
         }

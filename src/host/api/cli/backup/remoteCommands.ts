@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { machineOf } from '../../../../contract/backups/repositoryPlace.ts';
-import { MinimeError } from '../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { mustBeUnused } from '../../../../provision/unused.ts';
 import { size } from '../../../../util/words.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
@@ -69,9 +69,15 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       const done = flags.yes === true;
       const known = await placeInSettings(platform.host, formatMachinePlace(place));
       const folder = known ?? formatMachinePlace(place);
+      await (await import('./vaultActions.ts')).mustBeNoVault(platform.host, folder);
       await mustBeUnused(folder, async () => {
-        const repository = await openRepository(platform, folder);
-        return { users: await repository.uses() };
+        // A vault knows none of the calls of a repository, and no VM runs from it.
+        const repository = await openRepository(platform, folder).catch((error: unknown) =>
+          known === undefined && toErrorInfo(error).kind === 'protocol-mismatch'
+            ? undefined
+            : Promise.reject(error),
+        );
+        return { users: (await repository?.uses()) ?? [] };
       });
       const remove = async (): Promise<void> => {
         const hadKey = await removeMachine({ host: platform.host, runner }, place);
@@ -91,13 +97,23 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       'print the line for ~/.ssh/authorized_keys of ssh://USER@MACHINE/FOLDER that lets the hosts of this cluster use the repository there, and nothing else',
     )
     .option('--program <path>', 'where vmcl.cjs is on that machine', '.minime/vmcl.cjs')
+    .option('--vault', 'the folder is a vault')
     .option('--ecdsa', 'print the ECDSA key, which is needed if that machine or any host is in FIPS mode')
     .option(...jsonOption)
     .action(
-      async (text: string, { program, ecdsa, ...flags }: JsonFlag & { program: string; ecdsa?: true }) => {
+      async (
+        text: string,
+        { program, ecdsa, vault, ...flags }: JsonFlag & { program: string; ecdsa?: true; vault?: true },
+      ) => {
         const place = machineOf(text);
         const [{ publicKey }] = sshKeysOf((await signingKeys(platform.host))[0], place, ecdsa);
-        const line = authorizedLine({ node: 'node', program, folder: place.folder, publicKey });
+        const line = authorizedLine({
+          node: 'node',
+          program,
+          folder: place.folder,
+          publicKey,
+          isVault: vault === true,
+        });
         answer(context, flags, { publicKey, line }, line);
       },
     );

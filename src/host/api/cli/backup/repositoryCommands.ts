@@ -1,10 +1,12 @@
 import type { Command } from 'commander';
 import { timeOf } from '../../../../contract/backups/retention.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { size } from '../../../../util/words.ts';
 import { missing } from '../../../backup/targets/findPoints.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { deletePoint } from '../../../backup/targets/repository/prune.ts';
+import { notInVault } from '../../../backup/targets/repository/repository.ts';
 import { survey } from '../../../backup/targets/repository/survey.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
 import { reasonOf } from '../exitCodes.ts';
@@ -57,6 +59,7 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
         good.find(({ manifest }) => manifest.name === name)?.manifest.vm.uuid ??
         bad.find((point) => point.name === name)?.uuid;
       if (uuid === undefined) throw missing(name, undefined);
+      if (isVaultPlace(flags.repository)) throw notInVault(flags.repository);
       if (flags.yes === true) {
         const repository = await openRepository(platform, flags.repository);
         await withExplainedErrors(repository, () => deletePoint(repository, points, { uuid, name }));

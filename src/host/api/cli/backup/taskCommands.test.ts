@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
-import type { BackupTask } from '../../../../contract/backups/backup.ts';
+import type { BackupTask } from '../../../../contract/backups/backupStatus.ts';
 import { Tasks, type TaskWork } from '../../../backup/schedule/tasks.ts';
 import { backupStatusFile } from '../../../run-files/backupStatus.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';

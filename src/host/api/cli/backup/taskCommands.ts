@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { BackupTask } from '../../../../contract/backups/backup.ts';
+import type { BackupTask } from '../../../../contract/backups/backupStatus.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { readBackupStatus } from '../../../run-files/backupStatus.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { lockText, vaultScheme } from '../../../../contract/backups/vault.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { vaultModeTexts } from '../../../../util/vaultPlanText.ts';
 import { newSheetKey } from '../../../../vault/keys.ts';
 import { recoverySheetOf } from '../../../../vault/sheet.ts';
@@ -14,6 +15,7 @@ import {
   vaultNames,
 } from '../../../backup/targets/vault/settings.ts';
 import { FolderStore } from '../../../backup/targets/vault/stores/folderStore.ts';
+import { type Host } from '../../../host.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { answer, type BackupContext, type HostContext, type JsonFlag } from './context.ts';
 import { leaveRepository } from './leaveRepository.ts';
@@ -68,14 +70,28 @@ export async function removeVault(
 ): Promise<void> {
   const { host } = context;
   if (!(await vaultNames(host)).includes(name)) throw noSuchVault(name);
+  const { store } = (await readVaultSettings(host, name).catch(() => undefined)) ?? {};
   await leaveRepository(host, vaultScheme + name, yes ? () => saveVault(host, name, undefined) : undefined);
   answer(context, {}, undefined, [
     `${yes ? 'Removed' : 'Would be removed (do it with --yes)'}: ${vaultScheme}${name}`,
     'Only its recovery sheet opens it then. Its objects stay, and cost money until you delete them.',
+    ...(store?.kind === 'machine'
+      ? [`The hosts keep their access until "vmcl backup remove-machine ${shownPlace(store.address)}".`]
+      : []),
   ]);
 }
 
 export async function initVault(context: HostContext, folder: string): Promise<void> {
   await new FolderStore(resolve(folder), context.host.clock).make();
   context.finish(exitCodes.done);
+}
+
+export async function mustBeNoVault(host: Host, place: string): Promise<void> {
+  for (const name of (await host.config()) === undefined ? [] : await vaultNames(host))
+    if (shownPlace((await readVaultSettings(host, name))?.store.address ?? '') === shownPlace(place))
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `That is the vault ${name}.`,
+        remedy: `First run "vmcl backup vault remove ${name}".`,
+      });
 }

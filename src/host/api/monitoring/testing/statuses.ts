@@ -1,4 +1,5 @@
-import { type BackupJob, noBackups, type VmBackup } from '../../../../contract/backups/backup.ts';
+import { type BackupJob, noBackups } from '../../../../contract/backups/backup.ts';
+import { type VmBackup } from '../../../../contract/backups/backupStatus.ts';
 import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hostState.ts';
 import { noVmware } from '../../../../contract/vmware/vmwareSettings.ts';
 import { judge, stateOf } from '../../../../health/judge.ts';

@@ -1,4 +1,5 @@
-import type { PointSummary, Retention } from '../../../../contract/backups/backup.ts';
+import type { Retention } from '../../../../contract/backups/backup.ts';
+import type { PointSummary } from '../../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { timeOf, widest } from '../../../../contract/backups/retention.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';

@@ -40,7 +40,12 @@ export async function checkVault(
   const { store } = vault;
 
   const now = await store.now();
-  const touched = await countTouched(store.list(''), now);
+  // An intrusion that was answered with new keys is no news.
+  const touched = await countTouched(
+    store.list(''),
+    now,
+    Math.max(0, ...vault.exposed.map(({ period }) => period)),
+  );
   const problems = [
     ...(probes && vault.mode === 'locked' ? await probeAgain(store) : []),
     ...(touched === 0 ? [] : [`Objects were overwritten or hidden: ${touched}. ${touchedRemedy}`]),

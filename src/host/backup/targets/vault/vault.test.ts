@@ -341,6 +341,20 @@ describe('nothing good is lost', () => {
     expect((await problems(site)).includes('cannot be probed')).toBe(hasLocks);
   });
 
+  test('to a copy that does not fit on a disk, which leaves no parts', async () => {
+    const site = await withTwoChains();
+    const { store } = site;
+    await site.open({ intruder: 'none' });
+    const [before, put] = [store.objects.length, store.put.bind(store)];
+    const full = new MinimeError({ kind: 'storage', message: 'It is full.' });
+    Object.assign(store, {
+      free: async () => 0,
+      put: (key, content) => (store.objects.length > before ? Promise.reject(full) : put(key, content)),
+    });
+    await expect(site.copy()).rejects.toThrow('full');
+    expect(store.objects).toHaveLength(before);
+  });
+
   test('while the first copy after an intrusion takes its time', async () => {
     const site = await withTwoChains();
     await site.open({ intruder: ++site.store.time });

@@ -1,4 +1,4 @@
-import type { RepositoryView } from '../../../../contract/backups/backup.ts';
+import type { RepositoryView } from '../../../../contract/backups/backupStatus.ts';
 import { dayMs } from '../../../../util/units.ts';
 
 /** A forecast for a longer time would mean little. */

@@ -47,7 +47,12 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const [siteId, setSiteId] = useState<string>();
   const proposal = useMemo(() => propose({ ...found, siteId }), [found, siteId]);
   const { site, sites, vms, withoutBackup } = proposal;
-  const start = startChoice(mayStillRun(proposal));
+  const isDrill = backups.repositories.some(
+    ({ name, vault }) => vault?.mode === 'read-only' && vms.some(({ repository }) => repository === name),
+  );
+  const start = isDrill
+    ? { ...startChoice(true), description: words.isDrill }
+    : startChoice(mayStillRun(proposal));
   const settings = useSiteSettings(props, proposal, ticks);
   const { folder, setFolder, warning } = useFolder(props);
   const [problem, setProblem] = useState<string>();

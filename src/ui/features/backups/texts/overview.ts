@@ -43,6 +43,7 @@ export const vms = {
   restore: 'Restore…',
   restoreVm: (vm: string) => `Restore ${vm}`,
   noJob: 'Not in any backup job',
+  pointsIn: (points: number, repository: string) => `${count(points, 'restore point')} in ${repository}`,
 };
 
 /** VMs that exist only in the repositories. */
@@ -94,6 +95,8 @@ export const recovery = {
   ofVmware: 'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
+  isDrill:
+    'The vault is open only for reading, so its site may still run. The VMs have the addresses of the originals.',
   mayStillRun:
     'Several sites share the repository. This one has the latest backup, so it may still run. Start its VMs only if it is the lost one.',
   startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',

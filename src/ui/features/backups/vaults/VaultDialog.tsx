@@ -1,6 +1,7 @@
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId, useState } from 'react';
-import { type BackupSettings, type RepositoryView } from '../../../../contract/backups/backup.ts';
+import { type BackupSettings } from '../../../../contract/backups/backup.ts';
+import { type RepositoryView } from '../../../../contract/backups/backupStatus.ts';
 import { parseMachinePlace, shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { isVaultPlace, sheetKeyIn, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import { type VaultPlan } from '../../../../contract/backups/vaultWork.ts';

@@ -1,7 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
-import { isUnplugged, type RepositoryView } from '../../../../contract/backups/backup.ts';
+import { isUnplugged, type RepositoryView } from '../../../../contract/backups/backupStatus.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { isVaultPlace, storeKindOf, usbDisksOf, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import { type WatchedVault } from '../../../../contract/console-api/calls/vaultCalls.ts';

@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
+import { type ReactNode } from 'react';
 import type { BackupRow, TaskRow } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -27,6 +28,7 @@ interface BackupLineProps {
   row: BackupRow;
   /** Copies of its restore points in other repositories. */
   copies: readonly BackupRow[];
+  otherPoints: ReactNode;
   isOneOfSeveral: boolean;
   task: TaskRow | undefined;
   /** What its latest backups stored, oldest first. */
@@ -63,6 +65,7 @@ export function BackupLine(props: BackupLineProps) {
         {copies.map((copy) => (
           <CopyLine key={copy.job} cluster={cluster} copy={copy} known={reason} />
         ))}
+        {props.otherPoints}
         {ask.error === null ? null : <ErrorNotice error={ask.error} />}
       </Td>
       <Td dataLabel={columns.age}>

@@ -53,3 +53,15 @@ it('does not restore the VMs of ESXi with all others, unless they are chosen', a
   expect(screen.getByRole<HTMLInputElement>('checkbox', { name: /^crm/ }).checked).toBe(false);
   expect(screen.getByText(/It was on VMware/)).toBeTruthy();
 });
+
+it('leads to the restore points of a VM that no job writes there, as after a recovery', async () => {
+  const snapshot = JSON.parse(JSON.stringify(backedUp()), (key, value) =>
+    key === 'backups' && value?.vms ? { ...value, vms: [] } : value,
+  );
+  const mail = (await rowsOf(snapshot)).find((row) => within(row).queryByText('mail') !== null);
+  expect(
+    within(mail)
+      .getAllByRole('link', { name: /restore points? in / })[0]
+      .getAttribute('href'),
+  ).toContain('/backups/');
+});

@@ -1,11 +1,12 @@
 import { SearchInput } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
+import { routeHref } from '../../../routes/routes.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
 import { worstFirst } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
@@ -33,6 +34,23 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
   const bare = vms.rows.filter(({ uuid, name }) => !covered.has(uuid) && fits(name));
   const without = vms.rows.filter(({ uuid }) => !covered.has(uuid)).length;
   const label = words.table(cluster.name);
+  const jobs = new Set(
+    [...backups.rows, ...backups.copies].map(({ uuid, repository }) => `${uuid}/${repository}`),
+  );
+  const unlinked = stored.filter(
+    ({ uuid, repository, points }) => points > 0 && !jobs.has(`${uuid}/${repository}`),
+  );
+  /** After a recovery, its points are where no job writes. */
+  const otherPoints = (uuid: string): ReactNode =>
+    unlinked
+      .filter((each) => each.uuid === uuid)
+      .map(({ repository, points }) => (
+        <div key={repository}>
+          <a href={routeHref({ screen: 'restore-points', key: cluster.key, uuid, repository })}>
+            {words.pointsIn(points, repository)}
+          </a>
+        </div>
+      ));
   return (
     <Panel
       title={words.title}
@@ -69,6 +87,7 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
                 cluster={cluster}
                 clusterId={clusterId}
                 row={row}
+                otherPoints={otherPoints(row.uuid)}
                 copies={backups.copies.filter(
                   ({ uuid, from }) => uuid === row.uuid && from === row.repository,
                 )}
@@ -87,7 +106,7 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
               />
             ))}
             {bare.map((vm) => (
-              <BareLine key={vm.uuid} vm={vm} />
+              <BareLine key={vm.uuid} vm={vm} otherPoints={otherPoints(vm.uuid)} />
             ))}
           </Tbody>
         </Table>
@@ -102,12 +121,13 @@ function Summary({ rows, without }: { rows: readonly BackupRow[]; without: numbe
   return <span className="mm-dim">{words.summary(good.size, all, without)}</span>;
 }
 
-function BareLine({ vm }: { vm: BackupVm }) {
+function BareLine({ vm, otherPoints }: { vm: BackupVm; otherPoints: ReactNode }) {
   return (
     <Tr>
       <Td dataLabel={columns.name}>{vm.name}</Td>
       <Td dataLabel={columns.backup} colSpan={5}>
         <Status tone="off">{words.noJob}</Status>
+        {otherPoints}
       </Td>
     </Tr>
   );

@@ -1,4 +1,4 @@
-import type { PointSummary } from '../../../../contract/backups/backup.ts';
+import type { PointSummary } from '../../../../contract/backups/backupStatus.ts';
 import type { StoredVm } from './useStored.ts';
 
 /** A backup stands out if it is this many times as large as the usual one, and not small anyway. */

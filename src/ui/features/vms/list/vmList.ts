@@ -1,4 +1,4 @@
-import type { VmBackup } from '../../../../contract/backups/backup.ts';
+import type { VmBackup } from '../../../../contract/backups/backupStatus.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isRunning } from '../../../../contract/vm/vm.ts';

@@ -63,6 +63,12 @@ export class VaultDraft {
     this.#saved += receipt.steps.length;
   }
 
+  async discardWithParts(): Promise<void> {
+    await this.discard();
+    for (const { part } of this.steps)
+      await this.#vault.store.remove({ key: partKey(this.id, part.name), version: part.version });
+  }
+
   async discard(): Promise<void> {
     const { store } = this.#vault;
     if (this.#previous !== null)

@@ -33,6 +33,8 @@ export interface SendOptions extends Pick<PutOptions, 'pace'> {
   pauseAt?: number | undefined;
   /** Keeps a point in its repository. `isLong`: its copy may take days. */
   hold: (point: Point, isLong: boolean) => Promise<void>;
+  /** Asked every few seconds, and before the seal. */
+  mustGoOn?: () => Promise<void>;
   /** Wraps all reading of a point. */
   reading: <T>(point: Point, work: Promise<T>) => Promise<T>;
 }
@@ -59,9 +61,12 @@ export async function sendLatest(
     async (error: unknown) => {
       if (error === paused) return sender.share;
 
-      if (toErrorInfo(error).message.endsWith(' is full.'))
-        await sealing.removeExpired(true).catch(() => undefined);
-      throw error;
+      if (!isFull(error)) throw error;
+      await sealing.removeExpired(true).catch(() => undefined);
+      throw new MinimeError({
+        ...toErrorInfo(error),
+        remedy: 'Give it more room or a higher quota, or keep copies for a shorter time.',
+      });
     },
   );
   await sealing.renew();
@@ -91,6 +96,8 @@ export async function sendLatest(
     points: pointsIn(sealing.seals).length - removal.deleted,
   };
 }
+
+const isFull = (error: unknown): boolean => toErrorInfo(error).message.endsWith(' is full.');
 
 interface Begun {
   point: Point;
@@ -171,6 +178,7 @@ class Sender {
       await draft.save();
       savedAt = clock.elapsed();
       if (pauses) throw paused;
+      await this.#options.mustGoOn?.();
     };
     // Parts get the shortest date, so that a copy which is given up costs little.
     const lockUntil = lockFor(vault, lockDate(vault.retention, await store.now()));
@@ -186,7 +194,12 @@ class Sender {
     const content = await reading(
       point,
       this.#sendContent({ vault, source: { points: this.#points, point, signal }, upload, chain }),
-    );
+    ).catch(async (error: unknown) => {
+      // On a disk, its parts would keep out the VMs that do fit.
+      if (isFull(error) && store.free !== undefined) await draft.discardWithParts().catch(() => undefined);
+      throw error;
+    });
+    await this.#options.mustGoOn?.();
     const { object } = await this.#sealing.add(
       draft.id,
       content,

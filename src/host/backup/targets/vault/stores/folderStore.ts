@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { link, lstat, mkdir, readdir, readFile, rmdir, utimes } from 'node:fs/promises';
+import { link, lstat, mkdir, readdir, readFile, rmdir, statfs, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { localFiles } from '../../../../../files/localFiles.ts';
@@ -70,6 +70,10 @@ export class FolderStore implements ObjectStore {
 
   now(): Promise<number> {
     return this.#there(async () => this.#clock.now());
+  }
+
+  free(): Promise<number> {
+    return this.#there(() => statfs(this.#folder).then(({ bavail, bsize }) => bavail * bsize));
   }
 
   async put(
@@ -207,7 +211,10 @@ export class FolderStore implements ObjectStore {
           kind: 'unreachable',
           message: `There is no vault in ${this.#folder}.`,
           cause: `${marker}: ${code}`,
-          remedy: 'Check that its disk is plugged in and mounted.',
+          remedy:
+            code === 'EACCES'
+              ? 'Run this as the user who owns that folder.'
+              : 'Check that its disk is plugged in and mounted.',
         });
       });
     return await withExplainedErrors(this.#folder, work);
