@@ -81,6 +81,7 @@ await travel(async (app) => {
     );
     await backUpAndCopy(old);
     detail(`Objects attacked: ${await destroyAll(new S3Store(bucket, systemClock))}`);
+    assert.match(await vmcl(old, 'vault check far', { exitCode: 6 }), /overwritten or hidden/);
   });
   const lab = await step('Lose the host; set up a bare one with Debian 13', async () => {
     gateway.close();
@@ -90,7 +91,7 @@ await travel(async (app) => {
   gateway = await openGateway(lab, server);
   await step('Open the vault with the sheet', async () => {
     await vmcl(lab, `${add()} --intruder ${intrusion}`, { input });
-    await vmcl(lab, 'vault check far', { exitCode: 6 });
+    await vmcl(lab, 'vault check far');
   });
   await step('Restore the last point from before the intrusion', async () => {
     const restore = 'restore ledger -r vault://far --replace --yes --into /var/lib/libvirt/images';
