@@ -7,7 +7,7 @@ import type { RestoreFindingId } from './finding-ids/restores.ts';
 /** The checks of a deployment, before and after it. One that cannot finish is a finding of its own. */
 export type CheckName =
   | `folder${string}`
-  | 'firewall' | 'migration'
+  | 'firewall' | 'migration' | 'witness'
   | 'access' | 'addresses' | 'cables' | 'choices' | 'clocks' | 'devices' | 'dispatch'
   | 'distribution' | 'existing' | 'fence-agent' | 'fence-devices' | 'files' | 'heartbeat' | 'hypervisor'
   | 'identity' | 'mount' | 'packages' | 'port' | 'round-trip' | 'session' | 'space'
@@ -78,7 +78,7 @@ export type FindingId =
   | 'run-record-unusable' | 'sbd-no-answer' | 'section-backups' | 'section-cluster' | 'section-failover'
   | 'secrets-exposed' | 'secrets-moved' | 'self-test-failed'
   | 'section-history' | 'section-load' | 'section-not-understood' | 'section-policy' | 'section-quorumDisks'
-  | 'section-system' | 'section-trials' | 'section-unreadable' | 'section-vms' | 'serial-cable'
+  | 'section-replicas' | 'section-system' | 'section-trials' | 'section-unreadable' | 'section-vms' | 'serial-cable'
   | 'serial-cable-ends' | 'serial-cable-silent' | 'serial-heartbeat-down' | 'serial-port-unfit'
   | 'shared-folder' | 'shared-folder-differs' | 'shared-folder-missing' | 'shared-folder-not-mounted'
   | 'shared-folder-not-writable' | 'shared-folder-served' | 'shared-folder-squashed'
@@ -92,6 +92,8 @@ export type FindingId =
   | 'autostart-taken-over'
   | 'virtual-ip-away' | 'virtual-ip-down' | 'vm-acceleration-missing' | 'vm-adapted' | 'vm-autostart'
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
+  | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
+  | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'
   | 'vm-host-device' | 'vm-host-thing' | 'vm-lock-never-ends' | 'vm-machine-missing' | 'vm-medium-local'
   | 'vm-network-missing' | 'vm-not-proved' | 'vm-not-restarted' | 'vm-not-started-again' | 'vm-not-understood'

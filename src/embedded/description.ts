@@ -18,6 +18,8 @@ export const clusterDescriptionSchema = z.object({
   alone: z.boolean().optional(),
   /** Its first host is a real single host, without the engine. The others have no Minime. */
   single: z.boolean().optional(),
+  /** A majority of its hosts keeps the quorum disks, and they are fenced by their watchdogs. */
+  sharesNothing: z.boolean().optional(),
   /** Hosts that have no Minime until they are added. */
   spare: z.array(name).optional(),
   /** In Pacemaker's order of preference. */

@@ -3,7 +3,9 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
+import { withdrawPledge } from '../host/disk-copies/pledging.ts';
 import { shutDownHost } from '../host/migration/shutdown.ts';
+import { needsPledges } from '../host/survey/pledges.ts';
 import { routeFiles } from '../host/util/files.ts';
 import type { EmbeddedClusterOptions } from './clusterOptions.ts';
 import { EmbeddedEngine } from './engine/embeddedEngine.ts';
@@ -187,6 +189,14 @@ export class EmbeddedCluster {
   async stopEngine(boot: Boot): Promise<void> {
     if (!boot.engineUp) return;
     this.#afterStop.set(boot, 'stay');
+    if (
+      needsPledges(this.installations.of(boot.host)?.config) &&
+      this.installations.servesCluster(boot.host)
+    ) {
+      boot.stoppedEngineOf = boot.engineSince;
+      await Promise.race([withdrawPledge(this.program(boot).host), boot.ended]);
+      if (boot.life.over) return;
+    }
     await this.engine.leave(boot);
     const isToStart = this.#afterStop.get(boot) === 'start';
     this.#afterStop.delete(boot);

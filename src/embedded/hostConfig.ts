@@ -40,3 +40,10 @@ export const singleHostConfig = (clusterName: string, host: string): HostConfig 
   quorumDisks: [],
   fencing: { method: 'none', devices: [] },
 });
+
+export const sharingNothing = (config: HostConfig): HostConfig => ({
+  ...config,
+  quorumDisks: config.quorumDisks.map(({ home }) => ({ home, kind: 'copies', source: '' })),
+  fencing: { method: 'sbd-watchdog', devices: [] },
+  sharedFolders: [],
+});

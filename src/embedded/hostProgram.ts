@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { MinimeError } from '../contract/errors.ts';
 import type { DispatchCallName, DispatchCallParams } from '../contract/host-api/dispatchProtocol.ts';
-import { type HostConfig, isAlone } from '../contract/host-api/manifest.ts';
+import { type HostConfig, hasCopiedDisks, isAlone } from '../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder } from '../contract/hostPaths.ts';
 import { dispatchHandlers } from '../host/api/peers/handlers.ts';
+import { useCopiedDisks } from '../host/disk-copies/copiedDisks.ts';
 import type { Host, Log } from '../host/host.ts';
 import { aloneEngine } from '../host/linux/alone/aloneEngine.ts';
 import { folderAsDisk } from '../host/linux/alone/folderAsDisk.ts';
@@ -15,7 +16,7 @@ import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { EmbeddedMachine } from './ports/embeddedMachine.ts';
 import { embeddedMessenger } from './ports/embeddedMessenger.ts';
 import { EmbeddedPeers } from './ports/embeddedPeers.ts';
-import { EmbeddedQuorumDisks } from './ports/embeddedQuorumDisks.ts';
+import { EmbeddedQuorumDisks, embeddedMounts } from './ports/embeddedQuorumDisks.ts';
 import { migrate } from './ports/migration.ts';
 import { sleepOn } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
@@ -123,7 +124,13 @@ export function hostProgram(
         answerMyself: (call, params) => callOf(host, boot.host, call, params),
       }),
     ),
-    heartbeats: portIn(life, { heard: async () => cluster.heartbeats.heardBy(boot.host) }),
+    heartbeats: portIn(life, {
+      heard: async () => (hasCopiedDisks(config) ? [] : cluster.heartbeats.heardBy(boot.host)),
+      fencedRun: async () =>
+        boot.engineUp && boot.stoppedEngineOf !== boot.engineSince
+          ? `${boot.id} ${boot.engineSince}`
+          : undefined,
+    }),
     messenger: portIn(
       life,
       embeddedMessenger(
@@ -170,6 +177,7 @@ export function hostProgram(
     host.engine = portIn(life, aloneEngine(config, folders));
     host.quorumDisks = portIn(life, folderAsDisk(host.machine, boot.host, own));
   }
+  if (hasCopiedDisks(config)) useCopiedDisks(host, portIn(life, embeddedMounts(host, boot)));
   return { life, host };
 }
 

@@ -1,6 +1,6 @@
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import type { ClusterDescription } from './description.ts';
-import { hostConfig, singleHostConfig } from './hostConfig.ts';
+import { hostConfig, sharingNothing, singleHostConfig } from './hostConfig.ts';
 
 interface Installation {
   config: HostConfig;
@@ -50,7 +50,8 @@ export class Installations {
   setCluster(hosts: readonly string[]): void {
     const machines = this.#description.hosts.map(({ name }) => name);
     for (const host of hosts) {
-      const config = hostConfig(this.#description.name, hosts, host, machines);
+      const usual = hostConfig(this.#description.name, hosts, host, machines);
+      const config = this.#description.sharesNothing === true ? sharingNothing(usual) : usual;
       this.#byHost.set(host, { config, hasUnits: true, hasEngine: true });
     }
   }

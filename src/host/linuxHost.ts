@@ -1,18 +1,21 @@
 import { join } from 'node:path';
+import { hasCopiedDisks, isAlone } from '../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder, hostPaths } from '../contract/hostPaths.ts';
 import { esxiHosts, startHostsProcess } from './adapters/vmware/esxi/esxiHosts.ts';
 import { withWorkstation } from './adapters/vmware/workstation/withWorkstation.ts';
 import { workProcesses } from './backup/worker/workProcess.ts';
+import { useCopiedDisks } from './disk-copies/copiedDisks.ts';
 import type { Host, Log } from './host.ts';
 import { aloneEngine } from './linux/alone/aloneEngine.ts';
 import { folderAsDisk } from './linux/alone/folderAsDisk.ts';
-import { linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
-import { aloneConfig, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
+import { fencedRun, linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
+import { configAtStart, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
 import { agentBySocket } from './linux/machine/agentSocket.ts';
 import { LinuxMachine } from './linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
+import { bindMounts } from './linux/quorum-disk/bindMounts.ts';
 import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
 import { withFileLock } from './linux/runner/fileLock.ts';
 import { linuxSelfTests } from './linux/self-test/linuxSelfTests.ts';
@@ -47,7 +50,8 @@ export function linuxHost(
   { engine: shared, vmware, ...libvirt }: LinuxHostOptions = {},
 ): Host {
   const machine = new LinuxMachine(runner);
-  const alone = aloneConfig();
+  const config = configAtStart();
+  const alone = isAlone(config) ? config : undefined;
   const own = join(runFolder, aloneFolder);
   const folders = { kept: join(hostPaths.state, documentsFolder), run: join(own, documentsFolder) };
   const engine = shared ?? (alone === undefined ? pacemaker(runner) : aloneEngine(alone, folders));
@@ -73,7 +77,7 @@ export function linuxHost(
     config: () => readHostConfig(),
     clusterKey: () => readClusterKey(),
     peers: peersOf(() => host),
-    heartbeats: linuxHeartbeats(runFolder),
+    heartbeats: { ...linuxHeartbeats(runFolder), fencedRun: () => fencedRun(runner) },
     messenger: linuxMessenger(runner, version),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
     vmware: vmware ?? linuxVmware(runner),
@@ -89,6 +93,7 @@ export function linuxHost(
     },
     log,
   };
+  if (hasCopiedDisks(config)) useCopiedDisks(host, bindMounts(runner, host.quorumDisks));
   return host;
 }
 

@@ -6,7 +6,7 @@ import { startInOpenVirsh } from './linux/runner/openVirsh.ts';
 import { startAsChild } from './linux/runner/startTool.ts';
 
 export const isAgent = process.argv[2] === 'agent';
-export const isBackupRun = /^backup (run |work back-up)/.test(process.argv.slice(2).join(' '));
+export const isBackupRun = /^backup (run |work (back-up|replicate))/.test(process.argv.slice(2).join(' '));
 
 // On a host without perl, they start their tools themselves.
 const hasLauncher = (isAgent || isBackupRun) && existsSync('/usr/bin/perl') && existsSync(hostPaths.launcher);
@@ -18,7 +18,7 @@ const hasLauncher = (isAgent || isBackupRun) && existsSync('/usr/bin/perl') && e
 export const runner = new ChildRunner(
   startInOpenVirsh({
     start: hasLauncher ? startThroughLauncher(hostPaths.launcher) : startAsChild,
-    most: isAgent ? 8 : 1,
+    most: isAgent ? 8 : process.argv[4] === 'replicate' ? 3 : 1,
     isUrgent: isBackupRun,
   }),
 );

@@ -1,12 +1,13 @@
 import type { HostSurvey, SurveyedVm } from '../contract/host-api/survey.ts';
 import type { TrialDevice } from '../contract/vm/trial.ts';
 import type { PlanHost, PlanVm } from './input.ts';
+import { tiedToReplica } from './replicas.ts';
 import { compareText } from './restartOrder.ts';
 
 /** A host with its VMs, from its current survey or the last known one. */
 export interface SurveyedHost
   extends Omit<HostSurvey, 'at' | 'defined' | 'shutDown' | 'rejoining' | 'running'> {
-  running: readonly (SurveyedVm & Pick<PlanVm, 'unprotected'>)[];
+  running: readonly (SurveyedVm & Pick<PlanVm, 'unprotected'> & { replicated?: true | undefined })[];
 }
 
 /** A host without known figures. */
@@ -60,12 +61,13 @@ export function fromSurveys(
   const vms = new Map<string, PlanVm>();
   const tried = trialsOf(surveys);
   for (const { host, running } of [...surveys].sort((a, b) => compareText(a.host, b.host))) {
-    for (const { starting, cpuPercent, ...vm } of running) {
+    for (const { starting, cpuPercent, replicated, ...vm } of running) {
       const known = vms.get(vm.uuid);
       if (known !== undefined && (known.starting !== true || starting)) continue;
       const measured = cpuPercent === undefined ? {} : { cpuPercent };
       const trials = withTrials(tried(vm.uuid));
-      vms.set(vm.uuid, { ...vm, ...measured, ...trials, host, ...(starting ? { starting } : {}) });
+      const made = { ...vm, ...measured, ...trials, host, ...(starting ? { starting } : {}) };
+      vms.set(vm.uuid, replicated === true ? tiedToReplica(made, surveys) : made);
     }
   }
   return {

@@ -37,6 +37,8 @@ export interface PlanVm {
   starting?: boolean;
   /** Why it can only start on the host it ran on. Absent if it can start elsewhere. */
   unprotected?: string | undefined;
+  /** The replica from which it would start. */
+  replica?: { host: string; lossS: number } | undefined;
   /** Hosts that cannot run this VM, and why: its start failed there, a bridge is missing … */
   excludedHosts?: readonly { host: string; reason: string }[];
   /** Hosts on which a trial of it succeeded. They are preferred to others. */

@@ -80,6 +80,7 @@ export function writePlan(
       ...common,
       outcome: 'start',
       host: hostName(problem, host),
+      ...(entry.vm.replica?.host === hostName(problem, host) && { losesS: entry.vm.replica.lossS }),
       position,
       ...over,
       ...(yielded.length === 0 ? {} : { yielded }),

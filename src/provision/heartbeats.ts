@@ -7,10 +7,10 @@ const RISK = 'A failover then relies on the fencing alone, or waits for an admin
 /** Whether one host hears every host on the shared storage, itself included. One folder is enough for a failover. Pure. */
 export function judgeHeartbeats(
   host: string,
-  cluster: Pick<ClusterSection, 'alone' | 'heartbeats'> | undefined,
+  cluster: Pick<ClusterSection, 'alone' | 'heartbeats' | 'sharesNothing'> | undefined,
   names: readonly string[],
 ): Finding[] {
-  if (cluster === undefined || cluster.alone === true) return [];
+  if (cluster === undefined || cluster.alone === true || cluster.sharesNothing === true) return [];
   if (cluster.heartbeats === undefined) {
     return [
       {

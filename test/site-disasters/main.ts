@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseSequence, textOf } from './case/sequence.ts';
 import { kindOf, overused } from './judge/verdict.ts';
 import { Players } from './run/players.ts';
@@ -18,12 +18,13 @@ const command = new Command('npm run disasters --')
   .option('--cases <count>', 'how many to draw', whole, 200)
   .option('--seed <number>', 'a new one in each run', whole, randomInt(2 ** 31))
   .option('--case <number>', 'replay this one of the seed', whole)
+  .addOption(new Option('--sites <kind>', 'draw only these').choices(['plain', 'esxi', 'replica']))
   .option('--shrink <count>', 'how many failures of each kind to shrink', whole, 1)
   .option('--jobs <count>', 'processes', whole, availableParallelism())
   .option('--verbose', 'in a replay, also print the logs of the host programs')
   .parse();
 const options = command.opts<
-  Record<'cases' | 'seed' | 'shrink' | 'jobs', number> & { case?: number; verbose?: boolean }
+  Record<'cases' | 'seed' | 'shrink' | 'jobs', number> & { case?: number; sites?: string; verbose?: boolean }
 >();
 
 async function replay(players: Players, request: Request): Promise<void> {
@@ -54,6 +55,7 @@ async function draw(players: Players): Promise<void> {
   if (tally.failures.size > 0 || tooOften.length > 0) process.exitCode = 1;
 }
 
+if (options.sites !== undefined) process.env.MINIME_SITES = options.sites;
 const sequences = command.args.map(parseSequence);
 const players = await Players.start();
 try {

@@ -102,7 +102,8 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
 
   const requireDeployable = (hostIds: readonly string[]): void =>
     refuseDeployedEmbedded(sessions, hostIds, embedded());
-  const hostIdsOf = ({ hosts }: DeploymentSpec) => hosts.map(({ hostId }) => hostId);
+  const hostIdsOf = ({ hosts, witness }: DeploymentSpec) =>
+    [...hosts, ...(witness === undefined ? [] : [witness])].map(({ hostId }) => hostId);
   const memberIds = (cluster: KnownCluster) => cluster.ref.members.map((member) => member.hostId);
   const changesOf = (cluster: KnownCluster) => [cluster.ref.clusterId, ...memberIds(cluster)];
   const aloneNameOf = async (hostId: string): Promise<string> => {

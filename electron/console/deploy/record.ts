@@ -23,7 +23,11 @@ export function formatRecord(record: DeploymentRecord): string {
 
 /** Inventory ids are only valid in the console that assigned them. */
 function withoutInventory(spec: DeploymentSpec): DeploymentSpec {
-  return { ...spec, hosts: spec.hosts.map((host) => ({ ...host, hostId: '' })) };
+  return {
+    ...spec,
+    ...(spec.witness && { witness: { ...spec.witness, hostId: '' } }),
+    hosts: spec.hosts.map((host) => ({ ...host, hostId: '' })),
+  };
 }
 
 /**

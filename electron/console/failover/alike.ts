@@ -41,6 +41,7 @@ function sameVm(a: PlanVm, b: PlanVm | undefined): boolean {
     a.memory === b.memory &&
     a.vcpus === b.vcpus &&
     a.unprotected === b.unprotected &&
+    isDeepStrictEqual(a.excludedHosts, b.excludedHosts) &&
     (a.cpuPercent === undefined) === (b.cpuPercent === undefined) &&
     Math.abs((a.cpuPercent ?? 0) - (b.cpuPercent ?? 0)) <= CPU_OF_CORE_PERCENT
   );

@@ -66,6 +66,7 @@ const titles: Record<SectionName, string> = {
   history: 'past failovers',
   backups: 'backups',
   trials: 'trial starts',
+  replicas: 'replicas',
   vmware: 'VMware hosts',
 };
 

@@ -132,7 +132,10 @@ function createSnapshotCalls({ sessions, operations, editor: by }: VmCallsOption
   };
 }
 
-type CopyCalls = Pick<CallHandlers, 'copies.preview' | 'copies.decide' | 'copies.stop'>;
+type CopyCalls = Pick<
+  CallHandlers,
+  'copies.preview' | 'copies.decide' | 'copies.stop' | `replica.${'set' | 'start' | 'discard'}`
+>;
 
 function createCopyCalls({ sessions, editor: by }: VmCallsOptions): CopyCalls {
   // The host asks all others several times, and waits for each one that is silent.
@@ -142,6 +145,12 @@ function createCopyCalls({ sessions, editor: by }: VmCallsOptions): CopyCalls {
       askMember(sessions, clusterId, node, 'copies.preview', decision, patiently),
     'copies.decide': ({ clusterId, node, ...decision }) =>
       askMember(sessions, clusterId, node, 'copies.decide', { ...decision, by }, patiently),
+    'replica.set': ({ clusterId, node, ...request }) =>
+      askMember(sessions, clusterId, node, 'replica.set', { ...request, by }, patiently),
+    'replica.start': ({ clusterId, node, ...request }) =>
+      askMember(sessions, clusterId, node, 'replica.start', { ...request, by }, patiently),
+    'replica.discard': ({ clusterId, node, ...request }) =>
+      askMember(sessions, clusterId, node, 'replica.discard', { ...request, by }, patiently),
     'copies.stop': ({ clusterId, node, ...request }) =>
       askMember(sessions, clusterId, node, 'copies.stop', { ...request, by }, patiently),
   };

@@ -25,7 +25,7 @@ export const desktopSuites: readonly LongSuite[] = [
     needs: ['chromium'],
     runs: [
       e2e('backup-screens', 'embedded-deployment', 'embedded-screens'),
-      e2e('embedded-vault', 'embedded-vmware', 'priorities', 'small-windows', 'vm-list'),
+      e2e('embedded-vault', 'embedded-vmware', 'priorities', 'replicas', 'small-windows', 'vm-list'),
     ],
     minutes: 7,
     guards: ['src/ui', 'test/e2e', 'test/ui'],

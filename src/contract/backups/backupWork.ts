@@ -13,6 +13,7 @@ import {
 } from './backup.ts';
 import { pointSummarySchema } from './backupStatus.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
+import { replicaWork } from './replicaWork.ts';
 import { sameDiskSchema } from './sameDisk.ts';
 import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';
 import { vaultWork } from './vaultWork.ts';
@@ -261,6 +262,7 @@ export const maxExactBytes = 8 * 2 ** 30;
 
 export const backupWork = {
   ...vaultWork,
+  ...replicaWork,
   /** `make`: create a repository if the folder is empty or can be created. */
   look: {
     params: inRepository.extend({ make: z.boolean(), onSystemDisk: z.boolean() }),

@@ -116,6 +116,8 @@ export const engineTimingSchema = z.object({
   tokenMs: z.number().optional(),
   /** Corosync: milliseconds that the hosts then take to agree on the members. */
   consensusMs: z.number().optional(),
+  /** Corosync: milliseconds that a host then waits for the vote of the witness. */
+  witnessMs: z.number().optional(),
   /** SBD: a host resets itself if its watchdog is not fed for this many seconds. */
   watchdogS: z.number().optional(),
   /** SBD: seconds after which a poison pill counts as delivered. */
@@ -151,6 +153,17 @@ export const clusterSectionSchema = z.object({
    * the other one could be running them.
    */
   waitsFor: z.string().optional(),
+  /** The machine that gives two hosts a third vote. */
+  witness: z
+    .object({
+      /** Its name or address. */
+      address: z.string(),
+      /** Whether this host has its vote now. */
+      votes: z.boolean(),
+    })
+    .optional(),
+  /** Set if the hosts have no shared folder, and so no heartbeat on one. */
+  sharesNothing: z.literal(true).optional(),
   /** All hosts of the cluster, also those that are down. */
   members: z.array(memberSchema),
   /** The heartbeat links of this host. */

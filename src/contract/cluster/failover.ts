@@ -21,6 +21,8 @@ export const startAttemptSchema = z.object({
    * result.
    */
   outcome: z.enum(['running', 'failed', 'hung', 'unknown']).optional(),
+  /** Set if it started from a replica: the seconds of its last writes that are lost, at most. */
+  lostS: z.number().optional(),
   /** Why it failed, in words for the admin. */
   reason: z.string().optional(),
 });

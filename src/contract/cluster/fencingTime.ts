@@ -22,3 +22,16 @@ export function expectedFencingS(cluster: Pick<ClusterSection, 'fencing' | 'timi
   const waitS = configuredS === undefined || configuredS <= 0 ? 2 * watchdogS : configuredS;
   return waitS + defaults.beyondWaitS;
 }
+
+/** SBD distrusts a wait for the witness that is longer than its watchdog's timeout. */
+export const witnessTimes = { timeoutMs: 3000, syncMs: 5000 };
+
+/**
+ * Seconds after which the host that lost the vote of the witness has reset itself. With 5 s for both, the slowest of the
+ * lab took 14.1 s from when the split was noticed.
+ */
+export const witnessWaitS = (watchdogS: number, consensusMs: number, syncMs = witnessTimes.syncMs): number =>
+  Math.ceil(syncMs / 1000 + watchdogS + Math.max(6, 2 + consensusMs / 1000));
+
+/** Pacemaker's fence agent in a cluster that has no device. */
+export const askAdminAgent = 'fence_minime_admin';

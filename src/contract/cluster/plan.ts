@@ -71,6 +71,8 @@ export const plannedStartSchema = z.object({
   position: z.number().int().positive(),
   /** Set if its host exceeds its CPU threshold after the start. */
   overCpu: z.object({ percentAfter: percent, threshold: percent }).optional(),
+  /** Set if it starts from a replica: the seconds of its last writes that this lacks. */
+  losesS: z.number().optional(),
   /** Rules that were not kept for it. Absent if all were kept. */
   yielded: z.array(yieldedRuleSchema).min(1).optional(),
   /** Every other host, judged with the rest of the plan in place. */

@@ -1,3 +1,4 @@
+import { lossInWords } from '../vm/replicas.ts';
 import type { PlannedStart, PlannedStaysDown, Refusal, RefusalReason } from './plan.ts';
 
 /** Texts for the planner's reasons. Screens, records and mails use the same ones. */
@@ -100,13 +101,20 @@ export function overCpuText({ host, overCpu }: Pick<PlannedStart, 'host' | 'over
   return `over the CPU threshold: ${host} would use ${cpuOverText(overCpu.percentAfter, overCpu.threshold)}`;
 }
 
-/** One sentence for each group rule that is broken for a VM that starts. */
-export function yieldedTexts({ host, yielded = [] }: Pick<PlannedStart, 'host' | 'yielded'>): string[] {
-  return yielded.map((rule) => {
+/** One sentence for each group rule that is broken for a VM that starts, and for what it loses. */
+export function yieldedTexts({
+  host,
+  yielded = [],
+  losesS,
+}: Pick<PlannedStart, 'host' | 'yielded' | 'losesS'>): string[] {
+  const rules = yielded.map((rule) => {
     const why =
       rule.kind === 'keep-apart' ? `it shares ${host} with ${rule.vm}` : `${rule.vm} is on ${rule.on}`;
     return `Rule "${rule.rule}" is broken so that no VM stays down: ${why}.`;
   });
+  return losesS === undefined
+    ? rules
+    : [...rules, `It starts from its replica, and loses about ${lossInWords(losesS)}.`];
 }
 
 /** Why a VM stays down, in one sentence. The reasons of each host are in `refused`. */

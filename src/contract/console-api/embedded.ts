@@ -135,6 +135,8 @@ export const embeddedOptionsSchema = z.object({
   speed: z.number().min(1).max(100).default(1),
   /** Creates hosts without high availability, to try out deployment. */
   bare: z.boolean().default(false),
+  /** All VMs have local disks and replicas. Not with `bare`, and only for three hosts or more. */
+  sharesNothing: z.boolean().optional(),
   /** Adds two ESXi hosts, unless `bare`. Default: only to three hosts with their usual VMs. */
   esxi: z.boolean().optional(),
 });

@@ -1,5 +1,6 @@
 import type { Finding } from '../finding.ts';
 import type { DeploymentSpec } from './deployment.ts';
+import { usesSbd } from './deployment.ts';
 
 /**
  * Returns warnings about the admin's choices, to be shown before deployment. Findings of severity `error`
@@ -9,7 +10,18 @@ export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): F
   const names = hosts.map(({ nodeName }) => nodeName).join(', ');
   const links = Math.min(...hosts.map((host) => host.linkAddresses.length));
   return [
-    ...(fencing.method !== 'agent' && fencing.watchdog === 'none'
+    ...(fencing.method === 'manual'
+      ? [
+          {
+            id: 'fenced-by-admin' as const,
+            severity: 'warning' as const,
+            title: 'No failover begins until an admin confirms that the host is off.',
+            cause: 'Without fencing, a host cannot tell whether the other is dead or only cut off.',
+            remedy: 'Add a witness, which can be any small Linux machine, or use the management boards.',
+          },
+        ]
+      : []),
+    ...(usesSbd(fencing) && fencing.watchdog === 'none'
       ? [
           {
             id: 'no-watchdog' as const,

@@ -32,7 +32,7 @@ describe('a deployment spec', () => {
     ['a folder above its own', { sharedFolders: ['/srv/../etc'] }],
     ['a folder with a newline', { sharedFolders: ['/srv\n/etc'] }],
     ['a relative folder', { sharedFolders: ['srv'] }],
-    ['no shared folder', { sharedFolders: [] }],
+    ['a witness whose address has a second line', { witness: { hostId: 'pi', address: 'pi\ntls: off' } }],
     ['a poison-pill disk outside /dev', { fencing: { ...spec.fencing, devices: ['/etc/passwd'] } }],
     [
       'a poison-pill disk that leaves /dev',

@@ -34,6 +34,8 @@ export const fencingChoiceSchema = z.discriminatedUnion('method', [
     watchdogS,
   }),
   z.object({ method: z.literal('sbd-watchdog'), watchdog: watchdogChoice, watchdogS }),
+  /** No device: a failover waits until an admin confirms that the host is off. */
+  z.object({ method: z.literal('manual') }),
   z.object({
     method: z.literal('agent'),
     agent: agentName,
@@ -61,6 +63,8 @@ export const quorumDiskChoiceSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('device'), devices: z.record(z.string(), devicePath) }),
   /** Image files `quorum-<node>.img` in a folder of shared storage. */
   z.object({ kind: z.literal('image'), folder: absolutePath, sizeMiB: z.number().int().min(32).max(4096) }),
+  /** Kept by a majority of the hosts, on their own disks. */
+  z.object({ kind: z.literal('copies') }),
 ]);
 
 /** The admin's choices in the wizard. Scripts can deploy with the same document. */
@@ -87,13 +91,23 @@ export const deploymentSpecSchema = z.object({
   quorumDisks: quorumDiskChoiceSchema,
   fencing: fencingChoiceSchema,
   /** Folders that contain the disks of VMs, verified to be the same on all hosts. */
-  sharedFolders: z.array(absolutePath).min(1),
+  sharedFolders: z.array(absolutePath),
+  /** A third machine that gives two hosts a third vote. `hostId`: in the inventory. `address`: at which the hosts reach it. */
+  witness: z
+    .object({
+      hostId: z.string(),
+      address: z.string().regex(/^[\w.:][\w.:-]{0,252}$/, 'Enter a name or an IP address.'),
+    })
+    .optional(),
   /** Null-modem cables between pairs of hosts, for one more heartbeat. */
   serialCables: z.array(serialCableSchema).max(64).optional(),
 });
 
 export type DeploymentSpec = z.infer<typeof deploymentSpecSchema>;
 export type FencingChoice = z.infer<typeof fencingChoiceSchema>;
+
+export type SbdChoice = Extract<FencingChoice, { watchdog: unknown }>;
+export const usesSbd = (fencing: FencingChoice): fencing is SbdChoice => 'watchdog' in fencing;
 
 const serialPortSchema = z.object({
   path: z.string(),

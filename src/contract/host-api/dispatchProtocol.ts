@@ -3,11 +3,13 @@ import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
+import { beatSchema } from '../cluster/heartbeats.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { sightingSchema } from '../vm/copies.ts';
 import { passedDeviceSchema } from '../vm/passedDevice.ts';
+import { replicasSectionSchema } from '../vm/replicas.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
@@ -47,6 +49,8 @@ export const dispatchCalls = {
       definition: z.base64(),
       timeoutS: z.number().int().positive(),
       until: z.number(),
+      /** Its disks are local, so on another host than `home` it starts only from a replica. */
+      replicated: z.literal(true).optional(),
     }),
     result: startOutcomeSchema,
   },
@@ -269,6 +273,28 @@ export const dispatchCalls = {
     params: nothing,
     result: z.object({ status: backupsSectionSchema.pick({ vms: true, repositories: true }).optional() }),
   },
+  /** Stores a ballot, or with it the content of a quorum disk. `lacking`: files to send first. `signed`: what this host has, unless it took content. */
+  'diskCopy.store': {
+    params: z.object({ home: nodeNameSchema, signed: signedEntry, files: z.array(z.base64()).max(10_000) }),
+    result: z.object({
+      isOutvoted: z.boolean(),
+      lacking: z.array(z.string()),
+      signed: signedEntry.optional(),
+    }),
+  },
+  'diskCopy.file': {
+    params: z.object({ home: nodeNameSchema, name: z.hash('sha256') }),
+    result: z.object({ file: z.base64().optional() }),
+  },
+  /** Whether the calling host would reset itself without quorum. `at`: of the pledge that this host has now. */
+  'host.pledge': { params: beatSchema.omit({ marks: true }), result: z.object({ at: z.number() }) },
+  'replica.list': { params: nothing, result: replicasSectionSchema },
+  /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
+  'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },
+  /** The mark of the new copy, once the migration can begin. */
+  'replica.placed': { params: uuid, result: z.object({ mark: z.uuid().optional() }) },
+  /** That migration has ended, well or not. */
+  'replica.migrated': { params: uuid.extend({ pass: z.uuid() }), result: nothing },
   /** Whether this host is copying to a vault. Those that are share its upload limit. */
   'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
 } as const;

@@ -13,6 +13,7 @@ import { policySchema } from '../cluster/policy.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../vm/copies.ts';
+import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../vm/replicas.ts';
 import { trialObstacleSchema } from '../vm/trial.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { migrationTargetSchema } from '../vm/vmMigration.ts';
@@ -189,6 +190,11 @@ export const hostCalls = {
   'copies.decide': { params: copyDecisionSchema.extend({ by }), result: empty },
   /** Stops a copy that is not the VM. Does not wait for its guest. Rejects with `conflict` if it is the VM. */
   'copies.stop': { params: copyStopSchema.extend({ by }), result: empty },
+  'replica.set': { params: replicaChangeSchema.extend({ by }), result: empty },
+  /** Starts a VM whose host is off from this host's replica, or tells what that would lose. */
+  'replica.start': { params: replicaStartSchema.extend({ by }), result: replicaLossSchema },
+  /** Gives up the disks that a VM had here before its failover. */
+  'replica.discard': { params: z.object({ uuid: vmUuidSchema, by }), result: empty },
   /** What a VM of this host needs from any host on which it starts. Rejects with `not-found`. */
   'vm.needs': {
     params: z.object({ uuid: vmUuidSchema }),

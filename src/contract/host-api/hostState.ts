@@ -8,6 +8,7 @@ import { notificationViewSchema } from '../cluster/notifications.ts';
 import { policySchema } from '../cluster/policy.ts';
 import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
+import { replicasSectionSchema } from '../vm/replicas.ts';
 import { trialsSectionSchema } from '../vm/trial.ts';
 import { pauseSchema, vmStates } from '../vm/vm.ts';
 import { selfTestStateSchema } from './selfTest.ts';
@@ -90,7 +91,11 @@ export const loadSectionSchema = z.object({
 export const protectionSchema = z.object({
   /** Set on a single host, which restarts the VM only after a crash. */
   alone: z.literal(true).optional(),
-  /** False if a finding is an error, so that the VM could not start on another host, or is `vm-not-proved`. */
+  /** Set if another host would start it from a replica. */
+  replicated: z.literal(true).optional(),
+  /** The host that has that replica. */
+  replicaOn: z.string().optional(),
+  /** False if a finding is an error, so that the VM could not start on another host, or is `vm-not-proved` or about its replica. */
   protected: z.boolean(),
   /** What prevents or endangers a start on another host. */
   findings: z.array(findingSchema),
@@ -360,6 +365,8 @@ export const sectionSchemas = {
   /** Jobs, repositories, and the backups of this host. */
   backups: backupsSectionSchema,
   trials: trialsSectionSchema,
+  /** The replicas that this host sends and keeps. */
+  replicas: replicasSectionSchema,
   /** The VMware hosts that the cluster looks after, and moves from them to KVM. */
   vmware: vmwareSectionSchema,
 } as const;

@@ -36,8 +36,8 @@ export const hostConfigSchema = z.object({
     z.object({
       /** The host that it belongs to. */
       home: z.string(),
-      /** A block device, or an image file. */
-      kind: z.enum(['device', 'image']),
+      /** A block device, an image file, or copies on the hosts themselves. */
+      kind: z.enum(['device', 'image', 'copies']),
       /** Device path, or path of the image file on shared storage. */
       source: z.string(),
     }),
@@ -70,3 +70,6 @@ export type HostConfig = z.infer<typeof hostConfigSchema>;
 
 /** True for a single host. Earlier releases do not know its fence method, so they take the file for a newer one and leave it. */
 export const isAlone = (config: HostConfig | undefined): boolean => config?.fencing.method === 'none';
+
+export const hasCopiedDisks = (config: HostConfig | undefined): boolean =>
+  config?.quorumDisks[0]?.kind === 'copies';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { heardSchema } from '../cluster/heartbeats.ts';
+import { heldReplicaSchema } from '../vm/replicas.ts';
 import { surveyedTrialSchema } from '../vm/trial.ts';
 
 /**
@@ -81,6 +82,8 @@ export const hostSurveySchema = z.object({
   inDoubt: z.array(vmInDoubtSchema).optional(),
   /** Results of trials of other hosts' VMs on this host. */
   trials: z.array(surveyedTrialSchema).optional(),
+  /** The replicas that it keeps. */
+  replicas: z.array(heldReplicaSchema).optional(),
 });
 
 /**
@@ -132,6 +135,8 @@ export const wantedVmSchema = z.object({
   cpuPercent: z.number().nonnegative().optional(),
   /** Why it cannot be started on another host. Absent if it can. */
   unprotected: z.string().optional(),
+  /** Set if its disks are local, so that another host starts it only from a replica. */
+  replicated: z.literal(true).optional(),
   /** Hosts that lack something that it needs, and what. */
   unfit: z.array(z.object({ host: z.string(), reason: z.string() })).optional(),
 });

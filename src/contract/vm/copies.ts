@@ -71,6 +71,8 @@ const generationSchema = z.object({
   point: z.string().max(100).optional(),
   /** The copy whose definition it has overwritten, as a roll-back does. */
   overwrote: copyId.optional(),
+  /** Set if it was a replica of the copy before: the seconds of writes that it lacks at most. */
+  lostS: z.number().optional(),
 });
 export type Generation = z.infer<typeof generationSchema>;
 
@@ -109,7 +111,14 @@ export const copyEntrySchema = z.object({
   ancestors: z.array(id).max(keptAncestors),
   /** Until when other copies were the VM, newest first. Without `id`: whatever was there before the first generation. */
   former: z
-    .array(z.object({ id: copyId.optional(), until: z.number(), overwritten: z.literal(true).optional() }))
+    .array(
+      z.object({
+        id: copyId.optional(),
+        until: z.number(),
+        overwritten: z.literal(true).optional(),
+        replicated: z.literal(true).optional(),
+      }),
+    )
     .max(keptFormerCopies),
   /** Generations that were written without knowledge of `current`. An admin has to choose. */
   rivals: z.array(generationSchema).max(keptFormerCopies),

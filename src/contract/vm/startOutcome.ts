@@ -2,7 +2,8 @@ import { z } from 'zod';
 
 /** How the start of a VM on a host ended. */
 export const startOutcomeSchema = z.discriminatedUnion('outcome', [
-  z.object({ outcome: z.literal('running') }),
+  /** `lostS`: set if it runs from a replica: the seconds of writes that are lost at most. */
+  z.object({ outcome: z.literal('running'), lostS: z.number().optional() }),
   /** The VM is confirmed not to run. */
   z.object({ outcome: z.literal('failed'), reason: z.string() }),
   /**

@@ -73,15 +73,20 @@ export const surveyedTrialSchema = z.object({
   /** Why the VM cannot start there, as text to follow a colon. Absent if it can. */
   failure: z.string().optional(),
   devices: z.array(trialDeviceSchema).optional(),
+  /** Set if its disks were left to its replica. */
+  replicated: z.literal(true).optional(),
 });
 export type SurveyedTrial = z.infer<typeof surveyedTrialSchema>;
 
 /** Oldest first, so that the last one of several that count the same devices is right. */
-export const surveyedTrials = (trials: readonly Trial[]): SurveyedTrial[] =>
+export const surveyedTrials = (
+  trials: readonly (Trial & Pick<SurveyedTrial, 'replicated'>)[],
+): SurveyedTrial[] =>
   [...trials]
     .sort((a, b) => a.at - b.at)
-    .map(({ uuid, obstacles, devices }) => ({
+    .map(({ uuid, obstacles, devices, replicated }) => ({
       uuid,
+      ...(replicated && { replicated }),
       ...(obstacles.length === 0 ? {} : { failure: obstacles.map(({ title }) => title).join('; ') }),
       ...(devices === undefined ? {} : { devices }),
     }));

@@ -19,7 +19,7 @@ const lookMs = 2000;
  */
 export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): BackupSource => ({
   ...hypervisorVms(host.hypervisor),
-  snapshot: async (vm, { last, excluded }) => {
+  snapshot: async (vm, { last, excluded, repositoryId }) => {
     const disk = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid)?.spec.disks[0];
     const guest = disk?.source?.kind === 'file' ? cluster.guests.on(disk.source.path, boot.host) : undefined;
     if (disk === undefined || guest === undefined)
@@ -31,9 +31,12 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
         message: `Another process has locked the disk of ${vm.name}.`,
       });
     const mustContinue = jobGuard(boot, guest);
-    const checkpoint = `embedded-${randomBytes(4).toString('hex')}`;
-    const changed = guest.changes?.since === last ? guest.changes.blocks : undefined;
-    guest.changes = { since: checkpoint, blocks: new Set() };
+    const checkpoint = `embedded-${repositoryId}-${randomBytes(4).toString('hex')}`;
+    guest.bitmaps ??= new Map();
+    const { bitmaps } = guest;
+    // Also what the guest writes while its disk is read.
+    const changed = bitmaps.get(last ?? '');
+    bitmaps.set(checkpoint, new Set());
     const content = await contentOf(cluster.at(guest.disk, boot.host));
     return {
       disks: [{ target: disk.target }],
@@ -57,11 +60,7 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
       explain: (error) => Promise.reject(error as Error),
       confirm: async () => mustContinue(),
       end: async () => undefined,
-      release: async (hasPoint) => {
-        // Without a new point, libvirt keeps the last checkpoint.
-        if (hasPoint || last === null || changed === undefined || guest.changes?.since !== checkpoint) return;
-        guest.changes = { since: last, blocks: new Set([...changed, ...guest.changes.blocks]) };
-      },
+      release: async (hasPoint) => void bitmaps.delete(hasPoint ? (last ?? '') : checkpoint),
     };
   },
 });

@@ -4,6 +4,7 @@ import { blockBytes, isZero } from '../../host/backup/images/blocks.ts';
 import type { Images } from '../../host/backup/images/images.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import { type DiskReader } from '../../host/backup/targets/repository/repository.ts';
+import { withFile } from '../world/guestDisks.ts';
 
 /**
  * Images without QEMU, which the console's machine may not have. All are raw, and a clone copies the blocks
@@ -26,6 +27,7 @@ export const plainImages = (at: Images['at']): Images => ({
     if (format !== 'raw') throw onlyRaw(format);
     await (await RawImage.create(path, size)).close();
   },
+  grow: ({ path }, size) => withFile(path, 'r+', (file) => file.truncate(size)),
   open: ({ path }, mode) => RawImage.open(path, mode),
   vmFormat: 'raw',
   at,

@@ -15,6 +15,7 @@ import type { Host } from '../../host/host.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import type { Boot } from '../world/boot.ts';
 import { type Program, portIn } from '../world/life.ts';
+import { embeddedReplication } from './embeddedReplication.ts';
 import { embeddedStores } from './embeddedVault.ts';
 import { guestBoots } from './guestBoots.ts';
 import { embeddedSource } from './guestViews.ts';
@@ -23,6 +24,7 @@ import { withRealPoints } from './realPoints.ts';
 
 /** Reading the changes of a disk takes this share of the time for all of it. */
 const changedShare = 0.25;
+const passMs = 500;
 
 /** The counterpart of `linuxPlatform`. Copies take time, and end when the worker is cancelled or dies. */
 export function workerPlatform(
@@ -50,7 +52,8 @@ export function workerPlatform(
     ...plain,
     create: async (file, size) => {
       await create(file, size);
-      await host.clock.sleep(diskCopyMs, signal).catch(() => signal.throwIfAborted());
+      if (!file.path.includes('.minime-replicas'))
+        await host.clock.sleep(diskCopyMs, signal).catch(() => signal.throwIfAborted());
     },
     layer: async ({ backing, ...file }, size) => {
       const from = await fileOf(backing);
@@ -65,8 +68,9 @@ export function workerPlatform(
     mustServe: async (image) => void (await fileOf(image)),
     open: async (file, mode) => {
       const image = await plain.open(file, mode);
-      worker.life.onEnd(() => void image.close());
-      return portIn(worker.life, image);
+      const close = image.close.bind(image);
+      const forget = worker.life.onEnd(() => void close());
+      return portIn(worker.life, Object.assign(image, { close: () => close().finally(forget) }));
     },
   };
   return {
@@ -74,6 +78,13 @@ export function workerPlatform(
     images: portIn(worker.life, images),
     source: takingTime(withVmware(host, embeddedSource(host, cluster, boot)), host, diskCopyMs),
     openStore,
+    replication: async () =>
+      portIn(
+        worker.life,
+        embeddedReplication(cluster, boot, worker.life, (there, program) =>
+          workerPlatform(cluster, there, program, new AbortController().signal),
+        ),
+      ),
     boots: guestBoots(host, cluster.guests, (image) =>
       diskOf(image).then(({ repository, disk }) => repository.openDisk(disk)),
     ),
@@ -101,7 +112,10 @@ const takingTime = (source: BackupSource, { clock }: Host, wholeMs: number): Bac
     return {
       ...snapshot,
       open: async (target, what) => {
-        await clock.sleep(what === 'all' ? wholeMs : wholeMs * changedShare, ended.signal);
+        await clock.sleep(
+          options.alwaysTracks === true ? passMs : what === 'all' ? wholeMs : wholeMs * changedShare,
+          ended.signal,
+        );
         return await snapshot.open(target, what);
       },
       end: () => {

@@ -8,7 +8,7 @@ import { embeddedPlatform } from '../world/domains.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import type { Guests } from '../world/guests.ts';
 import { cpuTime } from '../world/power.ts';
-import { isShared, sharedFolder } from '../world/sharedStorage.ts';
+import { isShared, localFolder, sharedFolder } from '../world/sharedStorage.ts';
 
 const storageBytes = 2 * 1024 ** 4;
 const lockedFile = '.minime-lock';
@@ -103,7 +103,10 @@ export class EmbeddedMachine implements Machine {
   }
 
   async space(folder: string): Promise<{ size: number; free: number }> {
-    const isFull = folder === sharedFolder && this.#guests.storageFull;
+    const isFull =
+      folder === localFolder
+        ? this.#host.isFull === true
+        : folder === sharedFolder && this.#guests.storageFull;
     return { size: storageBytes, free: isFull ? 0 : Math.round(storageBytes * 0.6) };
   }
 

@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 import type { HostConfig } from '../../contract/host-api/manifest.ts';
+import { workingFolder } from '../../host/disk-copies/copiedDisks.ts';
+import { type Host } from '../../host/host.ts';
 import * as diskErrors from '../../host/linux/quorum-disk/diskErrors.ts';
 import { checkOwner, checkWritable, claimDisk } from '../../host/linux/quorum-disk/diskFiles.ts';
 import type { Files } from '../../host/ports/files.ts';
 import type { MountedDisk, QuorumDisks } from '../../host/ports/quorumDisks.ts';
+import { type FolderMounts } from '../../host/ports/quorumDisks.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
@@ -138,3 +141,18 @@ export class EmbeddedQuorumDisks implements QuorumDisks {
     return 'Its storage does not answer.';
   }
 }
+
+/** For hosts that share nothing. */
+export const embeddedMounts = (host: Pick<Host, 'paths'>, { mounts }: Boot): FolderMounts => ({
+  folderOf: (home) => workingFolder(host, home),
+  mounted: async () =>
+    [...mounts].map((home) => ({
+      home,
+      folder: workingFolder(host, home),
+      source: 'tmpfs',
+      readOnly: false,
+    })),
+  usage: async () => ({ size: quorumDiskBytes, used: 0 }),
+  attach: async (home) => void mounts.add(home),
+  detach: async (home) => void mounts.delete(home),
+});

@@ -1,9 +1,14 @@
+import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { MinimeError } from '../../contract/errors.ts';
+import { blockBytes } from '../../host/backup/images/blocks.ts';
+import { withCopyMark } from '../../host/linux/libvirt/definitions/copyMark.ts';
 import type { MigrationOptions } from '../../host/ports/hypervisor.ts';
 import { takeExpected } from '../../host/run-files/expectedVms.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import { sleepOn } from '../time/worldClock.ts';
+import { overlayBitmap } from '../world/bitmaps.ts';
 import type { Boot, Instance } from '../world/boot.ts';
+import { type Guest } from '../world/boot.ts';
 import { type Domain, domainOf } from '../world/domains.ts';
 import { lostPoint } from './pull.ts';
 
@@ -22,7 +27,7 @@ export async function migrate(
   target: string,
   options: MigrationOptions,
 ): Promise<void> {
-  const migration = new Migration(cluster, source, uuid, target);
+  const migration = new Migration(cluster, source, uuid, target, options.overlays?.mark);
   const { vm, domain, to } = migration.parts();
   vm.migrations++;
   if (!(await isExpected(cluster, to, source.host, uuid)))
@@ -44,8 +49,11 @@ class Migration {
   readonly #source: Boot;
   readonly #uuid: string;
   readonly #target: string;
+  /** Set if its overlay is copied, and it becomes another copy. */
+  readonly #mark: string | undefined;
 
-  constructor(cluster: ClusterParts, source: Boot, uuid: string, target: string) {
+  constructor(cluster: ClusterParts, source: Boot, uuid: string, target: string, mark: string | undefined) {
+    this.#mark = mark;
     this.#cluster = cluster;
     this.#source = source;
     this.#uuid = uuid;
@@ -72,11 +80,22 @@ class Migration {
     const { length } = domain.content.snapshots?.filter(({ kind }) => kind === 'snapshot') ?? [];
     if (length > 0) throw this.failed(`cannot migrate domain with ${length} snapshots`);
     if (!hypervisorAnswers) throw this.failed(`the hypervisor of ${this.#target} does not answer`);
-    if (vm.guest.localTo !== undefined) throw this.failed('Migration without shared storage is unsafe');
+    if (
+      vm.guest.localTo !== undefined &&
+      (this.#mark === undefined || !this.#cluster.guests.hasFile(vm.guest.disk, this.#target))
+    )
+      throw this.failed('Migration without shared storage is unsafe');
     if (to.instances.has(this.#uuid)) throw this.failed(`domain '${domain.name}' is already active`);
     const lost = lostPoint(this.#cluster.guests, domain);
     if (lost !== undefined) throw this.failed(lost);
-    return { vm, domain, to };
+    return {
+      vm,
+      to,
+      domain:
+        this.#mark === undefined
+          ? domain
+          : domainOf({ ...domain.content, xml: withCopyMark(domain.content.xml, this.#mark) }),
+    };
   }
 
   async transfer({ signal, onProgress }: MigrationOptions): Promise<void> {
@@ -95,6 +114,27 @@ class Migration {
     this.#arrive(this.#arriving());
   }
 
+  #copyOverlay(from: Guest, domain: Domain): Guest {
+    const cluster = this.#cluster;
+    const blocks = from.bitmaps?.get(overlayBitmap) ?? new Set<number>();
+    const [data, file] = [
+      readFileSync(cluster.at(from.disk, from.localTo)),
+      openSync(cluster.at(from.disk, this.#target), 'r+'),
+    ];
+    for (const block of blocks) writeSync(file, data, block * blockBytes, blockBytes, block * blockBytes);
+    closeSync(file);
+    cluster.adoptDisk(domain, this.#target);
+    const guest = cluster.guests.on(from.disk, this.#target) ?? from;
+    // Of each bitmap, only the overlay's part travels.
+    guest.bitmaps = new Map(
+      [...(from.bitmaps ?? [])].map(([name, all]) => [
+        name,
+        new Set([...all].filter((block) => blocks.has(block))),
+      ]),
+    );
+    return guest;
+  }
+
   #arriving(): ReturnType<Migration['parts']> {
     const parts = this.parts();
     if (!parts.to.arriving.has(this.#uuid)) throw this.failed('the domain was destroyed on the other host');
@@ -108,9 +148,15 @@ class Migration {
     source.off.set(vm.uuid, 'by-will');
     if (vm.run !== undefined) vm.run.to = now;
     const run = { host: to.host, bootId: to.id, from: now, arrived: true as const };
-    const moved: Instance = { ...vm, boot: to, run };
-    vm.guest.runs.push(run);
-    vm.guest.holder = moved;
+    const moved: Instance = {
+      ...vm,
+      boot: to,
+      run,
+      ...(this.#mark !== undefined && { guest: this.#copyOverlay(vm.guest, domain), paused: true }),
+    };
+    vm.guest.holder = undefined;
+    moved.guest.runs.push(run);
+    moved.guest.holder = moved;
     to.arriving.delete(vm.uuid);
     to.instances.set(vm.uuid, moved);
     to.off.delete(vm.uuid);

@@ -87,8 +87,9 @@ export const siteDesignSchema = z.object({
 });
 export type SiteDesign = z.infer<typeof siteDesignSchema>;
 
-export function designSite({ hosts, vms, speed, bare, esxi }: EmbeddedOptions): SiteDesign {
-  const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined));
+export function designSite({ hosts, vms, speed, bare, esxi, sharesNothing }: EmbeddedOptions): SiteDesign {
+  const local = (sharesNothing === true && !bare && hosts > 2) || undefined;
+  const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined && !local));
   const clusters = Math.ceil(hosts / hostsPerCluster);
   const names = Array.from({ length: hosts }, (_, index) => `embedded-${index + 1}`);
   const placed = placeVms(names, vms ?? 12 + Math.max(0, hosts - 3) * vmsPerFurtherHost);
@@ -103,10 +104,11 @@ export function designSite({ hosts, vms, speed, bare, esxi }: EmbeddedOptions): 
         description: clusterDescriptionSchema.parse({
           name: clusters === 1 ? 'embedded' : `embedded-${String.fromCharCode(97 + index)}`,
           seed: index + 1,
+          sharesNothing: local,
           bare,
           alone: hosts === 1 && !bare ? true : undefined,
           hosts: own.map((name) => ({ name, memory, cores: Math.max(8, Math.round(memory / 4)) })),
-          vms: mine.map(({ tier: _tier, ...vm }) => vm),
+          vms: mine.map(({ tier: _tier, ...vm }) => ({ ...vm, local })),
         }),
         tiers: Object.fromEntries(mine.map(({ name, tier }) => [name, tier])),
         ...(hasEsxi && index === 0 ? { esxi: esxiDescriptionSchema.parse(esxiHosts) } : {}),

@@ -1,7 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { shortestIntervalS, usualLossS } from '../../contract/vm/replicas.ts';
 import type { Host } from '../../host/host.ts';
 import { readPolicy, setPolicy } from '../../host/policy/policy.ts';
+import { changeReplicaSettings } from '../../host/replicas/settings.ts';
 import { sync } from '../../host/sync/sync.ts';
 import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
 import { uuidOf } from '../description.ts';
@@ -188,6 +190,13 @@ export class Rig {
     await Promise.all(starts);
     const isFirst = boot.host === design.description.hosts[0]?.name;
     if (isFirst && (await readPolicy(host)) === null) await setPolicy(host, policyOf(design), 'Minime');
+    if (isFirst && design.description.sharesNothing === true) {
+      const wish = { intervalS: shortestIntervalS, mostLossS: usualLossS(shortestIntervalS) };
+      const vms = Object.fromEntries(
+        design.description.vms.map(({ name }) => [uuidOf(name), { ...wish, name }]),
+      );
+      await changeReplicaSettings(host, { vms }, 'Minime');
+    }
     await sync(host);
   }
 }

@@ -4,6 +4,7 @@ import { disksFromPoints, pointNameSchema } from '../../contract/backups/pointPl
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { Link } from '../esxi/link.ts';
 import { readConfig } from '../esxi/vmxText.ts';
+import { noteWrite } from '../world/bitmaps.ts';
 import { type Guest, isSuspended } from '../world/boot.ts';
 import { diskKey } from '../world/guests.ts';
 
@@ -55,12 +56,13 @@ const registrations = ({ esxi }: EmbeddedCluster) =>
 
 /** Each copy of the VM that executes now adds the `next` number to its disk. */
 export function writeData(cluster: EmbeddedCluster, uuid: string, next: () => number): void {
-  for (const { holder, disk, localTo, changes } of cluster.guests.copiesOf(uuid)) {
+  for (const guest of cluster.guests.copiesOf(uuid)) {
+    const { holder, disk, localTo } = guest;
     if (holder?.state !== 'running' || isSuspended(holder)) continue;
     const path = cluster.at(disk, localTo);
     const bytes = bytesOf([...dataOfFile(path), next()]);
     withDescriptor(path, 'r+', (file) => writeSync(file, bytes, 0, bytes.length, ledger.offset));
-    changes?.blocks.add(0);
+    noteWrite(guest, 0);
   }
   for (const { config, run } of registrations(cluster)) {
     if (config?.uuid !== uuid || run === undefined || run.writers.length === 0) continue;

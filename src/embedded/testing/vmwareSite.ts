@@ -63,6 +63,7 @@ export interface SiteDescription
     spare?: string[];
     /** Only the first has Minime, as a single host. */
     single?: boolean;
+    sharesNothing?: boolean;
     vms?: z.input<typeof clusterDescriptionSchema>['vms'];
   };
   timing?: Partial<Timing>;
@@ -107,6 +108,7 @@ export class VmwareSite {
       description: clusterDescriptionSchema.parse({
         hosts: [...hosts, ...spare].map((name) => ({ name })),
         name: description.linux?.name,
+        sharesNothing: description.linux?.sharesNothing,
         spare,
         single,
         vms,

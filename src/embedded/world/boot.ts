@@ -28,8 +28,9 @@ export interface Guest {
   /** Milliseconds from its start until the guest agent answers. Null if it has none. */
   agentAfterMs: number | null;
   runs: Run[];
-  /** Blocks written since a checkpoint. Undefined if there is no checkpoint, or the changes were lost. */
-  changes?: { since: string; blocks: Set<number> };
+  /** By checkpoint: the blocks that it has written since. */
+  bitmaps?: Map<string, Set<number>>;
+  writes?: number;
   /** The process that has the disk open for writing. */
   holder: Instance | undefined;
   /** A second process that writes to the disk, since no lock kept it out. */
@@ -77,6 +78,8 @@ export class Boot {
   engineUp = false;
   /** Last start of the engine, by `clock.elapsed`. */
   engineSince = 0;
+  /** The `engineSince` of the run that was last told to stop. */
+  stoppedEngineOf?: number;
   /** By VM UUID. */
   readonly instances = new Map<string, Instance>();
   /** VMs that are arriving here by live migration, by UUID. They still run on their senders. */

@@ -34,6 +34,8 @@ export interface EmbeddedHost {
   /** True if the host boots again after a reset. */
   plugged: boolean;
   hypervisorAnswers: boolean;
+  /** True if its own storage for VMs has no room. */
+  isFull?: boolean;
   /** True if the host has the bridge to which all VMs are connected. */
   hasBridge: boolean;
   /** By VM name. */

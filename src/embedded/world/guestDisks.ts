@@ -1,7 +1,9 @@
+import { writeSync } from 'node:fs';
 import { constants, type FileHandle, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { localFiles } from '../../files/localFiles.ts';
 import type { WorldClock } from '../time/worldClock.ts';
+import { noteWrite } from './bitmaps.ts';
 import { type Guest, type Instance, isSuspended } from './boot.ts';
 import type { Guests } from './guests.ts';
 
@@ -93,8 +95,10 @@ export class GuestDisks {
       this.#counts.set(running, count);
       const note: GuestNote = { count, host: running.boot.host, at: this.#options.clock.now() };
       for (const { offset, data } of writesOf(guest.name, note, (await file.stat()).size)) {
-        await file.write(data, 0, data.length, offset);
-        guest.changes?.blocks.add(Math.floor(offset / blockBytes));
+        if (guest.holder !== running) return;
+        // At once, so that no snapshot comes between a write and its tracking.
+        writeSync(file.fd, data, 0, data.length, offset);
+        noteWrite(guest, Math.floor(offset / blockBytes));
       }
     });
   }

@@ -132,6 +132,7 @@ export class Power {
     const instance = this.#options.boot.instances.get(uuid);
     if (instance === undefined) return;
     this.drop(instance);
+    instance.guest.bitmaps?.clear();
     this.#options.boot.off.set(uuid, 'crashed');
     this.#options.tell(`${instance.guest.name} crashes`);
     this.#options.onChange();

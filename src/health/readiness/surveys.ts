@@ -47,6 +47,7 @@ export function surveysOf(state: StateToPlan, failed: readonly string[] = []): S
       cpuPercent,
       unavailable,
       ...(view.sections.trials === undefined ? {} : { trials: surveyedTrials(view.sections.trials.trials) }),
+      replicas: view.sections.replicas?.held,
       running: (counts ? runningVms(view) : [])
         // If a host is offline, a VM of it that an online host reports as running has moved there.
         .filter((vm) => host.online || !runsOnline.has(vm.uuid))
@@ -74,6 +75,7 @@ function surveyedVm(
     vcpus: vm.vcpus,
     ...(load === undefined ? {} : { cpuPercent: load.cpuPercent }),
     starting: false,
+    replicated: vm.protection.replicated,
     unprotected,
   };
 }

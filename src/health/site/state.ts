@@ -35,5 +35,6 @@ export const noSections = (): HostSections => ({
   history: {},
   backups: {},
   trials: {},
+  replicas: {},
   vmware: {},
 });

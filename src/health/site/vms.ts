@@ -280,8 +280,9 @@ function mergeVm(
   const others = members.filter(
     (name) => name !== belongs && !running.some(({ host }) => host.name === name),
   );
-  const tried = trials.filter(({ host }) => others.includes(host));
-  const untried = others.filter((name) => !tried.some(({ host }) => host === name));
+  const able = others.filter((name) => (protection.replicaOn ?? name) === name);
+  const tried = trials.filter(({ host }) => able.includes(host));
+  const untried = able.filter((name) => !tried.some(({ host }) => host === name));
   const obstacle =
     shown.vm.copy !== undefined
       ? null

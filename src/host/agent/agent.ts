@@ -37,6 +37,7 @@ import { HomeSupervisor } from './homeSupervisor.ts';
 import { OwnListSender } from './ownListSender.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { regularSync } from './regularSync.ts';
+import { ReplicaWatch } from './replicaWatch.ts';
 import { RetryLoop } from './retryLoop.ts';
 import { withoutAgent } from './waitsFor.ts';
 import { beginWatches } from './watches.ts';
@@ -69,6 +70,7 @@ export class Agent {
   readonly #standby: KeeperStandby;
   readonly #selfTests: SelfTestSchedule | undefined;
   readonly #moves: RetryLoop;
+  readonly #replicas: ReplicaWatch;
   #load: PeriodicLoop | undefined;
   #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
   #trials: { keeper: TrialKeeper; loop: PeriodicLoop } | undefined;
@@ -120,6 +122,12 @@ export class Agent {
         .look()
         .catch((error: unknown) => host.log.info({ error }, 'cannot read the questions of other hosts')),
     );
+    const sender = this.#kept('replication', (signal) => host.backupWork.do('replicate', {}, { signal }));
+    this.#replicas = new ReplicaWatch(shown, sender, () => {
+      this.#sync.request();
+      this.#trials?.keeper.hurry();
+      this.#trials?.loop.request();
+    });
     this.#moves = this.#kept('moving', (signal) => runMoves(host, signal));
   }
 
@@ -130,6 +138,7 @@ export class Agent {
       shown,
       self,
       standby: this.#standby,
+      replicas: this.#replicas,
       selfTests: this.#selfTests,
       isHypervisorLost: () => this.#hypervisorLost,
       startOwnVms: () => void this.startOwnVms(),
@@ -243,7 +252,7 @@ export class Agent {
     const keepers = [this.#backups?.keeper, this.#trials?.keeper, this.#selfTests].map((keeper) =>
       keeper?.stop(),
     );
-    await Promise.all([this.#moves.stop(), ...keepers, ...homes]);
+    await Promise.all([this.#moves.stop(), this.#replicas.end(), ...keepers, ...homes]);
     // Until then, this host may still be starting VMs, and silence would mean that it starts none.
     this.#questions?.stop();
     // An engine that hangs must not delay the next agent.

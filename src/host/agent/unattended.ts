@@ -78,7 +78,7 @@ export class UnattendedNotifier {
     const host = this.#host;
     const hasRejoined = await hasFlag(host, 'rejoined');
     // Later, a service that has failed may be one that an admin is working on.
-    if (!hasEngine && !hasRejoined) await this.#retry();
+    if (hasEngine ? !state.quorate && state.witness !== undefined : !hasRejoined) await this.#retry();
     const hasOwnDisk = (await host.quorumDisks.mounted()).some(({ home }) => home === this.#self);
     const waitsForDisk = !hasRejoined && !hasOwnDisk;
     return [

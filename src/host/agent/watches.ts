@@ -1,4 +1,5 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
+import { DiskCopiesWatch } from '../disk-copies/pledging.ts';
 import type { Host } from '../host.ts';
 import { deliverWaiting } from '../notify/deliver.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
@@ -8,6 +9,7 @@ import type { KeeperStandby } from '../vmware/standby.ts';
 import { CopiesWatch } from './copiesWatch.ts';
 import { reportFailedAutostarts } from './failedAutostarts.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
+import { ReplicaWatch } from './replicaWatch.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
@@ -18,6 +20,7 @@ export interface WatchOptions {
   shown: Host;
   self: string;
   standby: KeeperStandby;
+  replicas: ReplicaWatch;
   selfTests: SelfTestSchedule | undefined;
   isHypervisorLost: () => boolean;
   startOwnVms: () => void;
@@ -34,6 +37,7 @@ export function beginWatches(
     shown,
     self,
     standby,
+    replicas,
     selfTests,
     isHypervisorLost,
     startOwnVms,
@@ -56,6 +60,7 @@ export function beginWatches(
   const unattended = new UnattendedNotifier(host, self, failures);
   const twice = new RunsTwiceWatch(host, self);
   const copies = new CopiesWatch(host, shown, self);
+  const diskCopies = new DiskCopiesWatch(shown);
   const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
   const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
@@ -73,6 +78,8 @@ export function beginWatches(
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
+    every(10_000, 'look after the replicas', () => replicas.look(), 0),
+    every(10_000, 'bring the other hosts up to date', () => diskCopies.look(), 0),
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),

@@ -2,6 +2,7 @@ import type { SectionName, Sections } from '../../contract/host-api/hostState.ts
 import type { Host } from '../host.ts';
 import { LoadReader } from '../load/load.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
+import { readReplicasSection } from '../replicas/status.ts';
 import { readBackupsSection } from './sections/backups.ts';
 import { readCluster } from './sections/cluster.ts';
 import { readFailoverSection } from './sections/failover.ts';
@@ -51,6 +52,7 @@ export function sectionReaders(host: Host): SectionReaders {
     failover: () => readFailoverSection(host),
     history: () => readHistorySection(host),
     backups: () => readBackupsSection(host),
+    replicas: () => readReplicasSection(host),
     trials: () => readTrialsSection(host),
     vmware: () => readVmwareSection(host),
   };

@@ -99,7 +99,9 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
     ...(next.overwrote === undefined
       ? []
       : [{ id: next.overwrote, until: next.at, overwritten: true as const }]),
-    ...ids.filter((id) => id === undefined || id !== next.overwrote).map((id) => ({ id, until: next.at })),
+    ...ids
+      .filter((id) => id === undefined || id !== next.overwrote)
+      .map((id) => ({ id, until: next.at, ...(next.lostS !== undefined && { replicated: true as const }) })),
     ...entry.former,
   ];
   return { ...entry, order, ancestors, current: next, rivals: [], former: former.slice(0, keptFormerCopies) };

@@ -18,7 +18,7 @@ import {
 } from './entry.ts';
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
-import { changeOrder, isInProgress, mustHaveNoOrder, noteStart } from './order.ts';
+import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
 import { whilePoweringOn } from './poweringOn.ts';
 import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
@@ -115,6 +115,7 @@ export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
   if (entry !== undefined) {
     const copy = await copyDefinedHere(host, uuid);
     if (standingOf(entry, copy.id) === 'outdated') throw notCurrent(entry, copy, 'resumed');
+    if (entry.order?.next?.copy.id === copy.id) await judged(host, entry, copy, 'resumed');
   }
   await host.hypervisor.resume(uuid);
 }
@@ -147,6 +148,13 @@ export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: s
 export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): Promise<void> {
   const entry = await readEntry(host, vm);
   if (entry === undefined) return;
+  // A move with a replica has an order of this host.
+  if (
+    entry.order?.next?.lostS === 0 &&
+    entry.current?.copy.host === from &&
+    (await isOrderedHere(host, vm.uuid))
+  )
+    return await saveOutdatedHere(host, entry);
   await mustHaveNoOrder(host, vm);
   const { copyMarks } = await host.peers.call(from, 'survey', {}, surveying);
   // A host that is not updated yet reports no marks.

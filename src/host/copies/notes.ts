@@ -1,9 +1,12 @@
 import type { CopyEntry } from '../../contract/vm/copies.ts';
+import { lossInWords } from '../../contract/vm/replicas.ts';
 import type { Host } from '../host.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import type { NamedVm } from './entry.ts';
 import { isPointOf } from './entry.ts';
 import type { Located } from './locate.ts';
+import { poll } from './poll.ts';
+import { knownCopies } from './store.ts';
 import { lastSeenVms, listedHosts } from './vmLists.ts';
 import { generationText } from './words.ts';
 /** What the preview of a restore says about other copies. */
@@ -25,6 +28,7 @@ export async function oldHostNotes(
     return 'It is kept, and does not start unless libvirt still has its autostart.';
   };
   const notes = [
+    ...(off.length === 0 ? [] : await replicaNotes(host, { uuid, name }, off)),
     ...off.map(
       (other) =>
         `${other} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. ${fateOn(other)}`,
@@ -38,6 +42,20 @@ export async function oldHostNotes(
       `None of Minime's hosts has ${name}. If another VMware host has, keep it off there: it would run twice.`,
     );
   return notes;
+}
+
+async function replicaNotes(host: Host, { uuid, name }: NamedVm, off: readonly string[]): Promise<string[]> {
+  if (!(await knownCopies(host)).has(uuid)) return [];
+  const { answers } = await poll(host, 'members', (other) =>
+    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
+  );
+  return [...answers].flatMap(([other, { held }]) =>
+    held.flatMap(({ lossS, ...replica }) =>
+      replica.uuid === uuid && lossS !== undefined && off.includes(replica.from)
+        ? `${other} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`
+        : [],
+    ),
+  );
 }
 
 /** For a VM that comes to another Linux host. */
@@ -62,7 +80,7 @@ export function discardedPointNotes(
   point: { name: string; at: number },
 ): string[] {
   const current = entry?.current;
-  if (current === undefined || isPointOf(current, point)) return [];
+  if (current === undefined || current.lostS !== undefined || isPointOf(current, point)) return [];
   const isAfterFork =
     current.point === undefined ? point.at >= (entry?.former.at(-1)?.until ?? 0) : point.name > current.point;
   return isAfterFork

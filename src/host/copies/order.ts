@@ -19,6 +19,8 @@ export interface CopySwitch {
   point?: string | undefined;
   /** Records with the switch that the new copy is to run on this host. */
   toStart?: boolean;
+  /** See `Generation`. */
+  lostS?: number;
   /** Runs once no copy can start any more: checks for the last time that none runs, then defines or registers the new one. */
   make(): Promise<void>;
 }
@@ -29,7 +31,7 @@ export interface HeldOrder {
   /** Records that the VM is to run on this host afterwards, also if the order is interrupted. Call it before a shutdown. */
   wishStart(): Promise<void>;
   /** If it rejects, the new copy is the VM only if this host has its definition all the same. */
-  switchTo(change: CopySwitch): Promise<void>;
+  switchTo: (change: CopySwitch) => Promise<void>;
 }
 
 /** `generation`: from `seenGeneration`, before the preview. */
@@ -88,6 +90,7 @@ export async function withOrder<T>(
         cause,
         point: copy.point,
         overwrote: copy.overwrites,
+        lostS: copy.lostS,
       };
       try {
         await change((entry, order) => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
-import { type HostConfig, hostConfigSchema, isAlone } from '../../contract/host-api/manifest.ts';
+import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
 import { newerText } from '../util/storedFile.ts';
 
@@ -35,11 +35,10 @@ export async function readHostConfig(path: string = hostPaths.hostConfig): Promi
   }
 }
 
-/** The configuration of a host that is alone, else undefined. For the start of the program, which chooses its engine then. */
-export function aloneConfig(): HostConfig | undefined {
+/** For the start of the program, which chooses its engine and its quorum disks then. */
+export function configAtStart(): HostConfig | undefined {
   try {
-    const config = hostConfigSchema.parse(JSON.parse(readFileSync(hostPaths.hostConfig, 'utf8')));
-    return isAlone(config) ? config : undefined;
+    return hostConfigSchema.parse(JSON.parse(readFileSync(hostPaths.hostConfig, 'utf8')));
   } catch {
     // `readHostConfig` says why.
     return undefined;

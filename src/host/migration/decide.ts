@@ -5,6 +5,7 @@ import type { HostSurvey } from '../../contract/host-api/survey.ts';
 import { fromSurveys } from '../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../planner/input.ts';
 import { plan } from '../../planner/plan.ts';
+import { bestReplica } from '../../planner/replicas.ts';
 
 /** A VM that runs here and has to move. */
 export interface Candidate {
@@ -93,7 +94,7 @@ function decideTogether(view: MovesView, urgency: Urgency): Decision[] {
     hosts: known,
     // The planner cannot judge a VM on an unknown host.
     vms: [...given.values()].filter(({ host }) => host === null || known.some(({ name }) => name === host)),
-    policy: policyForMoving(view.policy, candidates, urgency),
+    policy: policyForMoving(view, urgency),
     failed: [],
     firmRules: urgency === 'can-wait',
   });
@@ -127,13 +128,19 @@ function planVm(
 }
 
 /** Rules that leave a VM down apply only to failovers: a running VM may still be moved. */
-function policyForMoving(policy: Policy, candidates: readonly Candidate[], urgency: Urgency): Policy {
+function policyForMoving({ policy, candidates, surveys }: MovesView, urgency: Urgency): Policy {
   const rules = { ...policy.rules.vms };
   for (const { uuid, to } of candidates) {
     const { restart: _, ...rule } = rules[uuid] ?? {};
     const allowed =
       to === undefined ? rule.allowedHosts : (rule.allowedHosts ?? [to]).filter((one) => one === to);
-    rules[uuid] = { ...rule, ...(allowed === undefined ? {} : { allowedHosts: allowed }) };
+    // Any other host would first need all of its disks.
+    const replica = bestReplica(uuid, surveys);
+    rules[uuid] = {
+      ...rule,
+      ...(replica && { preferredHosts: [replica.host] }),
+      ...(allowed === undefined ? {} : { allowedHosts: allowed }),
+    };
   }
   const overCpu = {
     'must-leave': policy.thresholds.overCpu,

@@ -1,6 +1,6 @@
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../protection/portability/findings.ts';
-import { sharing } from '../protection/portability/storage.ts';
+import { sharing } from '../util/sharedPaths.ts';
 
 export interface LiveFitness {
   /** Why it cannot be moved anywhere. */

@@ -1,6 +1,9 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { type MigrationOptions } from '../ports/hypervisor.ts';
+import { usesReplica } from '../protection/portability/findings.ts';
+import { PortabilityReader } from '../protection/portability/reader.ts';
 import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { type Moves, movesDisplay, readMoves } from '../run-files/moves.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
@@ -10,6 +13,7 @@ import { finishOld } from './finishOld.ts';
 import { handOver, type MovedFrom, noteLeaving, noteStayed } from './handover.ts';
 import { homeElsewhere } from './homeOf.ts';
 import { type Move, MoveList } from './moveList.ts';
+import { moveWithReplica } from './replicaMove.ts';
 import { type MoveContext, moveContextOf } from './surroundings.ts';
 import { takeSnapshotsAlong } from './takeSnapshotsAlong.ts';
 import { watchMembers } from './watchMembers.ts';
@@ -149,7 +153,19 @@ class Mover {
     try {
       // `vm.leaving` relies on this file.
       await this.#show();
-      await this.#host.exclusively(`snapshots-${uuid}`, () => this.#migrate(move, to, around, signal));
+      const onProgress = (percent: number): void => {
+        move.percent = percent;
+        this.#display.progress(() => this.#list.moves(this.#signal.aborted));
+      };
+      const options = { signal, onProgress, sharedDisks: move.sharedDisks };
+      const migrate = (more: MigrationOptions = {}): Promise<void> =>
+        this.#host.exclusively(`snapshots-${uuid}`, () =>
+          this.#migrate(move, to, around, { ...options, ...more }),
+        );
+      const vm = around.vms.find((each) => each.uuid === uuid);
+      await (vm !== undefined && usesReplica(vm, await new PortabilityReader(this.#host).view())
+        ? moveWithReplica(this.#host, vm, to, options, migrate)
+        : migrate());
       log.info({ vm: name, to }, 'migrated a VM');
       // From here on the VM runs on the other host, and the move cannot be cancelled.
       await this.#arrived(move, to);
@@ -163,7 +179,13 @@ class Mover {
     await this.#show();
   }
 
-  async #migrate(move: Move, to: string, { vms }: MoveContext, signal: AbortSignal): Promise<void> {
+  async #migrate(
+    move: Move,
+    to: string,
+    { vms }: MoveContext,
+    options: MigrationOptions & { signal: AbortSignal },
+  ): Promise<void> {
+    const { signal } = options;
     const { uuid, name } = move;
     const { peers, hypervisor } = this.#host;
     const vm = vms.find((each) => each.uuid === uuid);
@@ -173,14 +195,7 @@ class Mover {
     const expected = { uuid, name, home, ...along };
     await peers.call(to, 'vm.expect', expected, { timeoutMs: expectTimeoutMs, signal });
     await noteLeaving(this.#host, movedFrom(move, to));
-    await hypervisor.migrate(uuid, to, {
-      signal,
-      sharedDisks: move.sharedDisks,
-      onProgress: (percent) => {
-        move.percent = percent;
-        this.#display.progress(() => this.#list.moves(this.#signal.aborted));
-      },
-    });
+    await hypervisor.migrate(uuid, to, options);
   }
 
   async #failed(move: Move, to: string, error: unknown): Promise<void> {

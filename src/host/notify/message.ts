@@ -6,6 +6,7 @@ import {
 } from '../../contract/cluster/failover.ts';
 import type { NotificationKind, WebhookBody } from '../../contract/cluster/notifications.ts';
 import { printable } from '../../contract/printable.ts';
+import { lossInWords } from '../../contract/vm/replicas.ts';
 import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
 
@@ -60,11 +61,21 @@ export function endedMessage(record: FailoverRecord): Message {
       `${running} of ${vms(total)} running.`,
       ...fencingLines(record),
       ...outdatedLines(record),
+      ...lossLines(record),
       ...leftLines(record),
     ],
     record,
   };
 }
+
+const lossLines = ({ vms: all }: FailoverRecord): string[] =>
+  all.flatMap(({ name, attempts }) =>
+    attempts.flatMap(({ lostS }) =>
+      lostS === undefined
+        ? []
+        : `${name} continues from its replica, and has lost up to ${lossInWords(lostS)}.`,
+    ),
+  );
 
 /** VMs may have started as they were some time before the failure. */
 const outdatedLines = ({ findings }: FailoverRecord): string[] =>

@@ -1,5 +1,6 @@
 import type { EngineTiming, Fencing } from '../../contract/cluster/clusterState.ts';
 import { eitherName } from '../../contract/cluster/fencingNames.ts';
+import { witnessWaitS } from '../../contract/cluster/fencingTime.ts';
 import type { Finding } from '../../contract/finding.ts';
 
 /**
@@ -16,7 +17,11 @@ import type { Finding } from '../../contract/finding.ts';
  * always                  | consensus ≥ 1.2 × token           | else hosts that still pass on the token count as lost (corosync.conf(5))
  */
 export function timeoutProblems(method: Fencing['method'], timing: EngineTiming): Finding[] {
-  return [...fencingProblems(method, timing), ...consensusProblems(timing)];
+  return [
+    ...fencingProblems(method, timing),
+    ...consensusProblems(timing),
+    ...witnessProblems(method, timing),
+  ];
 }
 
 function fencingProblems(method: Fencing['method'], timing: EngineTiming): Finding[] {
@@ -61,6 +66,36 @@ function fencingTimeoutTooShort(
       `Set ${eitherName('stonith-timeout')} to at least ${Math.ceil(1.2 * countsAfterS)} s.`,
     ),
   ];
+}
+
+function witnessProblems(
+  method: Fencing['method'],
+  { witnessMs, watchdogS, consensusMs = 0, msgwaitS, stonithWatchdogTimeoutS }: EngineTiming,
+): Finding[] {
+  if (witnessMs === undefined || watchdogS === undefined || method === 'agent') return [];
+  if (witnessMs > 1000 * watchdogS)
+    return [
+      misfit(
+        'sync_timeout',
+        `Hosts wait ${witnessMs / 1000} s for the witness, longer than their watchdog of ${watchdogS} s.`,
+        'SBD then distrusts the quorum, and both hosts may reset.',
+        'Deploy again.',
+      ),
+    ];
+  const [waitS, neededS] = [
+    method === 'sbd-disk' ? msgwaitS : stonithWatchdogTimeoutS,
+    witnessWaitS(watchdogS, consensusMs, witnessMs),
+  ];
+  return (waitS ?? neededS) >= neededS
+    ? []
+    : [
+        misfit(
+          'witness',
+          `A silent host counts as reset before the ${neededS} s that this takes with a witness.`,
+          'It might still run while its VMs are started elsewhere.',
+          'Deploy again.',
+        ),
+      ];
 }
 
 function consensusProblems({ tokenMs, consensusMs }: EngineTiming): Finding[] {

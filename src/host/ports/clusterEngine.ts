@@ -34,6 +34,7 @@ export interface EngineState {
   votes?: { expected: number; total: number; needed: number };
   /** The only host that has not been seen since the engine started, if quorum depends on it. */
   waitsFor?: string;
+  witness?: { address: string; votes: boolean };
   members: Member[];
   links: HeartbeatLink[];
   fencing: Fencing;

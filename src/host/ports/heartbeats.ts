@@ -6,4 +6,6 @@ export interface Heartbeats {
    * host's own. Never waits for storage, and never rejects. Empty if nothing listens here.
    */
   heard(): Promise<Heard[]>;
+  /** Tells this run of SBD and Pacemaker from others. Undefined unless both run, and neither is being stopped. */
+  fencedRun?(): Promise<string | undefined>;
 }

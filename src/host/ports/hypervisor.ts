@@ -192,6 +192,8 @@ export interface TrialOrigin {
    * files are not compared.
    */
   hasSameFile?: (path: string) => Promise<boolean | undefined>;
+  /** True if its disks come from a replica. */
+  isReplicated?: boolean;
 }
 
 export interface TrialOptions {
@@ -290,6 +292,8 @@ export interface MigrationOptions {
    * and refuse to migrate a VM whose disks are on an unknown type of shared storage.
    */
   sharedDisks?: boolean;
+  /** The top layers of these disks are copied. The VM arrives paused, as the copy with this mark. */
+  overlays?: { mark: string; targets: readonly string[] };
   /** Called with 0 to 100 whenever the value changes. */
   onProgress?: (percent: number) => void;
 }

@@ -23,4 +23,12 @@ export interface QuorumDisks {
   canUse(home: string): Promise<boolean>;
   /** Rejects unless the disk is mounted, is the right one, and is writable. */
   check(home: string): Promise<void>;
+  /** Only without shared storage. Resolves once a majority of the hosts has all that was written. Rejects with `storage`. */
+  publish?(home: string): Promise<void>;
+}
+
+/** How a folder in memory becomes a quorum disk that Pacemaker sees. */
+export interface FolderMounts extends Pick<QuorumDisks, 'folderOf' | 'mounted' | 'usage'> {
+  attach(home: string, folder: string): Promise<void>;
+  detach(home: string): Promise<void>;
 }

@@ -25,7 +25,7 @@ export const journalEventSchema = z.discriminatedUnion('what', [
     ),
   }),
   z.object({ what: z.literal('starting'), uuid, name: z.string(), host }),
-  z.object({ what: z.literal('started'), uuid, host }),
+  z.object({ what: z.literal('started'), uuid, host, lostS: z.number().optional() }),
   z.object({ what: z.literal('failed'), uuid, host, reason }),
   /** If `stopped` is false, the VM may still come up and must not be started elsewhere. */
   z.object({ what: z.literal('hung'), uuid, host, reason, stopped: z.boolean() }),

@@ -94,6 +94,8 @@ function apply(state: JournalState, event: JournalEvent, at: number): void {
     }
     case 'started':
       settle(vmOf(state, event.uuid), event.host, at, 'running');
+      if (event.lostS !== undefined)
+        Object.assign(vmOf(state, event.uuid).attempts.at(-1) ?? {}, { lostS: event.lostS });
       return;
     case 'failed':
       settle(vmOf(state, event.uuid), event.host, at, 'failed', event.reason);

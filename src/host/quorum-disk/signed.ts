@@ -5,7 +5,15 @@ import { ParseCache } from '../util/parseCache.ts';
 import { canonical } from './format.ts';
 
 /** The kind of a signed text. The signature covers it, so one kind cannot be passed off as another. */
-export type SealedKind = 'run-record' | 'moved' | 'guests' | 'journal' | 'member' | 'vmware' | 'copies';
+export type SealedKind =
+  | 'run-record'
+  | 'moved'
+  | 'guests'
+  | 'journal'
+  | 'member'
+  | 'vmware'
+  | 'copies'
+  | 'disk-copy';
 
 export type Opened = { state: 'good'; body: unknown } | { state: 'tampered' | 'unreadable'; cause: string };
 

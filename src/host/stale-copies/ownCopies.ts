@@ -1,10 +1,12 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
-import { isRedundant } from '../copies/entry.ts';
+import { withTimeout } from '../../util/time.ts';
+import { isRedundant, standingOf } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { replicaSources } from '../replicas/records.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { survey } from '../survey/survey.ts';
 import { writeFailure } from '../sync/findings.ts';
@@ -29,6 +31,16 @@ export async function clearMoved(host: Host, self: string): Promise<Finding[]> {
   const before = await movedOrNone(disk);
   if (before.every(({ state }) => state !== 'away')) return [];
   const { surveys } = await survey(host.peers, host.clock, await onlineMembers(host.engine));
+  const record = await knownCopies(host);
+  // Otherwise such a VM would leave the list as an outdated copy, and never come home.
+  if (
+    (await replicaSources.all(host)).some(
+      ({ uuid, copyId }) => standingOf(record.get(uuid), copyId) === 'outdated',
+    )
+  )
+    await withTimeout(host.backupWork.do('retire-copies', {}), 30_000, { clock: host.clock }).catch(
+      (error: unknown) => host.log.warn({ error }, 'cannot set aside the old copies of replicated VMs'),
+    );
   const kept: Finding[] = [];
   await host.exclusively('sync', async () => {
     const vms = await host.hypervisor.vms();

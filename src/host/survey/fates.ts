@@ -7,6 +7,7 @@ import { confirmedByHand } from '../linux/pacemaker/loss.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
 import { onlineMembers } from './members.ts';
+import { needsPledges, pledgeHeard } from './pledges.ts';
 import { witnessOf } from './witness.ts';
 
 /** Everything that any host knows about a host that may be lost. */
@@ -60,8 +61,13 @@ export function runsNothing({ loss, record, answer, heard = [] }: Fate): boolean
   return booted && (loss.state === 'fenced' || answer.rejoining !== true);
 }
 
-const heardOf = async ({ heartbeats }: Pick<World, 'heartbeats'>, name: string): Promise<Heard[]> =>
-  (await heartbeats.heard()).filter(({ host }) => host === name);
+const heardOf = async (
+  { heartbeats, pledgeOf }: Pick<World, 'heartbeats' | 'pledgeOf'>,
+  name: string,
+): Promise<Heard[]> => [
+  ...(await heartbeats.heard()).filter(({ host }) => host === name),
+  ...((await pledgeOf?.(name)) ?? []),
+];
 
 /** What this host knows about another one, for members that ask. */
 export async function fateSeenHere(host: Host, name: string): Promise<HostFate> {
@@ -69,7 +75,7 @@ export async function fateSeenHere(host: Host, name: string): Promise<HostFate> 
   const [loss, record, heard] = await Promise.all([
     host.engine.lossOf(name),
     disk === undefined ? undefined : trustedRunRecord(disk).catch(() => undefined),
-    heardOf(host, name),
+    heardOf({ ...host, pledgeOf: (of) => pledgeHeard(host, of) }, name),
   ]);
   return { loss, record, heard };
 }
@@ -89,6 +95,8 @@ const againMs = { least: 2000, most: 30_000 };
 type World = Pick<Host, 'clock' | 'engine' | 'peers' | 'heartbeats'> & {
   /** Hosts that have a serial cable to a third one. Only that one can hear them. */
   cabled?: ReadonlySet<string>;
+  /** Only where hosts pledge. Another member may have a later one. */
+  pledgeOf?: ((host: string) => Promise<Heard[]>) | undefined;
 };
 
 /** Finds out what happened to hosts, and caches the answers of others for some seconds. */
@@ -116,7 +124,11 @@ export class Fates {
         (loss.state === 'member' && members) ||
         (isDoubted && (isInDoubt(loss, record) || !isWitnessed)),
       members:
-        isDoubted && (kind === 'unreadable' || kind === 'none' || this.#world.cabled?.has(host) === true),
+        isDoubted &&
+        (kind === 'unreadable' ||
+          kind === 'none' ||
+          this.#world.pledgeOf !== undefined ||
+          this.#world.cabled?.has(host) === true),
     };
     if (!asks.host && !asks.members) {
       this.#known.delete(host);
@@ -187,7 +199,11 @@ const isInDoubt = ({ state, doubtful, fencedAt = 0 }: HostLoss, record: HostFate
 export async function fatesOf(host: Host): Promise<Fates> {
   const { nodeName, serialCables = [] } = await configOf(host);
   const elsewhere = serialCables.filter((ends) => ends.every((end) => end.host !== nodeName));
-  return new Fates({ ...host, cabled: new Set(elsewhere.flat().map((end) => end.host)) });
+  return new Fates({
+    ...host,
+    pledgeOf: needsPledges(await host.config()) ? (of) => pledgeHeard(host, of) : undefined,
+    cabled: new Set(elsewhere.flat().map((end) => end.host)),
+  });
 }
 
 /** Those of these silent hosts that are not confirmed to run nothing. All of them while the engine does not answer. */

@@ -90,6 +90,7 @@ async function renewNote(
   const stamp = Math.max(Math.floor(host.clock.now()), (record.stamp ?? 0) + 1, (note?.stamp ?? 0) + 1);
   // Write to the disk first: the note must not run ahead of it.
   await writeRunRecord(disk, { ...record, stamp });
+  await host.quorumDisks.publish?.(disk.home);
   await writeDiskNote(host.engine, disk.home, { stamp, definitions, running: runningMark(record) });
 }
 

@@ -158,7 +158,11 @@ class SyncRun {
     await this.#noteDisk(signed, present, isUnchanged ? listed : undefined);
     const complete = ![...this.#problems.values()].some(({ severity }) => severity === 'error');
     if (complete)
-      await this.#guard('the time of the sync', () => markSynced(disk.folder, this.#host.clock.now()));
+      await this.#guard('the time of the sync', () =>
+        markSynced(disk.folder, this.#host.clock.now()).then(() =>
+          this.#host.quorumDisks.publish?.(nodeName),
+        ),
+      );
   }
 
   async #noteDisk(

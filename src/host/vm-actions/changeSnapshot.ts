@@ -6,6 +6,9 @@ import { mustHaveNoOrder } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { renewGeneration } from '../replicas/generation.ts';
+import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
+import { isReplicated } from '../replicas/settings.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { beingMigrated, notOurs } from './obstacles.ts';
 import { start } from './start.ts';
@@ -38,7 +41,7 @@ export async function changeSnapshot(
   await mustHaveNoOrder(host, vm);
   if (change.what === 'revert' && ifOff !== undefined) await mustBeStartable(host, vm, { thorough: true });
   try {
-    await host.hypervisor.snapshots.change(uuid, change);
+    await betweenPasses(host, vm, change);
   } catch (error) {
     await keepMark(host, vm).catch((failure: unknown) =>
       host.log.error(
@@ -52,6 +55,20 @@ export async function changeSnapshot(
   await keepMark(host, vm);
   const text = `${doneWords[change.what](vm.name, change.name)} on ${self}.`;
   await noteEvent(host, { kind: 'vm-power', severity: 'info', host: self, text, by });
+}
+
+async function betweenPasses(host: Host, vm: VmRecord, change: SnapshotChange): Promise<void> {
+  const work = (): Promise<void> => host.hypervisor.snapshots.change(vm.uuid, change);
+  if (!(await isReplicated(host, vm.uuid))) return await work();
+  await goingFirst(host, disksLock(vm.uuid), disksInUse(vm.name), async () => {
+    if (
+      change.what === 'revert' &&
+      (await host.hypervisor.snapshots.list(vm.uuid)).some(({ name }) => name === change.name)
+    )
+      await renewGeneration(host, vm, 'return to a snapshot');
+    await work();
+    await keepMark(host, vm);
+  });
 }
 
 /** A snapshot has the mark of its time. To return to it makes no other copy of the VM. */

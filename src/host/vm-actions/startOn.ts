@@ -14,6 +14,7 @@ import { worldOf } from '../kvm/recovery/world.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import type { GoodDefinition } from '../quorum-disk/homeDisk.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { isReplicated } from '../replicas/settings.ts';
 import { readActivity } from '../run-files/activity.ts';
 import { requestRetry, takeRetries } from '../run-files/retries.ts';
 import { onlineMembers } from '../survey/members.ts';
@@ -206,7 +207,9 @@ async function storedVm(host: Host, uuid: string): Promise<StoredVm> {
     // Ignore the journal: a failover that has ended says nothing about a manual start.
     const { vms } = readHomes([{ ...view, journal: undefined }], policy);
     const vm = vms.find((one) => one.uuid === uuid);
-    if (vm !== undefined) return { home: disk.home, vm, definition };
+    if (vm === undefined) continue;
+    if (await isReplicated(host, uuid)) vm.figures = { ...vm.figures, replicated: true };
+    return { home: disk.home, vm, definition };
   }
   throw new MinimeError({
     kind: 'not-found',

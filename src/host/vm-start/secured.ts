@@ -43,6 +43,7 @@ async function look(host: Host): Promise<Look | undefined> {
   if (config === undefined) return undefined;
   const { nodeName: home, clusterId } = config;
   const { problems } = await sync(host);
+  await host.quorumDisks.publish?.(home);
   const disk = (await host.quorumDisks.mounted()).find((each) => each.home === home);
   const vms = await host.hypervisor.vms();
   const key = await host.clusterKey();

@@ -26,6 +26,7 @@ import { dropCopy } from '../stale-copies/dropCopy.ts';
 import { reasonToKeepArriving } from './arriving.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
+import { needsReplica, takeReplica } from './takeReplica.ts';
 
 /** Limit for each step before the start itself. */
 const prepareMs = 30_000;
@@ -40,7 +41,7 @@ const tidyUpS = 5;
  */
 export async function startVm(
   host: Host,
-  { home, belongsTo, definition: file, timeoutS, until }: DispatchCallParams<'vm.start'>,
+  { home, belongsTo, definition: file, timeoutS, until, replicated }: DispatchCallParams<'vm.start'>,
 ): Promise<StartOutcome> {
   const verdict = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
   if (typeof verdict === 'string') return { outcome: 'refused', reason: verdict };
@@ -52,7 +53,7 @@ export async function startVm(
   const askedAt = host.clock.now();
   const start = async (): Promise<StartOutcome> =>
     (await gaveUpSince(host, verdict.uuid, askedAt)) ??
-    (await startAlone(host, home, verdict, { timeoutS, until }));
+    (await startAlone(host, home, verdict, { timeoutS, until, replicated }));
   try {
     return await host.exclusively(`start-${verdict.uuid}`, start, timeoutS);
   } catch (error) {
@@ -67,7 +68,7 @@ async function startAlone(
   host: Host,
   home: string,
   definition: Definition,
-  { timeoutS, until }: { timeoutS: number; until: number },
+  { timeoutS, until, replicated }: Pick<DispatchCallParams<'vm.start'>, 'timeoutS' | 'until' | 'replicated'>,
 ): Promise<StartOutcome> {
   const { uuid, name, vcpus, content } = definition;
   const memory = ordinaryMemory(definition);
@@ -81,6 +82,7 @@ async function startAlone(
   let outcome: StartOutcome | undefined;
   /** True if the VM starts from the definition that this host has, which must then stay whatever happens. */
   let isOnlyCopy = false;
+  let lostS: number | undefined;
   try {
     const isThere = await patiently(host, () => runsHere(host, uuid));
     if (typeof isThere === 'string') {
@@ -101,7 +103,10 @@ async function startAlone(
       const own = (await host.config())?.nodeName === home ? await definedHere(host, uuid) : undefined;
       if (own !== undefined)
         await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
-      else {
+      else if (replicated === true || (await needsReplica(host, definition))) {
+        lostS = await takeReplica(host, definition);
+        isOnlyCopy = true;
+      } else {
         // Its definition must not replace that of the copy which is the VM.
         const entry = await mustBeTheVm(
           host,
@@ -128,6 +133,8 @@ async function startAlone(
       return outcome;
     }
     outcome = await startDefined(host, definition, timeoutS);
+    if (outcome.outcome === 'running' && lostS !== undefined) outcome = { ...outcome, lostS };
+    else if (lostS !== undefined) await host.agent.startOwnVms();
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
     if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
     return outcome;

@@ -166,6 +166,7 @@ function withoutSections(state: ConsoleState, id: string): ConsoleState {
       history: without(state.sections.history, id),
       backups: without(state.sections.backups, id),
       trials: without(state.sections.trials, id),
+      replicas: without(state.sections.replicas, id),
       vmware: without(state.sections.vmware, id),
     },
     taskRates: without(state.taskRates, id),

@@ -21,11 +21,15 @@ interface Beginning {
  * From the empty first screen to running hosts and the overview of their cluster: two clicks, plus one for
  * each option.
  */
-export async function startEmbedded(page: Page, { speed, bare = false }: Beginning = {}): Promise<void> {
+export async function startEmbedded(
+  page: Page,
+  { speed, bare = false, replicas = false }: Beginning & { replicas?: boolean } = {},
+): Promise<void> {
   await page.getByRole('button', { name: 'Try the embedded cluster' }).click();
   const dialog = page.getByRole('dialog', { name: 'Try the embedded cluster' });
   if (speed !== undefined) await dialog.getByLabel('Speed').selectOption({ label: speed });
   if (bare) await dialog.getByLabel('High availability').selectOption({ label: bareLabel });
+  if (replicas) await dialog.getByLabel('High availability').selectOption({ index: 1 });
   await dialog.getByRole('button', { name: 'Start it' }).click();
   if (bare) {
     await page.getByRole('heading', { name: 'High availability is not set up yet' }).waitFor();

@@ -6,6 +6,7 @@ import { backupOrders } from './backupOrders.ts';
 import { copyOrders } from './copyOrders.ts';
 import { faults } from './faults.ts';
 import { hostOrders } from './hostOrders.ts';
+import { replicaOrders } from './replicaOrders.ts';
 import { vmOrders } from './vmOrders.ts';
 import { vmwareOrders } from './vmwareOrders.ts';
 
@@ -16,6 +17,7 @@ export const actions: Actions = {
   ...vmwareOrders,
   ...hostOrders,
   ...copyOrders,
+  ...replicaOrders,
 };
 
 /** Where the steps of a case come from. What a step does is chosen after its wait, among what is possible then. */

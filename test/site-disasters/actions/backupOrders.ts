@@ -102,6 +102,7 @@ const isLostForGood = (judge: Judge, given: readonly string[]): boolean =>
   isUndisturbed(judge, given) &&
   !hasLeft(judge, judge.vm(given[0])) &&
   judge.scene.traits.has('local') &&
+  !judge.scene.traits.has('replica') &&
   !judge.vm(given[0]).mayGoToKvm;
 const wasOnlyOnEsxi = ({ copies }: VmWatch): boolean => copies.every(({ platform }) => platform === 'esxi');
 const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }) => platform === 'esxi');

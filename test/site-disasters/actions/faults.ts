@@ -21,6 +21,8 @@ function withBoot({ cluster }: VmwareSite, host: string, work: (boot: Boot) => u
 
 const running: Action['choices'] = ({ scene }) => cross(scene.machines.filter((host) => scene.isUp(host)));
 const inCluster = ({ members, online }: Scene): string[] => (members.length > 1 ? online : []);
+const withSharedDisk = (scene: Scene): string[] =>
+  scene.traits.has('shares-nothing') ? [] : inCluster(scene);
 const esxiHosts = (scene: Scene): string[] => scene.esxiHosts.filter((host) => scene.isUp(host));
 
 /** A site in ruins refuses every order, and so tests little. */
@@ -136,14 +138,22 @@ export const faults: Actions = {
   ...lasting('libvirt-dies', 1, inCluster, ({ cluster }, host, isBroken) => {
     cluster.host(host).hypervisorAnswers = !isBroken;
   }),
-  ...lasting('read-only-disk', 5, inCluster, ({ cluster }, host, isBroken) =>
+  ...lasting('read-only-disk', 5, withSharedDisk, ({ cluster }, host, isBroken) =>
     setDiskFault(cluster, host, isBroken ? 'read-only' : undefined),
   ),
-  ...lasting('lose-disk', 2, inCluster, ({ cluster }, host, isBroken) =>
+  ...lasting('lose-disk', 2, withSharedDisk, ({ cluster }, host, isBroken) =>
     setDiskFault(cluster, host, isBroken ? 'gone' : undefined),
   ),
-  ...lasting('stall-disk', 1, inCluster, ({ cluster }, host, isBroken) =>
+  ...lasting('stall-disk', 1, withSharedDisk, ({ cluster }, host, isBroken) =>
     isBroken ? stallDisk(cluster, host) : endStall(cluster, host),
+  ),
+  ...lasting(
+    'disk-full',
+    4,
+    (scene) => (scene.traits.has('replica') ? scene.online : []),
+    ({ cluster }, host, isBroken) => {
+      cluster.host(host).isFull = isBroken;
+    },
   ),
   ...lasting('unplug', 4, esxiHosts, ({ esxi }, host, isBroken) => esxi.set(host, { connected: !isBroken })),
   ...lasting('lose-storage', 2, esxiHosts, ({ esxi }, host, isBroken) => esxi.setStorage(host, !isBroken)),

@@ -101,7 +101,7 @@ export const vmOrders: Actions = {
     },
   },
   migrate: {
-    weight: 4,
+    weight: ({ scene }) => (scene.traits.has('replica') ? 20 : 4),
     calls: ['vm.migrate'],
     choices: perVm((vm, judge) => [
       linuxHostsOf(vm, judge),

@@ -38,24 +38,35 @@ const ofEsxi: Record<string, number> = {
   ...Object.fromEntries(Object.keys(defaultSwitches).map((name) => [`flip-${name}`, 0.15])),
 };
 
-export function drawTraits(dice: Dice): string[] {
-  const chances = dice.chance(0.4) ? { esxi: 1, ...ofAnySite, ...ofEsxi } : ofAnySite;
+/** With `replica`, web has a local disk, and a replica of it. */
+const ofReplicas: Record<string, number> = { replica: 1, local: 1, single: 0, 'shares-nothing': 0.6 };
+
+/** `kind`: of all sites, instead of drawing it. */
+export function drawTraits(dice: Dice, kind?: string): string[] {
+  const drawn = kind ?? dice.pick(['esxi', 'esxi', 'plain', 'plain', 'replica']);
+  const chances =
+    drawn === 'esxi'
+      ? { esxi: 1, ...ofAnySite, ...ofEsxi }
+      : { ...ofAnySite, ...(drawn === 'replica' && ofReplicas) };
   return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
 }
 
 export function describeSite(traits: readonly string[]): Parameters<typeof VmwareSite.run>[0] {
-  const unknown = traits.find((trait) => trait !== 'esxi' && !(trait in ofAnySite) && !(trait in ofEsxi));
+  const unknown = traits.find(
+    (trait) => trait !== 'esxi' && !(trait in { ...ofAnySite, ...ofEsxi, ...ofReplicas }),
+  );
   if (unknown !== undefined) throw new Error(`No site has the trait "${unknown}".`);
   const has = (trait: string): boolean => traits.includes(trait);
   const single = has('single');
   const web = { name: 'web', autostart: has('autostart') };
   const linux = {
     single,
+    sharesNothing: has('shares-nothing'),
     hosts: single ? ['n1'] : ['n1', 'n2', 'n3'],
     spare: single ? ['n2', 'n3'] : ['n4'],
     vms: [
       ...(has('esxi') ? [] : [{ ...web, host: single ? 'n1' : 'n3', local: has('local') }]),
-      ...(has('db') ? [{ name: 'db', host: 'n1' }] : []),
+      ...(has('db') ? [{ name: 'db', host: 'n1', local: has('shares-nothing') }] : []),
     ],
   };
   const timing = { diskCopyMs: 20_000 };

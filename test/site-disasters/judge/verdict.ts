@@ -4,6 +4,7 @@ export type Rule =
   | 'outdated-start'
   | 'outdated-backup'
   | 'good-copy-removed'
+  | 'writes-lost'
   | 'newest-point-removed'
   | 'down-in-silence'
   | 'needless-fencing'

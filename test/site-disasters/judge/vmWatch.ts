@@ -2,6 +2,7 @@ import { timeOf } from '../../../src/contract/backups/retention.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import { ReplicaLoss } from './replicaLoss.ts';
 import { isEsxi, type Scene } from './scene.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -30,6 +31,7 @@ export class VmWatch {
   readonly name: string;
   readonly uuid: string;
   readonly consents = new Set<Consent>();
+  readonly replica: ReplicaLoss | undefined;
   isWanted = true;
   /** The admin has allowed a failover to KVM from the last restore point. */
   mayGoToKvm = false;
@@ -61,6 +63,8 @@ export class VmWatch {
     this.uuid = uuidOf(name);
     this.#scene = scene;
     this.#verdict = verdict;
+    if (scene.traits.has('replica') && (name === 'web' || scene.traits.has('shares-nothing')))
+      this.replica = new ReplicaLoss(this, scene, verdict);
   }
 
   get runsOn(): string[] {
@@ -93,6 +97,11 @@ export class VmWatch {
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
     if (written[0] === undefined) return;
     this.last = { host, at: this.#scene.now };
+    this.replica?.wrote(
+      host,
+      this.copies.find(({ runsOn }) => runsOn.includes(host))?.data ?? [],
+      this.#state,
+    );
     this.#writtenAfter.set(written[0], this.#state);
     this.#become(written[0]);
   }
@@ -110,6 +119,8 @@ export class VmWatch {
     if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) this.#condemn(start, rivals);
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;
+    else if (stateOf(start) !== this.#former && this.#lostBy(start).length > 0)
+      this.replica?.lost(start.host, this.#lostBy(start));
     for (const each of this.consents) if (each === used || each.endsWithStart) this.consents.delete(each);
     const before = this.#state;
     this.#become(stateOf(start));
@@ -174,6 +185,7 @@ export class VmWatch {
 
   #mayStart(copy: Copy | Start): boolean {
     if (this.isCurrent(copy) || stateOf(copy) === this.#former || this.#consentTo(copy)) return true;
+    if (this.#lostBy(copy).length > 0) return true;
     if (!this.mayGoToKvm || copy.platform !== 'kvm') return false;
     // The admin has sent it to ESXi with exactly this data, and that host has died before the start.
     const agreed = this.copies.find((each) => each.platform === 'esxi' && this.#consentTo(each));
@@ -182,6 +194,17 @@ export class VmWatch {
     const own = new Set([0]);
     for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
     return stateOf(copy) === this.points.map(stateOf).findLast((state) => own.has(state));
+  }
+
+  /** The writes that this copy lacks, if it may be a replica of the VM whose host has failed. */
+  #lostBy(copy: Copy | Start): number[] {
+    if (this.replica?.isCutOff !== true || !copy.disk.includes(':')) return [];
+    const writes: number[] = [];
+    for (let state = this.#state; state !== stateOf(copy); state = this.#writtenAfter.get(state) ?? 0) {
+      if (state === 0) return [];
+      writes.push(state);
+    }
+    return writes;
   }
 
   #consentTo(copy: Copy | Start): Consent | undefined {

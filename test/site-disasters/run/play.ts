@@ -89,6 +89,7 @@ class Game {
     for (const host of judge.scene.machines)
       if (!isEsxi(host) && !judge.scene.members.includes(host)) this.#do('reset', host);
     await this.#settle(true);
+    for (const { replica } of judge.vms) await replica?.checkRecords();
   }
 
   async #setUp(): Promise<void> {
@@ -102,6 +103,10 @@ class Game {
     await this.#wait('0s');
     const target = members[1] ?? 'n1';
     if (traits.has('protected')) this.#do('protect');
+    for (const { name } of vms.filter(({ replica }) => replica !== undefined)) {
+      this.#do('replicate', name, 'any');
+      await this.#wait('30s');
+    }
     for (const { name, last } of vms)
       if (name === 'web' && traits.has('ready')) this.#do('prepare', name, target, 'shared');
       else this.#do('back-up', name, last.host);

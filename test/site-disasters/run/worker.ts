@@ -16,7 +16,7 @@ function answer(request: Request): Promise<Outcome> {
     return play(request.traits, script, request.isVerbose);
   }
   const dice = new Dice(`${request.seed} ${request.number}`);
-  return play(drawTraits(dice), drawScript(dice), request.isVerbose);
+  return play(drawTraits(dice, process.env.MINIME_SITES), drawScript(dice), request.isVerbose);
 }
 
 // An exception ends this process, and its parent reports that with the case.

@@ -10,12 +10,30 @@ async function deploy(page: Page): Promise<void> {
   await press(page, 'Deploy now');
 }
 
+async function chooseWitness(page: Page): Promise<void> {
+  await change(page, 'hosts');
+  await page.getByLabel('Select kvm3').uncheck();
+  await press(page, 'Done');
+  await change(page, 'shared folder');
+  await press(page, 'Remove shared folder 1');
+  await press(page, 'Done');
+  await change(page, 'witness');
+  await page.getByLabel('Witness', { exact: true }).selectOption({ index: 1 });
+}
+
 export const deployShots: readonly Shot[] = [
   {
     name: 'deploy-1-proposal',
     scenario: 'bare',
     hash: '#/deploy',
     act: (page) => page.getByText('have their disks there').waitFor(),
+  },
+  { name: 'deploy-2-witness', scenario: 'bare', hash: '#/deploy', act: chooseWitness },
+  {
+    name: 'deploy-1-sharing-nothing',
+    scenario: 'bare',
+    hash: '#/deploy',
+    act: (page) => chooseWitness(page).then(() => press(page, 'Done')),
   },
   { name: 'deploy-1-refused', scenario: 'bare', hash: '#/deploy', fail: 'preflight', act: deploy },
   { name: 'deploy-2-hosts', scenario: 'bare', hash: '#/deploy', act: (page) => change(page, 'hosts') },

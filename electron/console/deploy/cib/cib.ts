@@ -1,3 +1,4 @@
+import { askAdminAgent, witnessWaitS } from '../../../../src/contract/cluster/fencingTime.ts';
 import { virtualIpIdPrefix } from '../../../../src/contract/cluster/virtualIp.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
@@ -166,9 +167,12 @@ const TOKEN_PER_HOST_MS = 650;
  * only when Corosync has agreed on the remaining members, which takes 1.2 times the token timeout. Until then
  * it feeds its watchdog.
  */
-export function watchdogWaitS({ tokenMs, hosts }: DeploymentSpec, { watchdogS }: SbdTiming): number {
+export function watchdogWaitS({ tokenMs, hosts, witness }: DeploymentSpec, { watchdogS }: SbdTiming): number {
   const consensusMs = 1.2 * (tokenMs + TOKEN_PER_HOST_MS * Math.max(0, hosts.length - 2));
-  return Math.max(2 * watchdogS, Math.ceil(watchdogS + consensusMs / 1000));
+  return Math.max(
+    2 * watchdogS,
+    witness === undefined ? Math.ceil(watchdogS + consensusMs / 1000) : witnessWaitS(watchdogS, consensusMs),
+  );
 }
 
 /**
@@ -181,6 +185,7 @@ export function stonithTimeoutS(spec: DeploymentSpec, timing: SbdTiming): number
       return Math.max(60, 2 * timing.msgwaitS + 20);
     case 'sbd-watchdog':
       return Math.max(60, 2 * watchdogWaitS(spec, timing) + 20);
+    case 'manual':
     case 'agent':
       return 60;
   }
@@ -211,6 +216,8 @@ function fenceResources(spec: DeploymentSpec): XmlElement[] {
   switch (fencing.method) {
     case 'sbd-watchdog':
       return [];
+    case 'manual':
+      return [stonith('fence-by-admin', askAdminAgent, { pcmk_host_check: 'none' })];
     case 'sbd-disk':
       return [
         stonith(SBD_RESOURCE, 'fence_sbd', {

@@ -1,3 +1,4 @@
+import { witnessTimes } from '../../../../src/contract/cluster/fencingTime.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 
 export interface ConfNode {
@@ -19,7 +20,7 @@ export const FIRST_KNET_PORT = 5405;
  * - Only knet encrypts, and only knet supports more than one link.
  */
 export function formatCorosyncConf(
-  spec: Pick<DeploymentSpec, 'clusterName' | 'transport' | 'tokenMs'>,
+  spec: Pick<DeploymentSpec, 'clusterName' | 'transport' | 'tokenMs' | 'witness'>,
   nodes: readonly ConfNode[],
   own: ConfNode,
 ): string {
@@ -33,7 +34,12 @@ export function formatCorosyncConf(
     ]),
     section('quorum', [
       'provider: corosync_votequorum',
-      ...(nodes.length === 2 ? ['two_node: 1', 'wait_for_all: 1'] : []),
+      ...(nodes.length === 2
+        ? [
+            spec.witness === undefined ? 'two_node: 1' : witnessSection(spec.witness.address),
+            'wait_for_all: 1',
+          ]
+        : []),
     ]),
     section(
       'nodelist',
@@ -49,6 +55,16 @@ export function formatCorosyncConf(
     '',
   ].join('\n');
 }
+
+/** It stores nothing, so without `wait_for_all` a host with old disks could get quorum alone. */
+const witnessSection = (address: string): string =>
+  section('device', [
+    'model: net',
+    'votes: 1',
+    `timeout: ${witnessTimes.timeoutMs}`,
+    `sync_timeout: ${witnessTimes.syncMs}`,
+    section('net', [`host: ${address}`, 'algorithm: ffsplit', 'tls: required']),
+  ]);
 
 /** UDP ports that must be open between the hosts, per link. */
 export function heartbeatPorts(transport: DeploymentSpec['transport'], links: number): number[][] {

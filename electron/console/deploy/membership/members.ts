@@ -54,6 +54,7 @@ const choices: Record<Exclude<keyof DeploymentSpec, 'clusterName'>, string> = {
   tokenMs: 'the heartbeat timeout',
   quorumDisks: 'the quorum disks',
   fencing: 'fencing',
+  witness: 'the witness',
   serialCables: 'the serial cables',
   sharedFolders: 'the shared folders',
 };

@@ -79,7 +79,9 @@ export function cleaningSteps(
   if (own === undefined) return [];
   const record = records.find((one) => one?.spec.hosts.some((host) => host.nodeName === nodeName));
   return [
-    ...(record === undefined ? [] : [wipeQuorumDisk(leader, record, nodeName)]),
+    ...(record === undefined || record.spec.quorumDisks.kind === 'copies'
+      ? []
+      : [wipeQuorumDisk(leader, record, nodeName)]),
     ...own.filter((step) => !isStop(step)),
   ];
 }

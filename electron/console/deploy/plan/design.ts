@@ -11,6 +11,7 @@ import { clusterIdFor } from '../identity.ts';
 import { assignNodeIds } from '../record.ts';
 import type { Inspection } from './inspection.ts';
 import { sbdTimes } from './sbd/sbdTimes.ts';
+import { type WitnessMachine } from './witness.ts';
 
 /** Everything needed to derive the steps of a deployment. */
 export interface Design {
@@ -27,6 +28,7 @@ export interface Design {
   /** Includes hosts that were removed. */
   nodeIds: Record<string, number>;
   timing: SbdTiming;
+  witness?: WitnessMachine | undefined;
   secrets: Secrets;
   /** Names of fence agent parameters whose values are not shown. */
   secretParameters: ReadonlySet<string>;

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { usesSbd } from '../../../../src/contract/deployment/deployment.ts';
 import { type Manifest, manifestSchema } from '../../../../src/contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { formatCorosyncConf } from '../corosync-conf/format.ts';
@@ -7,6 +8,7 @@ import { refuseForeign } from '../facts/foreignCluster.ts';
 import type { Probe } from '../facts/probe.ts';
 import { HOST_UNITS, type HostResources } from '../hostFiles.ts';
 import { formatRecord, recordPath } from '../record.ts';
+import { askAdminFiles } from './askAdmin.ts';
 import { AUTHKEY, type Design, ownCluster } from './design.ts';
 import { dispatchFiles, dispatchOf, hostMadeFiles } from './dispatch.ts';
 import type { Inspection } from './inspection.ts';
@@ -14,6 +16,7 @@ import { quorumDiskSource } from './quorumDisks.ts';
 import type { Retired } from './retired.ts';
 import { formatSbdConfig } from './sbd/sbdConfig.ts';
 import { watchdogFiles } from './sbd/watchdog.ts';
+import { sharingNothingFiles } from './sharingNothing.ts';
 import type { PlannedFile } from './step.ts';
 
 export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
@@ -38,7 +41,9 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
     ...(encrypted
       ? [secret('Write the key of the heartbeat', AUTHKEY, secrets.authkey, '256 random bytes')]
       : []),
-    ...(spec.fencing.method === 'agent'
+    ...askAdminFiles(spec),
+    ...sharingNothingFiles(spec),
+    ...(!usesSbd(spec.fencing)
       ? []
       : [
           text(
@@ -133,8 +138,13 @@ export const listedFiles = (files: readonly PlannedFile[]): Manifest['files'] =>
 const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 
 export function engineUnits(plan: Pick<Design, 'spec'>): string[] {
-  const sbd = plan.spec.fencing.method === 'agent' ? [] : ['sbd.service'];
-  return ['corosync.service', 'pacemaker.service', ...sbd];
+  const sbd = usesSbd(plan.spec.fencing) ? ['sbd.service'] : [];
+  return [
+    'corosync.service',
+    'pacemaker.service',
+    ...sbd,
+    ...(plan.spec.witness === undefined ? [] : ['corosync-qdevice.service']),
+  ];
 }
 
 /** Ignores the time of writing. */
@@ -161,7 +171,10 @@ function hostConfig(plan: Design, host: Inspection): string {
         kind: plan.spec.quorumDisks.kind,
         source: quorumDiskSource(plan.spec, nodeName),
       })),
-      fencing: { method: fencing.method, devices: fencing.method === 'sbd-disk' ? fencing.devices : [] },
+      fencing: {
+        method: fencing.method === 'manual' ? 'agent' : fencing.method,
+        devices: fencing.method === 'sbd-disk' ? fencing.devices : [],
+      },
       dispatch: dispatchOf(plan.spec),
       sharedFolders: plan.spec.sharedFolders,
       serialCables: plan.spec.serialCables,

@@ -15,7 +15,7 @@ import { type Watchdogs, watchdogsOf } from '../facts/watchdogs.ts';
 import { type Firewall, firewallsOf, migrationPortsOf } from '../firewall/firewall.ts';
 import { type Ports } from '../firewall/rules.ts';
 import { type Confinement, confinementOf } from './confinement/confinement.ts';
-import { needsOf, type PackagePlan, planPackages } from './packages/packagePlan.ts';
+import { needsOf, type PackagePlan, plainNeed, planPackages } from './packages/packagePlan.ts';
 
 /** What planning needs to know about a host. */
 export interface Inspection {
@@ -46,7 +46,16 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
   const [hostname, machineId, packages, existing, devices, dispatch, watchdogs] = await Promise.all([
     probe.output('uname', '-n'),
     probe.text('/etc/machine-id'),
-    planPackages(probe, node, family, needsOf(spec.fencing, family), signal),
+    planPackages(
+      probe,
+      node,
+      family,
+      [
+        ...needsOf(spec.fencing, family),
+        ...(spec.witness === undefined ? [] : [plainNeed('corosync-qdevice')]),
+      ],
+      signal,
+    ),
     existingCluster(probe),
     blockDevices(probe),
     dispatchFacts(probe),

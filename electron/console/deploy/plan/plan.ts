@@ -17,6 +17,7 @@ import { secretParametersOf } from './secretParameters.ts';
 import { inOrder } from './step.ts';
 import { deploymentSteps } from './steps.ts';
 import { warningsFor } from './warnings.ts';
+import { inspectWitness } from './witness.ts';
 
 /** What a deployment would do now. Marks what is already done. Read-only. */
 export async function plan(
@@ -41,7 +42,7 @@ export async function prepare(
   for (const { node, existing } of hosts) refuseDowngrade(node.name, existing, resources.version);
   const designed = await design(spec, hosts, resources, secretParametersOf(spec), signal);
   for (const { node, existing } of hosts) refuseForeign(node.name, existing, ownCluster(designed));
-  return designed;
+  return { ...designed, witness: await inspectWitness(spec, context) };
 }
 
 export function refuseDowngrade(

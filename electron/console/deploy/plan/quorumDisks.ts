@@ -1,5 +1,6 @@
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { Node } from '../context.ts';
 import { testPath } from '../facts/answers.ts';
 import { signatureOf } from '../facts/diskContent.ts';
@@ -12,6 +13,7 @@ import { commandStep, type Step } from './step.ts';
 export function quorumDiskSource(spec: Pick<DeploymentSpec, 'quorumDisks'>, nodeName: string): string {
   const { quorumDisks } = spec;
   if (quorumDisks.kind === 'image') return `${quorumDisks.folder.replace(/\/$/, '')}/quorum-${nodeName}.img`;
+  if (quorumDisks.kind === 'copies') return `${hostPaths.state}/disk-copies`;
   const device = quorumDisks.devices[nodeName];
   if (device !== undefined) return device;
   throw new MinimeError({
@@ -60,6 +62,7 @@ const MKFS = [
 /** The leader creates each missing quorum disk once. */
 export function formatSteps(plan: Design): Step[] {
   const { spec } = plan;
+  if (spec.quorumDisks.kind === 'copies') return [];
   return spec.hosts.flatMap(({ nodeName }) => {
     const source = quorumDiskSource(spec, nodeName);
     return spec.quorumDisks.kind === 'image'
@@ -162,6 +165,7 @@ export function privacySteps({ spec }: Design, node: Node): Step[] {
 
 /** Every host must see what the leader created, which proves that the path leads to the same disk. */
 export function sightSteps(plan: Design, node: Node): Step[] {
+  if (plan.spec.quorumDisks.kind === 'copies') return [];
   return plan.spec.hosts.map(({ nodeName }) => {
     const source = quorumDiskSource(plan.spec, nodeName);
     const wanted = { clusterId: plan.clusterId, nodeName };

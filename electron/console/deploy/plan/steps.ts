@@ -17,6 +17,7 @@ import * as quorumDisks from './quorumDisks.ts';
 import { type Retired, retiredFileSteps, retiredOf, retiredUnitSteps } from './retired.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
 import { commandStep, fileStep, type PlannedFile, type Step } from './step.ts';
+import { voterSteps, witnessSteps } from './witness.ts';
 
 /** What `TMPFILES` creates, or closes to other users. Pacemaker's user may write to no other file here. */
 const PRIVATE_FILES = [
@@ -46,12 +47,14 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...quorumDisks.sightSteps(plan, host.node),
         ...quorumDisks.privacySteps(plan, host.node),
         ...engineSteps(plan, host, signal),
+        ...voterSteps(plan.spec, plan.witness, host.node),
         ...retiredUnitSteps(host.node, retired),
         ...programSteps(host),
         ...retiredFileSteps(host.node, retired),
         ...lastManifestSteps(host, manifestOf(plan, host, files), retired),
       ];
     }),
+    ...witnessSteps(plan.witness),
     ...longerWaitSteps(plan),
     ...poisonPill.createSteps(plan),
     ...quorumDisks.formatSteps(plan),

@@ -1,4 +1,6 @@
+import { witnessTimes } from '../../../../src/contract/cluster/fencingTime.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { usesSbd } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { bad, good } from './findings.ts';
 
@@ -24,6 +26,7 @@ export function checkChoices(spec: DeploymentSpec): Finding[] {
     ...checkCableEnds(spec),
     ...checkQuorumDisks(spec),
     ...checkFencing(spec),
+    ...checkWitness(spec),
   ];
   return findings.length > 0 ? findings : [good('choices', 'The choices fit together.')];
 }
@@ -72,7 +75,7 @@ function checkCableEnds({ serialCables = [], hosts }: DeploymentSpec): Finding[]
 }
 
 function checkQuorumDisks({ quorumDisks, fencing, hosts }: DeploymentSpec): Finding[] {
-  if (quorumDisks.kind === 'image') return [];
+  if (quorumDisks.kind !== 'device') return [];
   const poisonPills = fencing.method === 'sbd-disk' ? fencing.devices : [];
   const chosen = hosts.map((host) => quorumDisks.devices[host.nodeName]);
   return [
@@ -95,14 +98,52 @@ function checkQuorumDisks({ quorumDisks, fencing, hosts }: DeploymentSpec): Find
   ];
 }
 
-function checkFencing({ fencing, hosts }: DeploymentSpec): Finding[] {
-  if (fencing.method !== 'sbd-watchdog' || hosts.length > 2) return [];
+function checkFencing({ fencing, hosts, witness }: DeploymentSpec): Finding[] {
+  if (fencing.method !== 'sbd-watchdog' || hosts.length > 2 || witness !== undefined) return [];
   return [
     bad('watchdog-needs-three', 'Fencing by watchdog alone needs at least three hosts.', {
       cause: 'Of two hosts that lose sight of each other neither knows that it is the one to reset itself.',
-      remedy: 'Use a poison-pill disk or a fence agent, or add a host.',
+      remedy: 'Use a poison-pill disk or a fence agent, or add a host or a witness.',
     }),
   ];
+}
+
+function checkWitness({ witness, hosts, fencing, sharedFolders }: DeploymentSpec): Finding[] {
+  if (fencing.method === 'sbd-disk' && sharedFolders.length === 0)
+    return [
+      bad('choices-failed', 'A poison-pill disk needs a shared folder too.', {
+        cause: 'The heartbeat there proves that a host has taken its pill.',
+        remedy: 'Add one, or choose another way of fencing.',
+      }),
+    ];
+  if (witness === undefined) return [];
+  const unfit = (title: string, cause: string, remedy: string): Finding[] => [
+    bad('witness-unfit', title, { subject: witness.address, cause, remedy }),
+  ];
+  if (hosts.length !== 2)
+    return unfit(
+      'A witness is only for two hosts.',
+      'More hosts have a majority by themselves.',
+      'Leave it out. A cluster that has one must be removed and deployed anew.',
+    );
+  if (
+    hosts.some(
+      ({ hostId, linkAddresses }) =>
+        (hostId === witness.hostId && hostId !== '') || linkAddresses.includes(witness.address),
+    )
+  )
+    return unfit(
+      'The witness is one of the hosts.',
+      'It would fail together with that host.',
+      'Choose a third machine, which is no VM of these hosts.',
+    );
+  if (usesSbd(fencing) && 1000 * (fencing.watchdogS ?? 5) < witnessTimes.syncMs)
+    return unfit(
+      'With a witness, the watchdog timeout is at least 5 s.',
+      'Hosts wait that long for its vote.',
+      'Raise it.',
+    );
+  return [];
 }
 
 export function repeated(values: readonly string[]): string[] {

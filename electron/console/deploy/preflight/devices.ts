@@ -33,7 +33,7 @@ export async function checkDevices(
   cluster: { clusterId: string; nodeNames: readonly string[] },
   signal: AbortSignal,
 ): Promise<Finding[]> {
-  const quorumDisks = spec.hosts.map(async ({ nodeName }) => {
+  const quorumDisks = (spec.quorumDisks.kind === 'copies' ? [] : spec.hosts).map(async ({ nodeName }) => {
     const source = quorumDiskSource(spec, nodeName);
     const wanted = { clusterId: cluster.clusterId, nodeName };
     const sights = await Promise.all(

@@ -77,6 +77,7 @@ function checkChange(
       ['the name', before.clusterName, after.clusterName],
       ['the transport', before.transport, after.transport],
       ['the way of fencing', fencingKey(before), fencingKey(after)],
+      ['its witness', before.witness?.address, after.witness?.address],
       ['the quorum disks', disksOf(before), disksOf(after)],
     ] as const
   ).filter(([, old, wanted]) => JSON.stringify(old) !== JSON.stringify(wanted));

@@ -1,4 +1,5 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
+import { usesSbd } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
 import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
@@ -22,7 +23,7 @@ export function checkDistribution({ node, release }: Pick<Inspection, 'node' | '
     : [untestedRelease({ node, release })];
 }
 
-export function checkPackages({ node, packages }: Inspection): Finding[] {
+export function checkPackages({ node, packages }: Pick<Inspection, 'node' | 'packages'>): Finding[] {
   const host = node.name;
   const plan = packages.node;
   const missing = [...(plan !== undefined && 'name' in plan ? [plan.name] : []), ...packages.missing];
@@ -131,7 +132,7 @@ export async function checkWatchdog(
   { fencing }: DeploymentSpec,
 ): Promise<Finding[]> {
   const host = node.name;
-  if (fencing.method === 'agent') return [];
+  if (!usesSbd(fencing)) return [];
   if (fencing.watchdog === 'none') {
     return [
       doubtful('no-watchdog', `${host} has no watchdog (test machines only).`, {

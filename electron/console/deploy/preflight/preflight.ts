@@ -9,6 +9,7 @@ import { clusterIdOf } from '../plan/design.ts';
 import { hasPortsToOpen } from '../plan/firewall.ts';
 import { type Inspection, inspect } from '../plan/inspection.ts';
 import { hasMultipath, sbdTimes } from '../plan/sbd/sbdTimes.ts';
+import { inspectWitness } from '../plan/witness.ts';
 import { checkCables } from './cables.ts';
 import { checkChoices } from './choices.ts';
 import { checkClocks, measureClock } from './clocks.ts';
@@ -101,6 +102,14 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
         return hasDisks && isShared ? [...found, ...(await checkFolderLocks(folder, nodes, signal))] : found;
       }),
     ),
+    ...(spec.witness === undefined
+      ? []
+      : [
+          check('witness', null, 'Look at the witness', async () => {
+            const machine = await inspectWitness(spec, context);
+            return machine === undefined ? [] : checkPackages(machine);
+          }),
+        ]),
     ...(cables.length === 0
       ? []
       : [check('cables', null, 'Try the serial cables', () => checkCables(cables, nodes, signal))]),

@@ -79,7 +79,8 @@ export async function removeCluster(
   const leader = hosts[0]?.node;
   if (missing.length === 0 && record !== undefined && leader !== undefined) {
     const names = record.spec.hosts.map((host) => host.nodeName);
-    steps.push(...names.map((name) => wipeQuorumDisk(leader, record, name)));
+    if (record.spec.quorumDisks.kind !== 'copies')
+      steps.push(...names.map((name) => wipeQuorumDisk(leader, record, name)));
     steps.push(
       ...wipePoisonPills(leader, record.spec, Object.keys(record.nodeIds), (one) =>
         context.reporter.finding(one),

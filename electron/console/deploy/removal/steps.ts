@@ -105,7 +105,12 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
       timeoutMs: STOP_TIMEOUT_MS,
     }),
     commandStep(node, 'stop-engine', 'corosync', 'Stop Corosync and SBD', {
-      argv: ['systemctl', 'stop', 'corosync.service'],
+      argv: [
+        'systemctl',
+        'stop',
+        'corosync.service',
+        ...engine.filter((unit) => unit.startsWith('corosync-')),
+      ],
       done: down(engine),
       timeoutMs: STOP_TIMEOUT_MS,
       wait: { timeoutMs: 30_000, pending: () => Promise.resolve('SBD is still running.') },

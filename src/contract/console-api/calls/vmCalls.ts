@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../../vm/copies.ts';
+import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../../vm/replicas.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { migrationTargetSchema } from '../../vm/vmMigration.ts';
 import { vmNeedSchema } from '../../vm/vmNeeds.ts';
@@ -84,6 +85,12 @@ export const vmCalls = {
   },
   /** What a decision about a copy would lose. `node`: the Linux host that reports the copy. */
   'copies.preview': { input: ofNode.extend(copyDecisionSchema.shape), output: copyPreviewSchema },
+  /** Replicates VMs, changes how, or ends that. */
+  'replica.set': { input: ofNode.extend(replicaChangeSchema.shape), output: nothing },
+  /** Starts a VM whose host is off from the replica on `node`, or tells what that would lose. */
+  'replica.start': { input: ofNode.extend(replicaStartSchema.shape), output: replicaLossSchema },
+  /** Gives up the disks that a VM had on `node` before its failover. */
+  'replica.discard': { input: ofNode.extend({ uuid: vmUuidSchema }), output: nothing },
   /** Makes a copy the VM, or removes it. */
   'copies.decide': { input: ofNode.extend(copyDecisionSchema.shape), output: nothing },
   /** Stops a copy that is not the VM. Does not wait for its guest. */

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { MinimeError } from '../../../contract/errors.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
+import { withdrawPledge } from '../../disk-copies/pledging.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
 import { allTold } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
@@ -23,6 +24,13 @@ export function addFencing(
     if ((await firstLine(input)).trim() !== target) throw notConfirmed(target);
   };
 
+  program
+    .command('disarm', { hidden: true })
+    .description('tell the other hosts that Pacemaker stops; run by systemd')
+    .action(async () => {
+      await withdrawPledge(host);
+      finish(exitCodes.done);
+    });
   program
     .command('confirm-off <host>')
     .description(

@@ -29,6 +29,7 @@ import { addCopiesCommands } from './copies.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { addCheck, addMetrics } from './monitoring.ts';
+import { addReplicaCommands } from './replicas.ts';
 import { emptyProgram } from './runProgram.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
@@ -235,6 +236,7 @@ export function vmclProgram(
 
   addFencing(program, host, finish, terminal);
   addCopiesCommands(program, { host, terminal, finish });
+  addReplicaCommands(program, { host, terminal, finish });
   addVmwareCommands(program, { host, terminal, finish });
 
   const disk = program.command('disk').description('the quorum disk of a host; used by the resource agent');

@@ -33,6 +33,7 @@ import { setNotifications } from '../../notify/settings.ts';
 import { acknowledge, withdrawAcknowledgement } from '../../policy/acknowledged.ts';
 import { setPolicy } from '../../policy/policy.ts';
 import { checkTrial } from '../../protection/trials/check.ts';
+import { changeReplicaSettings } from '../../replicas/settings.ts';
 import { askToCancel } from '../../run-files/selfTest.ts';
 import { startSelfTest } from '../../self-test/calls.ts';
 import { roundTrip } from '../../sync/roundTrip.ts';
@@ -44,6 +45,7 @@ import { changeSnapshot } from '../../vm-actions/changeSnapshot.ts';
 import { migrateVm } from '../../vm-actions/migrate.ts';
 import { powerVms } from '../../vm-actions/power.ts';
 import { readNeeds } from '../../vm-actions/readNeeds.ts';
+import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
 import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
 import { stopCopy } from '../../vm-actions/stopCopy.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
@@ -127,6 +129,9 @@ export function consoleHandlers(
     'copies.preview': (decision) => previewCopyDecision(host, decision),
     'copies.decide': (decision) => done(decideCopy(host, decision)),
     'copies.stop': (request) => done(stopCopy(host, request)),
+    'replica.set': (change) => done(changeReplicaSettings(host, change, change.by)),
+    'replica.start': (request) => startReplica(host, request),
+    'replica.discard': ({ uuid, by }) => done(discardOldDisks(host, uuid, by)),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
     'vm.snapshots': async ({ uuid }) => ({ snapshots: await host.hypervisor.snapshots.list(uuid) }),
     'vm.changeSnapshot': (request) => done(changeSnapshot(host, request)),

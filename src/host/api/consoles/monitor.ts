@@ -7,6 +7,7 @@ import { settleMs } from '../../history/digest.ts';
 import type { Host } from '../../host.ts';
 import { outboxFile } from '../../notify/outbox.ts';
 import type { Watch } from '../../ports/watch.ts';
+import { replicaTroublesName } from '../../replicas/status.ts';
 import { folderLocksFile } from '../../run-files/folderLocks.ts';
 import { selfTestFile } from '../../run-files/selfTest.ts';
 import { isStartingVms } from '../../run-files/starting.ts';
@@ -35,6 +36,7 @@ const minimumIntervalMs: Record<SectionName, number> = {
   history: 250,
   backups: 250,
   trials: 1000,
+  replicas: 250,
   vmware: 250,
 };
 
@@ -67,6 +69,7 @@ export function sectionsOfRunFile(file: string | undefined): readonly SectionNam
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];
+  if (file === replicaTroublesName) return ['vms', 'replicas'];
   if (file !== undefined && /\.(new|lock|xml)$|^cpu\.json$/.test(file)) return [];
   const usual = ['failover', 'history', 'quorumDisks', 'backups', 'trials'] as const;
   return file === undefined ? [...usual, 'vmware'] : usual;
@@ -110,6 +113,7 @@ export class HostMonitor {
       history: refresher('history'),
       backups: refresher('backups'),
       trials: refresher('trials'),
+      replicas: refresher('replicas'),
       vmware: refresher('vmware'),
     };
   }
@@ -137,6 +141,7 @@ export class HostMonitor {
         if (what !== 'figures') this.#collector.request();
       }),
       every(loadEveryMs, 'load'),
+      every(loadEveryMs, 'replicas'),
       every(quorumDisksEveryMs, 'quorumDisks'),
       every(clusterEveryMs, 'cluster'),
       every(systemEveryMs, 'system'),

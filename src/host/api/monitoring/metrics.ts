@@ -14,6 +14,7 @@ export const metricsOf = (judged: Judged): string =>
     ...vmGauges(judged),
     ...backupGauges(judged.status),
     ...repositoryGauges(judged.status),
+    ...replicaGauges(judged.status),
     ...vmwareGauges(judged.status),
   ]);
 
@@ -144,6 +145,14 @@ function backupGauges({ sections }: HostStatus): Gauge[] {
       ({ last }) => last?.seal && (last.seal.isLocked ? last.seal.until / 1000 : 0),
     ),
     per('backup_damaged', '1 if the last point was found damaged.', ({ damage }) => damage !== undefined),
+  ];
+}
+
+function replicaGauges({ sections }: HostStatus): Gauge[] {
+  const per = gaugesFor(sections.replicas?.sent ?? [], vmLabels);
+  return [
+    per('replica_ready', '1 if the VM has a complete replica.', ({ lossS }) => lossS !== undefined),
+    per('replica_loss_seconds', 'The writes that a power cut would lose now.', ({ lossS }) => lossS),
   ];
 }
 

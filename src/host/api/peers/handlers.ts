@@ -13,6 +13,7 @@ import { isOrderedHere } from '../../copies/order.ts';
 import { isPoweringOn } from '../../copies/poweringOn.ts';
 import { answerList, answerRead, answerWrite } from '../../copies/store.ts';
 import { receiveVmLists } from '../../copies/vmLists.ts';
+import { storeDiskCopy, storedDiskFile } from '../../disk-copies/diskCopyStore.ts';
 import { drillContents } from '../../drill/contents.ts';
 import { keepEvents, readJournal } from '../../history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../history/store.ts';
@@ -21,16 +22,20 @@ import { moveTo } from '../../migration/calls.ts';
 import { homeListedHere } from '../../migration/homeOf.ts';
 import { isLeaving } from '../../migration/leaving.ts';
 import { noteMoved } from '../../migration/noteMoved.ts';
+import { noteMigrated, placedMark, receiveWithReplica } from '../../migration/replicaMove.ts';
 import { testVmOf } from '../../ports/selfTests.ts';
 import { mustHaveFilesOf } from '../../protection/portability/sameFile.ts';
 import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
+import { judgeReplicas } from '../../replicas/loss.ts';
+import { readReplicasSection } from '../../replicas/status.ts';
 import { readBackupStatus } from '../../run-files/backupStatus.ts';
 import { expectVm } from '../../run-files/expectedVms.ts';
 import { expectTestVm, isTestVmLeaving, testsOf } from '../../self-test/calls.ts';
 import { forgetVm } from '../../stale-copies/forgetVm.ts';
 import { fateSeenHere } from '../../survey/fates.ts';
 import { surveyHost } from '../../survey/ownSurvey.ts';
+import { storePledge } from '../../survey/pledges.ts';
 import { decideVm, wantedVms } from '../../vm-start/decideVm.ts';
 import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
@@ -56,7 +61,10 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
       if (Math.abs(protocol - DISPATCH_PROTOCOL) > 1) throw otherProtocol(protocol);
       return { host: await nodeNameOf(host) };
     },
-    survey: () => surveyHost(host),
+    survey: async () => {
+      const [own, replicas] = await Promise.all([surveyHost(host), judgeReplicas(host)]);
+      return replicas.length === 0 ? own : { ...own, replicas };
+    },
     'host.status': ({ sections }) => statusForPeer(host, sections),
     'host.fate': ({ host: other }) => fateSeenHere(host, other),
     'host.vms': async (lists) => {
@@ -127,6 +135,17 @@ export function dispatchHandlers(host: Host, asker: string): Handlers {
     }),
     'vmware.keeperState': ({ known }) => answerKeeperState(host, known),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
+    'diskCopy.store': (copy) => storeDiskCopy(host, copy),
+    'diskCopy.file': async ({ home, name }) => ({
+      file: (await storedDiskFile(host, home, name))?.toString('base64'),
+    }),
+    'host.pledge': async ({ at, vms, canBeFenced }) => ({
+      at: await storePledge(host, asker, { at, vms, canBeFenced }),
+    }),
+    'replica.list': () => readReplicasSection(host),
+    'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
+    'replica.placed': ({ uuid }) => placedMark(host, uuid),
+    'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
     'vault.sends': async ({ name }) => ({
       sends: await host.exclusively(sendingLock(name), async () => false, 0).catch(() => true),
     }),

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { pipeline } from 'node:stream/promises';
 import { diskOfCommand } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { receiverCommand } from '../../../contract/vm/replicas.ts';
 import { holdsBackupDisk } from '../../backup/targets/cluster-disk/holdsDisk.ts';
 import type { Host } from '../../host.ts';
 import { onlyMigration } from '../../linux/libvirt/migration/migrationGate.ts';
@@ -21,8 +22,8 @@ type Gate = (source: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 /** Runs a program in place of this one, with its input filtered by `gate`. Resolves with the exit code. */
 type RunBehind = (argv: readonly string[], gate: Gate) => Promise<number>;
 
-/** Serves the repository on the backup disk with this name, or the USB disk of `vault://NAME`, to another host until the input ends. */
-export type ServeBackups = (disk: string) => Promise<void>;
+/** Serves the repository on the backup disk with this name, the USB disk of `vault://NAME`, or its replicas, to another host until the input ends. */
+export type ServeBackups = (what: string | { replicasOf: string }) => Promise<void>;
 
 interface Answers {
   run?: RunBehind;
@@ -52,6 +53,8 @@ export async function answerOriginalCommand(
     }
     const [, vault] = /^vmcl backup serve (vault:\/\/[a-z0-9-]{1,32})$/.exec(command) ?? [];
     if (vault !== undefined && serveBackups !== undefined) return await serveBackups(vault).then(() => 0);
+    if (command === receiverCommand && serveBackups !== undefined)
+      return await serveBackups({ replicasOf: peer }).then(() => 0);
     if (command !== libvirtCommand) throw refused(command);
     const expected = await expectedFrom(host, peer);
     if (expected.length === 0) throw refused(command, `No VM of ${peer} is expected here now.`);

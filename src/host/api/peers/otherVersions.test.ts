@@ -18,7 +18,7 @@ const older: SourceChanges = {
 };
 const newer: SourceChanges = {
   'handlers.ts': [
-    ['survey: () => surveyHost(host)', 'survey: async () => ({ ...(await surveyHost(host)), added: [1] })'],
+    ['surveyHost(host)', 'surveyHost(host).then((found) => ({ ...found, added: [1] }))'],
     [
       'forAnother(asker, vm.to)',
       "Object.assign(forAnother(asker, vm.to), { info: { kind: 'added', message: 'New.' } })",

@@ -1,6 +1,7 @@
 import type { ClusterSection, Member } from '../../../contract/cluster/clusterState.ts';
 import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
@@ -32,13 +33,17 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     backupDisks: state.backupDisks,
     problems: [
       ...clusterProblems(state, self),
-      ...(config === undefined || state.alone ? [] : heartbeatProblems(heard, state, self)),
+      ...(config === undefined || state.alone
+        ? []
+        : heartbeatProblems(heard, state, self, config.sharedFolders?.length !== 0)),
     ],
     ...(config === undefined ? {} : { id: config.clusterId }),
     name,
     transport: state.transport,
     votes: state.votes,
     waitsFor: state.waitsFor,
+    witness: state.witness,
+    sharesNothing: (config?.sharedFolders?.length === 0 && !isAlone(config)) || undefined,
     timing: state.timing,
   };
 }
@@ -58,6 +63,7 @@ function heartbeatProblems(
   heard: readonly Heard[],
   { engine, members }: EngineState,
   self: string,
+  sharesStorage: boolean,
 ): Finding[] {
   if (engine === 'none') return [];
   const own = heard.filter(({ host, via }) => host === self && via === 'storage');
@@ -66,7 +72,7 @@ function heartbeatProblems(
     ({ host, via, state }) => via === 'serial' && state !== 'beating' && isOnline(host),
   );
   return [
-    ...(own.length === 0 ? [notRunning(self)] : []),
+    ...(own.length === 0 && sharesStorage ? [notRunning(self)] : []),
     ...own.filter(({ state }) => state !== 'beating').map(notWritten),
     ...cables.map((cable) => cableDown(self, cable)),
   ];

@@ -35,6 +35,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
     problems: [
       ...twice.problems,
       ...copies.problems,
+      ...(await readActivity(host, 'replicas')).problems,
       ...away.problems,
       ...own.problems,
       ...moved.problems,

@@ -1,10 +1,14 @@
 import { lastFencing } from '../../../contract/cluster/clusterState.ts';
 import { eitherName } from '../../../contract/cluster/fencingNames.ts';
+import { askAdminAgent } from '../../../contract/cluster/fencingTime.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts';
 
 /** What keeps the cluster from fencing a failed host, and so from starting its VMs elsewhere. Pure. */
-export function judgeFencing({ fencing, members, inMaintenance }: EngineState, self: string): Finding[] {
+export function judgeFencing(
+  { fencing, members, inMaintenance, witness, quorate }: EngineState,
+  self: string,
+): Finding[] {
   const problems: Finding[] = inMaintenance === true ? [maintenanceMode] : [];
   // Only Pacemaker knows whether it fences.
   if (pacemakerAnswers({ members }) && !fencing.enabled) {
@@ -23,6 +27,26 @@ export function judgeFencing({ fencing, members, inMaintenance }: EngineState, s
       remedy: 'Deploy again with a fence method.',
     });
   }
+  if (witness?.votes === false && quorate)
+    problems.push({
+      id: 'witness-lost',
+      severity: 'error',
+      host: self,
+      subject: witness.address,
+      title: `${self} has no vote from the witness ${witness.address}.`,
+      cause: 'If either host now fails or reboots, the other loses quorum, and may reset itself.',
+      remedy: 'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host.',
+    });
+  else if (witness !== undefined && quorate && members.some(({ online }) => !online))
+    problems.push({
+      id: 'witness-needed',
+      severity: 'warning',
+      host: self,
+      subject: witness.address,
+      title: `${self} has quorum only with the witness ${witness.address}.`,
+      remedy: 'Do not restart the witness until the other host is back: this host may reset itself.',
+    });
+  const byAdmin = fencing.agents.includes(askAdminAgent);
   const names = new Set(members.map(({ name }) => name));
   for (const { path, readable, slots } of fencing.devices) {
     if (!readable) {
@@ -51,16 +75,16 @@ export function judgeFencing({ fencing, members, inMaintenance }: EngineState, s
     }
   }
   for (const { name, online } of members) {
-    if (lastFencing(fencing.history, name)?.outcome !== 'failed') continue;
+    if (lastFencing(fencing.history, name)?.outcome !== 'failed' || (byAdmin && online)) continue;
     problems.push({
       id: 'fencing-failed',
       severity: 'error',
       host: name,
       title: `${name} could not be fenced.`,
-      cause: 'The fence device gave an error or no answer.',
+      cause: byAdmin ? 'This cluster has no fence device.' : 'The fence device gave an error or no answer.',
       remedy: online
         ? 'Repair the fence device, then run a fence test.'
-        : `Repair the fence device. Or power ${name} off, and confirm that on the Overview, or with vmcl confirm-off ${name}.`,
+        : `${byAdmin ? 'Power' : 'Repair the fence device. Or power'} ${name} off, and confirm that on the Overview, or with vmcl confirm-off ${name}.`,
     });
   }
   return problems;

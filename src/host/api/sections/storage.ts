@@ -3,8 +3,8 @@ import type { VmStorage } from '../../../contract/host-api/storage.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import type { ThinPool } from '../../ports/machine.ts';
-import { isSharedPath, type StorageView } from '../../protection/portability/storage.ts';
 import { mountOf } from '../../util/proc.ts';
+import { isSharedPath, type StorageView } from '../../util/sharedPaths.ts';
 
 /** VMs change far more often than admins need to know how full their storage is. */
 const freshForMs = 5000;

@@ -4,5 +4,7 @@ import { readTrials } from '../../run-files/trials.ts';
 
 export const readTrialsSection = async (host: Host): Promise<TrialsSection> => ({
   host: await nodeNameOf(host),
-  trials: (await readTrials(host)).map(({ hostFingerprint: _hostFingerprint, ...trial }) => trial),
+  trials: (await readTrials(host)).map(
+    ({ hostFingerprint: _hostFingerprint, replicated: _replicated, ...trial }) => trial,
+  ),
 });

@@ -8,7 +8,7 @@ import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
 import type { PortabilityReader } from '../../protection/portability/reader.ts';
-import { describeSource, sharing } from '../../protection/portability/storage.ts';
+import { describeSource, sharing } from '../../util/sharedPaths.ts';
 import { labelledVm } from './copyLabels.ts';
 import { StorageReader } from './storage.ts';
 

@@ -78,7 +78,7 @@ export function* split(all: readonly Range[], most: number): Generator<Range, vo
 }
 
 /** Joins the indices that are `different` into ranges. */
-function ranges(count: number, different: (index: number) => boolean): Range[] {
+export function rangesWhere(count: number, different: (index: number) => boolean): Range[] {
   const found: Range[] = [];
   for (let index = 0; index < count; index++) {
     if (!different(index)) continue;
@@ -91,24 +91,34 @@ function ranges(count: number, different: (index: number) => boolean): Range[] {
 
 /** Ranges of blocks whose hashes differ. */
 export const differentBlocks = (before: Buffer, now: Buffer): Range[] =>
-  ranges(now.equals(before) ? 0 : now.length / hashBytes, (index) => {
+  rangesWhere(now.equals(before) ? 0 : now.length / hashBytes, (index) => {
     const at = index * hashBytes;
     return now.compare(before, at, at + hashBytes, at, at + hashBytes) !== 0;
   });
 
 /** Ranges of blocks that are not zeros. */
 export const blocksWithData = (hashes: Buffer): Range[] =>
-  ranges(isZero(hashes) ? 0 : hashes.length / hashBytes, (index) => {
+  rangesWhere(isZero(hashes) ? 0 : hashes.length / hashBytes, (index) => {
     for (let at = index * hashBytes; at < (index + 1) * hashBytes; at++) if (hashes[at] !== 0) return true;
     return false;
   });
 
 /** Byte ranges, in pieces of 4 KiB, in which `now` differs from `before`. Both have the same length. */
 export const differentBytes = (before: Buffer, now: Buffer): Range[] =>
-  ranges(Math.ceil(now.length / pieceBytes), (index) => {
+  rangesWhere(Math.ceil(now.length / pieceBytes), (index) => {
     const [at, end] = [index * pieceBytes, Math.min((index + 1) * pieceBytes, now.length)];
     return now.compare(before, at, end, at, end) !== 0;
   }).map(({ start, end }) => ({
     start: start * pieceBytes,
     end: Math.min(end * pieceBytes, now.length),
   }));
+
+export function union(ranges: Range[]): Range[] {
+  const joined: Range[] = [];
+  for (const { start, end } of ranges.sort((one, other) => one.start - other.start)) {
+    const last = joined.at(-1);
+    if (last !== undefined && last.end >= start) last.end = Math.max(last.end, end);
+    else joined.push({ start, end });
+  }
+  return joined;
+}

@@ -1,10 +1,13 @@
 import type { DiskFormat } from '../../../contract/backups/backupWork.ts';
+import { type Extent } from './blocks.ts';
 
 /** The content of a virtual disk, whatever the file format. */
 export interface Image {
   readonly size: number;
   /** `into`: a buffer of at least this length, which the result then uses. Saves allocating a new one. */
   read(offset: number, length: number, into?: Buffer): Promise<Buffer>;
+  /** Where it may hold anything but zeros, if that can be told. */
+  allocation?: (offset: number, length: number) => Promise<Extent[]>;
   write(offset: number, data: Buffer): Promise<void>;
   /** Resolves when everything written is on stable storage. */
   flush(): Promise<void>;

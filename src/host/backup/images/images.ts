@@ -39,6 +39,8 @@ export interface Images {
   make(image: NewImage, before: ImageFile | undefined): Promise<ImageFile>;
   /** Creates an empty disk at this path. */
   create(file: DiskImage, size: number): Promise<void>;
+  /** Makes a disk that nothing has open larger. */
+  grow(file: ImageFile, size: number): Promise<void>;
   /**
    * Creates a disk at this path that holds no data yet and reads from its `backing`. Undefined if images
    * cannot build on others here.
@@ -84,6 +86,10 @@ export const qemuImages = (runner: Runner): Images => ({
     if (file.format === 'raw') await (await RawImage.create(file.path, size)).close();
     else await createImage(runner, file, size);
   },
+  grow: async ({ path, format }, size) =>
+    void (await runner.must(['qemu-img', 'resize', '-q', '-f', format, path, String(size)], {
+      timeoutMs: 120_000,
+    })),
   layer: ({ backing, ...file }, size) =>
     createImage(runner, file, size, backingOptions(urlOf(backing), 'raw')),
   allocation: async (file) => {

@@ -52,6 +52,8 @@ export interface SnapshotOptions {
   freeze: boolean;
   /** Targets of disks that an admin does not want backed up. */
   excluded: readonly string[];
+  /** For replicas: track changes also while the VM is off, or has snapshots. */
+  alwaysTracks?: boolean;
 }
 
 /** The disks of a VM as they were at one moment. */

@@ -1,5 +1,6 @@
 import type { BackupWorkName } from '../../../contract/backups/backupWork.ts';
 import { pointOfFile } from '../../../contract/backups/pointPlace.ts';
+import { replicaWork } from '../../../contract/backups/replicaWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { pathOfError } from '../../util/pathOfError.ts';
 import type { Platform } from './platform.ts';
@@ -11,7 +12,14 @@ export async function doWork(
   params: unknown,
   options: WorkOptions,
 ): Promise<unknown> {
-  const work = workers(platform)[name] as (params: unknown, options: WorkOptions) => Promise<unknown>;
+  const all: Partial<Record<BackupWorkName, unknown>> =
+    name in replicaWork
+      ? (await import('./replicaWorkers.ts')).replicaWorkers({
+          ...platform,
+          replication: await platform.replication(),
+        })
+      : workers(platform);
+  const work = all[name] as (params: unknown, options: WorkOptions) => Promise<unknown>;
   try {
     return await work(params, options);
   } catch (error) {

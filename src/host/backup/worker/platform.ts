@@ -4,6 +4,7 @@ import { type OpenTransport, openProcess, type Transport } from '../../linux/ssh
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
 import { threads } from '../images/jobs/threads.ts';
+import { type Replication } from '../replication/ports.ts';
 import type { Boots } from '../restore/kvm/boot/boots.ts';
 import { libvirtBoots } from '../restore/kvm/boot/libvirtBoots.ts';
 import { linuxForVms } from '../restore/kvm/linuxForVms.ts';
@@ -17,6 +18,7 @@ import type { Repository } from '../targets/repository/repository.ts';
 export interface Platform extends Storage {
   source: BackupSource;
   boots: Boots;
+  replication(): Promise<Replication>;
   /** Gives `work` connections of its own. Between two tasks, a backup disk may move, or a machine reboot unnoticed. */
   forOneTask?<T>(work: (platform: Platform) => Promise<T>): Promise<T>;
 }
@@ -47,6 +49,8 @@ export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = 
     ),
     openStore: async (...given) =>
       (await import('../targets/vault/openStore.ts')).linuxStores(host, open)(...given),
+    replication: async () =>
+      (await import('../replication/linux/linuxReplication.ts')).linuxReplication(host, runner, open),
     physicalDisks: () => new PhysicalDisks(runner),
     forOneTask: async (work) => {
       const opened: Transport[] = [];

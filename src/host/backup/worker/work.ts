@@ -9,6 +9,7 @@ import type {
 } from '../../../contract/backups/backupWork.ts';
 import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
+import { replicaWork } from '../../../contract/backups/replicaWork.ts';
 import { machineOf } from '../../../contract/backups/repositoryPlace.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { isVaultPlace, vaultNameOf } from '../../../contract/backups/vault.ts';
@@ -59,7 +60,10 @@ export interface WorkOptions {
 }
 
 type Workers = {
-  [K in BackupWorkName]: (params: BackupWorkParams<K>, options: WorkOptions) => Promise<BackupWorkResult<K>>;
+  [K in Exclude<BackupWorkName, keyof typeof replicaWork>]: (
+    params: BackupWorkParams<K>,
+    options: WorkOptions,
+  ) => Promise<BackupWorkResult<K>>;
 };
 
 /** Short, since a console waits for the answer. */

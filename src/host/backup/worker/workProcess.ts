@@ -9,6 +9,7 @@ import {
   quickWorkMs,
   workProgressSchema,
 } from '../../../contract/backups/backupWork.ts';
+import { replicaWork } from '../../../contract/backups/replicaWork.ts';
 import { errorInfoSchema, MinimeError } from '../../../contract/errors.ts';
 import type { BackupWork, BackupWorkOptions } from '../../ports/backupWork.ts';
 import { parseJson } from '../../util/json.ts';
@@ -40,7 +41,7 @@ const cancelMs = (name: BackupWorkName): number => (name === 'restore' ? 180_000
  * VMs and their failover have priority over long work. Quick work keeps the normal one: on a busy host it would
  * otherwise spend its time limit waiting for the processor, and the repository would get the blame.
  */
-const nicenessOf = (name: BackupWorkName): number => (name in quickMs ? 0 : 10);
+const nicenessOf = (name: BackupWorkName): number => (name in quickMs || name in replicaWork ? 0 : 10);
 
 /**
  * Starting a process and compiling its code costs more than a small increment. So a process takes the next backup too,

@@ -97,6 +97,7 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
     const disks = await host.quorumDisks.mounted();
     if (!disks.some(({ home }) => home === key.home)) throw gone(key.home);
   };
+  const publish = async (): Promise<void> => await host.quorumDisks.publish?.(key.home);
   const note = () => readDiskNote(host.engine, key.home);
   const guarded: HomeDisk = {
     home: disk.home,
@@ -106,8 +107,14 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
     guests: () => mounted().then(() => disk.guests()),
     lastSync: () => mounted().then(() => disk.lastSync()),
     journal: () => mounted().then(() => disk.journal()),
-    append: (line) => mounted().then(() => disk.append(line)),
-    beginJournal: (lines) => mounted().then(() => disk.beginJournal(lines)),
+    append: (line) =>
+      mounted()
+        .then(() => disk.append(line))
+        .then(publish),
+    beginJournal: (lines) =>
+      mounted()
+        .then(() => disk.beginJournal(lines))
+        .then(publish),
     handOver: (vm) => mounted().then(() => disk.handOver(vm)),
   };
   const patient = withTimeLimit(

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Heard } from '../../../contract/cluster/heartbeats.ts';
 import type { Heartbeats } from '../../ports/heartbeats.ts';
+import { type Runner } from '../../ports/runner.ts';
 import { parseJson } from '../../util/json.ts';
 import { namesInMemory, readInMemory } from '../libvirt/processes/processes.ts';
 import { heardIn, monotonicMs, viewSchema } from './view.ts';
@@ -22,4 +23,15 @@ function heardBelow(folder: string): Heard[] {
     // Only root can look.
     return [];
   }
+}
+
+export async function fencedRun(runner: Runner): Promise<string | undefined> {
+  const said = await runner.must([
+    'systemctl',
+    'show',
+    '--property=ActiveState,InvocationID',
+    'sbd.service',
+    'pacemaker.service',
+  ]);
+  return said.match(/^ActiveState=active$/gm)?.length === 2 ? said : undefined;
 }

@@ -11,11 +11,18 @@ export async function withDocuments(
   args: readonly string[],
   documents: readonly string[],
 ): Promise<void> {
+  await withFiles(documents, (files) => virsh.run([...args, ...files], timeoutMs));
+}
+
+export async function withFiles<T>(
+  documents: readonly string[],
+  work: (files: string[]) => Promise<T>,
+): Promise<T> {
   const folder = await mkdtemp(join(tmpdir(), 'minime-backup-'));
   try {
     const files = documents.map((_document, index) => join(folder, `${index}.xml`));
     for (const [index, file] of files.entries()) await writeFile(file, documents[index] ?? '');
-    await virsh.run([...args, ...files], timeoutMs);
+    return await work(files);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -32,6 +32,7 @@ export function composeState(answers: Answers): EngineState {
   const local = cmap === undefined ? undefined : nodes.find((node) => node.nodeId === localNodeId(cmap));
   const transport = transportOf(cmap?.get('totem.transport')) ?? conf?.transport;
   const clusterName = cmap?.get('totem.cluster_name') ?? conf?.clusterName;
+  const address = cmap?.get('quorum.device.net.host');
   const configured: RuntimeNode[] = (conf?.nodes ?? []).map((node, index) => ({
     nodeId: node.nodeId ?? index + 1,
     name: node.name ?? `node${node.nodeId ?? index + 1}`,
@@ -55,6 +56,12 @@ export function composeState(answers: Answers): EngineState {
     ...(local === undefined ? {} : { localNode: local.name }),
     ...(answers.quorum?.votes === undefined ? {} : { votes: answers.quorum.votes }),
     ...waitOf(nodes, answers),
+    ...(address !== undefined && {
+      witness: {
+        address,
+        votes: (answers.quorum?.votes?.total ?? 0) > nodes.filter(({ joined }) => joined).length,
+      },
+    }),
     ...(pacemaker?.inMaintenance === true ? { inMaintenance: true } : {}),
   };
 }
@@ -87,6 +94,9 @@ function timingOf(cmap: ReadonlyMap<string, string>, answers: Answers): EngineTi
   const times = {
     tokenMs: numberOf(cmap.get('runtime.config.totem.token')),
     consensusMs: numberOf(cmap.get('runtime.config.totem.consensus')),
+    witnessMs: cmap.has('quorum.device.model')
+      ? numberOf(cmap.get('quorum.device.sync_timeout') ?? '30000')
+      : undefined,
     stonithTimeoutS: pacemaker?.stonithTimeoutS,
     stonithWatchdogTimeoutS: secondsOf(newWait ?? properties?.get('stonith-watchdog-timeout')),
   };

@@ -29,7 +29,7 @@ import { BackupDisks } from './resources/backupDisks.ts';
 import { askFenceDevices } from './resources/fenceDevices.ts';
 import { Resources } from './resources/resources.ts';
 import { VirtualIps } from './resources/virtualIps.ts';
-import { retryStartup } from './startup.ts';
+import { doWithoutWitness, retryStartup } from './startup.ts';
 
 export interface PacemakerEngineOptions {
   runner: Runner;
@@ -169,8 +169,9 @@ export class PacemakerEngine implements ClusterEngine {
     this.#parts.outdateAll();
   }
 
-  retryStartup(): Promise<string[]> {
-    return retryStartup(this.#runner);
+  async retryStartup(): Promise<string[]> {
+    await doWithoutWitness(this.#runner, await this.state());
+    return await retryStartup(this.#runner);
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {

@@ -1,3 +1,4 @@
+import { type EngineState } from '../../ports/clusterEngine.ts';
 import type { Runner } from '../../ports/runner.ts';
 
 const units = ['corosync.service', 'sbd.service', 'pacemaker.service'];
@@ -15,4 +16,13 @@ export async function retryStartup(runner: Pick<Runner, 'run' | 'must'>): Promis
   // Pacemaker requires the others. SBD refuses to be started by name.
   await runner.must(['systemctl', 'start', '--no-block', 'pacemaker.service']);
   return failed;
+}
+
+/** After a boot, Corosync waits for all votes. Two hosts that see each other need not wait for their witness. */
+export async function doWithoutWitness(
+  runner: Pick<Runner, 'must'>,
+  { quorate, witness, members }: EngineState,
+): Promise<void> {
+  if (!quorate && witness !== undefined && members.every(({ online }) => online))
+    await runner.must(['corosync-cmapctl', '-s', 'quorum.cancel_wait_for_all', 'u8', '1']);
 }

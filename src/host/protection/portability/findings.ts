@@ -1,12 +1,14 @@
 import { type FolderLocks, locksNeverEnd } from '../../../contract/cluster/storageLocks.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { Protection } from '../../../contract/host-api/hostState.ts';
+import { isDoubt } from '../../../contract/host-api/protection.ts';
 import { locksNeverEndRemedy } from '../../../provision/nfs.ts';
 import type { HostThing, VmDisk, VmHostDevice, VmRecord } from '../../ports/hypervisor.ts';
+import { localDisksOf } from '../../replicas/localDisks.ts';
 import { mountOf } from '../../util/proc.ts';
+import { describeSource, isSharedPath, type StorageView, sharing } from '../../util/sharedPaths.ts';
 import type { PeerFacts } from './peerFacts.ts';
 import { type Requirement, requirementsOf } from './requirements.ts';
-import { describeSource, isSharedPath, type StorageView, sharing } from './storage.ts';
 
 export interface PortabilityView extends StorageView {
   host: string;
@@ -19,9 +21,11 @@ export interface PortabilityView extends StorageView {
   locks?: readonly FolderLocks[];
   /** A host that is alone restarts its VMs only itself, so nothing ties them. */
   isAlone?: boolean;
+  /** The replicated VMs by UUID, each with what is wrong with its replica. */
+  replicas?: ReadonlyMap<string, { peer: string | undefined; trouble: Finding | undefined }>;
 }
 
-type Vm = Pick<VmRecord, 'name' | 'persistent' | 'autostart' | 'spec' | 'unreadable'>;
+type Vm = Pick<VmRecord, 'uuid' | 'name' | 'persistent' | 'autostart' | 'spec' | 'unreadable'>;
 export type Draft = Omit<Finding, 'host' | 'subject'>;
 
 /**
@@ -31,11 +35,16 @@ export function judgePortability(vm: Vm, view: PortabilityView): Protection {
   const drafts = vm.unreadable === undefined ? judgeSpec(vm, view) : [unreadable(vm.unreadable)];
   const findings = drafts.map((draft) => ({ ...draft, host: view.host, subject: vm.name }));
   return {
-    protected: !findings.some(({ id, severity }) => severity === 'error' || id === 'vm-not-proved'),
+    protected: !findings.some(({ id, severity }) => severity === 'error' || isDoubt({ id })),
     findings,
+    ...(usesReplica(vm, view) && { replicated: true as const, replicaOn: view.replicas?.get(vm.uuid)?.peer }),
     ...(view.isAlone === true ? { alone: true as const } : {}),
   };
 }
+
+export const usesReplica = ({ uuid, spec }: Pick<Vm, 'uuid' | 'spec'>, view: PortabilityView): boolean =>
+  view.replicas?.has(uuid) === true &&
+  localDisksOf(spec, (path) => isSharedPath(path, view)).disks.length > 0;
 
 const unreadable = (reason: string): Draft => ({
   id: 'vm-unreadable',
@@ -47,11 +56,18 @@ const unreadable = (reason: string): Draft => ({
 
 function judgeSpec(vm: Vm, view: PortabilityView): Draft[] {
   if (view.isAlone === true) return [];
+  const isReplicated = usesReplica(vm, view);
+  const trouble = isReplicated ? view.replicas?.get(vm.uuid)?.trouble : undefined;
   return [
     ...judgePersistence(vm),
-    ...vm.spec.disks.flatMap((disk) => judgeDisk(disk, view)),
+    ...(trouble === undefined ? [] : [trouble]),
+    ...vm.spec.disks.flatMap((disk) => (isReplicated ? judgeMedium(disk, view) : judgeDisk(disk, view))),
     ...vm.spec.disks.flatMap((disk) => judgeLock(disk, view)),
-    ...vm.spec.files.flatMap(({ purpose, path }) => judgeFile(purpose, path, view)),
+    ...vm.spec.files.flatMap(({ purpose, path }) =>
+      isReplicated && ['kernel', 'initrd', 'dtb'].includes(purpose)
+        ? judgeHostThing({ is: 'checked', what: purpose, path }, view)
+        : judgeFile(purpose, path, view),
+    ),
     ...vm.spec.hostDevices.map((device) =>
       device.optional ? optionalDevice(device) : judgeHostDevice(device),
     ),
@@ -129,9 +145,17 @@ function judgeDisk(disk: VmDisk, view: StorageView): Draft[] {
       severity: 'error',
       title: `Disk ${disk.target} is not on shared storage.`,
       cause: `${where} is on a file system that only this host has.`,
-      remedy: 'Move the disk to shared storage.',
+      remedy: 'Replicate the VM, or move the disk to shared storage.',
     },
   ];
+}
+
+/** Hosts that share nothing each have their own copy of an ISO. */
+function judgeMedium(disk: VmDisk, view: StorageView): Draft[] {
+  if (disk.device === 'disk') return [];
+  return disk.source?.kind === 'file' && !disk.optional
+    ? judgeHostThing({ is: 'checked', what: 'medium', path: disk.source.path }, view)
+    : judgeDisk(disk, view);
 }
 
 /** Any number of hosts can read a medium, whatever locks a dead one has left. */

@@ -1,8 +1,8 @@
 import type { VmNeed } from '../../../contract/vm/vmNeeds.ts';
 import type { VmRecord, VmSpec } from '../../ports/hypervisor.ts';
+import { storagePlace } from '../../util/sharedPaths.ts';
 import type { PortabilityView } from './findings.ts';
 import { requirementsOf } from './requirements.ts';
-import { storagePlace } from './storage.ts';
 
 /** What a VM needs from the host on which it starts, and which hosts have it. Pure. */
 export function needsOf({ spec }: Pick<VmRecord, 'spec'>, view: PortabilityView): VmNeed[] {

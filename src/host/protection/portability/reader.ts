@@ -1,6 +1,7 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
+import { replicaTroubles } from '../../replicas/status.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
 import type { PortabilityView } from './findings.ts';
 import { composeFacts, type PeerFacts, parseFacts } from './peerFacts.ts';
@@ -36,6 +37,7 @@ export class PortabilityReader {
       own: all.get(name),
       locks,
       isAlone: isAlone(config),
+      replicas: await replicaTroubles(this.#host),
     };
   }
 

@@ -5,6 +5,7 @@ import { pause } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
+import { replicaSettings } from '../../replicas/settings.ts';
 import { type KeptTrial, keepTrial, keepTrials, readTrials } from '../../run-files/trials.ts';
 import { survey } from '../../survey/survey.ts';
 import { isFileRepaired } from '../portability/sameFile.ts';
@@ -38,6 +39,11 @@ export class TrialKeeper {
     this.#host = host;
   }
 
+  /** The next `look` does not wait for its time. */
+  hurry(): void {
+    this.#askAt = Number.NEGATIVE_INFINITY;
+  }
+
   /** Must be called every minute. */
   async look(): Promise<void> {
     const host = this.#host;
@@ -55,7 +61,10 @@ export class TrialKeeper {
       known.map(async (trial) => !silent.has(trial.home) && (await isFileRepaired(host, trial))),
     );
     // Tried again now: until then, a failover would not use this host.
-    const trials = known.filter((_, index) => repaired[index] !== true);
+    const { vms: wishes } = await replicaSettings(host);
+    const trials = known.filter(
+      ({ uuid, replicated = false }, index) => repaired[index] !== true && replicated === uuid in wishes,
+    );
     const view = { candidates, hostFingerprint: await hostFingerprintOf(host), now: host.clock.now() };
     const askAt = host.clock.elapsed() + askEveryMs;
     const isAnyDue = dueTrials({ ...view, trials, likely: new Set() }).length > 0;

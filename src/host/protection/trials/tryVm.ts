@@ -1,6 +1,7 @@
 import type { Host } from '../../host.ts';
 import type { TrialResult } from '../../ports/hypervisor.ts';
 import { type Definition, fingerprint } from '../../quorum-disk/format.ts';
+import { isReplicated } from '../../replicas/settings.ts';
 import type { KeptTrial } from '../../run-files/trials.ts';
 import { isSameFile } from '../portability/sameFile.ts';
 import { unlessUrgent, urgentWork } from './urgentWork.ts';
@@ -24,7 +25,13 @@ export async function tryVm(
   signal: AbortSignal,
   find: typeof urgentWork = urgentWork,
 ): Promise<KeptTrial> {
-  const origin = { host: home, addresses, hasSameFile: (path: string) => isSameFile(host, home, path) };
+  const replicated = await isReplicated(host, definition.uuid);
+  const origin = {
+    host: home,
+    addresses,
+    isReplicated: replicated,
+    hasSameFile: (path: string) => isSameFile(host, home, path),
+  };
   const start = (urgent: AbortSignal): Promise<TrialResult> =>
     host.exclusively('trial', () =>
       host.hypervisor.trials.run(definition.content, origin, { signal: urgent, hostFingerprint }),
@@ -38,6 +45,7 @@ export async function tryVm(
     at: host.clock.now(),
     hostFingerprint,
     definition: fingerprint(definition),
+    ...(replicated && { replicated }),
     ...result,
   };
 }

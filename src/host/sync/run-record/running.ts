@@ -2,7 +2,11 @@ import { memoryNeeded, type WantedVm } from '../../../contract/host-api/survey.t
 import { isActive } from '../../../contract/vm/vm.ts';
 import type { UsageSample } from '../../load/usage.ts';
 import { ordinaryMemory, type VmRecord } from '../../ports/hypervisor.ts';
-import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
+import {
+  judgePortability,
+  type PortabilityView,
+  usesReplica,
+} from '../../protection/portability/findings.ts';
 import { requirementsOf } from '../../protection/portability/requirements.ts';
 import type { RunRecord } from '../../quorum-disk/runRecord.ts';
 
@@ -50,6 +54,7 @@ export function wantedOf({ vms, usage, portability, before, unfinished }: Runnin
         vcpus: vm.spec.vcpus,
         ...(measured?.cpuPercent === undefined ? {} : { cpuPercent: measured.cpuPercent }),
         ...fitness(vm, portability),
+        ...(usesReplica(vm, portability) && { replicated: true as const }),
       };
     });
 }

@@ -109,6 +109,7 @@ export class Journal {
     };
     try {
       await writeTo(this.#disk);
+      await this.#host.quorumDisks.publish?.(this.#disk.home);
     } catch (error) {
       // The next keeper takes the newest copy, and so learns of VMs that were started meanwhile.
       await localCopy(this.#host)

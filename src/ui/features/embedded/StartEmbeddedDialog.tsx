@@ -9,6 +9,7 @@ const words = texts.start;
 
 const sizes = [1, 3, 5, 8];
 const vmsPerHost = 4;
+const kinds = { setUp: 0, bare: 1, sharesNothing: 2 };
 
 /**
  * Explains the embedded cluster before creating it. The defaults are fine, so this takes only one more click.
@@ -17,9 +18,14 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
   const call = useCall();
   const [hosts, setHosts] = useState(3);
   const [speed, setSpeed] = useState(1);
-  const [bare, setBare] = useState(false);
+  const [kind, setKind] = useState(kinds.setUp);
   const submit = async () => {
-    await call('embedded.start', { hosts, speed, bare: bare && hosts > 1 });
+    await call('embedded.start', {
+      hosts,
+      speed,
+      bare: kind === kinds.bare && hosts > 1,
+      ...(kind === kinds.sharesNothing && { sharesNothing: true }),
+    });
     navigate({ screen: 'embedded' });
     return true;
   };
@@ -53,11 +59,12 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
         <Choice
           label={words.highAvailability}
           options={[
-            [0, words.setUp],
-            [1, words.bare],
+            [kinds.setUp, words.setUp],
+            [kinds.sharesNothing, words.sharesNothing],
+            [kinds.bare, words.bare],
           ]}
-          value={Number(bare)}
-          onChange={(choice) => setBare(choice === 1)}
+          value={kind}
+          onChange={setKind}
         />
       )}
     </FormDialog>

@@ -201,6 +201,7 @@ const start = {
   fast: 'Five times as fast',
   highAvailability: 'High availability',
   setUp: 'Already set up',
+  sharesNothing: 'Already set up, with replicas instead of shared storage',
   bare: 'Not set up: you deploy it, as on real hosts',
   action: 'Start it',
 };

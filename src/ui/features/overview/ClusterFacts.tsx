@@ -30,6 +30,7 @@ export function ClusterFacts({ cluster }: { cluster: Cluster }) {
               {view.votes === undefined
                 ? words.votesUnknown
                 : words.votes(view.votes.total, view.votes.expected, view.votes.needed)}
+              {view.witness && words.witness(view.witness.votes)}
             </FactDetail>
           </Fact>
           <Fact name={words.hosts}>

@@ -34,6 +34,7 @@ const facts = {
   votes: (total: number, expected: number, needed: number) =>
     `${total} of ${expected} votes, ${needed} needed`,
   votesUnknown: 'votes unknown',
+  witness: (votes: boolean) => (votes ? ', with the witness' : ', none from the witness'),
   hosts: 'Hosts',
   online: (online: number, all: number) => `${online} of ${all} online`,
   allConnected: 'all connected to Minime',

@@ -10,6 +10,7 @@ import { useAction } from '../../components/useAction.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { useClusterVms } from '../../store/useClusterVms.ts';
+import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
 import { texts } from './texts.ts';
 
 const words = texts.down;
@@ -66,6 +67,7 @@ function Decisions({ clusterId, clusterKey, vms, leaveOff }: DecisionsProps) {
         <Button variant="secondary" size="sm" onClick={leaveOff}>
           {words.leaveOff}
         </Button>
+        <StartFromReplica clusterId={clusterId} clusterKey={clusterKey} uuids={uuids} />
         <RestoreLinks clusterKey={clusterKey} vms={vms} />
       </div>
       <div role="status" className="mm-dim">
@@ -89,7 +91,7 @@ function RestoreLinks({ clusterKey, vms }: Pick<DownVmsProps, 'clusterKey' | 'vm
   const isOnDeadHost = (row: VmRow | undefined): boolean =>
     row !== undefined &&
     row.left !== null &&
-    isTied(row.shown.vm.protection) &&
+    (isTied(row.shown.vm.protection) || row.shown.vm.protection.replicated === true) &&
     row.shown.vm.disks.some(({ source, shared }) => source !== undefined && !shared);
   const rows = (backups?.rows ?? []).filter(
     ({ uuid, last }) =>

@@ -10,6 +10,8 @@ import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
 import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
+import { ReplicaOffer } from '../replicas/ReplicaOffer.tsx';
+import { lacksReplica } from '../replicas/useReplicas.ts';
 import { ImportButton } from '../vm-import/ImportButton.tsx';
 import { ChosenVms } from './actions/ChosenVms.tsx';
 import { Migrations } from './actions/Migrations.tsx';
@@ -67,6 +69,7 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
     >
       <VmActions clusterId={cluster.id}>
         <VmProblems rows={rows} />
+        <ReplicaOffer cluster={cluster} rows={chosen.rows.some(lacksReplica) ? chosen.rows : rows} />
         <div className="mm-bar">
           <SearchInput
             aria-label={texts.filter}

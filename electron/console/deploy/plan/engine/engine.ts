@@ -14,7 +14,7 @@ export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal)
   const { node } = host;
   const units = engineUnits(plan);
   // SBD starts and stops together with Corosync, so it is not listed.
-  const started = ['corosync.service', 'pacemaker.service'];
+  const started = units.filter((unit) => unit !== 'sbd.service');
   return [
     ...reloadSteps(plan, host, signal),
     commandStep(node, 'engine', 'enable', 'Start the engine at every boot', {

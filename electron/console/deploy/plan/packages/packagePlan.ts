@@ -1,4 +1,5 @@
 import type { FencingChoice } from '../../../../../src/contract/deployment/deployment.ts';
+import { usesSbd } from '../../../../../src/contract/deployment/deployment.ts';
 import type { Node } from '../../context.ts';
 import type { Capability, Distribution, InterruptedInstall } from '../../distributions/distribution.ts';
 import { toolsOf } from '../../distributions/fenceAgents.ts';
@@ -49,23 +50,26 @@ export function needsOf(fencing: FencingChoice, family: Distribution): Need[] {
   const needed: Capability[] = [
     ...(['corosync', 'pacemaker', 'pacemaker-tools', 'ssh-server', 'resource-agents'] as const),
     ...(['filesystem-agent', 'fuser', 'xfs-tools', 'disk-images', 'perl', 'ping'] as const),
-    ...(fencing.method === 'agent' ? [] : (['sbd'] as const)),
+    ...(usesSbd(fencing) ? (['sbd'] as const) : []),
   ];
   const engine: Need[] = ['node', ...needed.flatMap((what) => needsFor(what, family))];
-  if (fencing.method === 'sbd-watchdog') return engine;
+  if (fencing.method === 'sbd-watchdog' || fencing.method === 'manual') return engine;
   return [...engine, ...needsOfAgent(fencing.method === 'agent' ? fencing.agent : 'fence_sbd', family)];
 }
+
+/** A package that has the name of its program on all distributions. */
+export const plainNeed = (name: string): PackageNeed => ({
+  what: name,
+  choices: [name],
+  acceptsInstalled: true,
+  proof: programs(name),
+});
 
 /** A fence agent and the programs it calls. */
 export function needsOfAgent(agent: string, family: Distribution): PackageNeed[] {
   return [
     { what: agent, choices: family.fencePackages(agent), acceptsInstalled: false, proof: programs(agent) },
-    ...toolsOf(agent).map((tool) => ({
-      what: tool,
-      choices: [tool],
-      acceptsInstalled: true,
-      proof: programs(tool),
-    })),
+    ...toolsOf(agent).map(plainNeed),
   ];
 }
 

@@ -11,7 +11,13 @@ import { findInterruptedInstall, repairSteps } from './repair.ts';
  * Services that their packages would start immediately, before they are configured. logd comes with the
  * resource agents.
  */
-const HELD_BACK = ['corosync.service', 'pacemaker.service', 'sbd.service', 'logd.service'];
+const HELD_BACK = [
+  'corosync.service',
+  'pacemaker.service',
+  'sbd.service',
+  'logd.service',
+  'corosync-qdevice.service',
+];
 
 /**
  * $1 services; then a command, which runs while they are masked. The host itself releases them afterwards, even if the

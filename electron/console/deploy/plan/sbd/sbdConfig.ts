@@ -1,4 +1,4 @@
-import type { FencingChoice } from '../../../../../src/contract/deployment/deployment.ts';
+import { type SbdChoice } from '../../../../../src/contract/deployment/deployment.ts';
 import type { SbdTiming } from '../../cib/cib.ts';
 import { readTimeoutS } from './sbdTimes.ts';
 
@@ -9,7 +9,7 @@ import { readTimeoutS } from './sbdTimes.ts';
  * It must not rejoin before that. `-n`: by default, SBD uses the kernel's host name as the node name.
  */
 export function formatSbdConfig(
-  fencing: Exclude<FencingChoice, { method: 'agent' }>,
+  fencing: SbdChoice,
   timing: SbdTiming,
   names: { nodeName: string; hostname: string },
 ): string {

@@ -1,4 +1,6 @@
+import { witnessWaitS } from '../../../../../src/contract/cluster/fencingTime.ts';
 import type { DeploymentSpec } from '../../../../../src/contract/deployment/deployment.ts';
+import { usesSbd } from '../../../../../src/contract/deployment/deployment.ts';
 import { deviceNamed } from '../../../../../src/provision/blockDevices.ts';
 import type { SbdTiming } from '../../cib/cib.ts';
 import type { Inspection } from '../inspection.ts';
@@ -17,9 +19,15 @@ const multipathWatchdogS = 15;
  */
 export function sbdTimes(spec: DeploymentSpec, hosts: readonly Pick<Inspection, 'devices'>[]): SbdTiming {
   const { fencing } = spec;
-  const chosen = fencing.method === 'agent' ? undefined : fencing.watchdogS;
+  const chosen = usesSbd(fencing) ? fencing.watchdogS : undefined;
   const watchdogS = chosen ?? (hasMultipath(spec, hosts) ? multipathWatchdogS : usualWatchdogS);
-  return { watchdogS, msgwaitS: 2 * watchdogS };
+  return {
+    watchdogS,
+    msgwaitS: Math.max(
+      2 * watchdogS,
+      spec.witness === undefined ? 0 : witnessWaitS(watchdogS, 1.2 * spec.tokenMs),
+    ),
+  };
 }
 
 export function hasMultipath(

@@ -1,4 +1,5 @@
 import type { DeploymentSpec } from '../../../../../src/contract/deployment/deployment.ts';
+import { usesSbd } from '../../../../../src/contract/deployment/deployment.ts';
 import { testPath } from '../../facts/answers.ts';
 import { SOFTDOG, WATCHDOG_DROP_IN } from '../../facts/watchdogs.ts';
 import type { Inspection } from '../inspection.ts';
@@ -14,7 +15,7 @@ const APPEARS_MS = 5_000;
  * chosen.
  */
 export function driverFor({ fencing }: DeploymentSpec, { watchdogs }: Watched): Driver | null {
-  if (fencing.method === 'agent' || fencing.watchdog === 'none' || watchdogs.driver === null) return null;
+  if (!usesSbd(fencing) || fencing.watchdog === 'none' || watchdogs.driver === null) return null;
   return { module: watchdogs.driver, device: fencing.watchdog.device };
 }
 

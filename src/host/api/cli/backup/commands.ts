@@ -56,7 +56,18 @@ export const addImport = (program: Command, linux: LinuxContext): void =>
   addImportCommand(program, { ...linux, platform: linuxPlatform(linux.host, linux.runner) });
 
 /** Serves the repository on a backup disk that this host holds to another host, which has connected for it. */
-export async function serveBackupDisk({ host, runner, terminal }: LinuxContext, name: string): Promise<void> {
+export async function serveBackupDisk(
+  { host, runner, terminal }: LinuxContext,
+  name: string | { replicasOf: string },
+): Promise<void> {
+  if (typeof name !== 'string') {
+    setPriority(0);
+    return await (await import('../../../backup/targets/replica/receiver.ts')).serveReplicas(
+      linuxPlatform(host, runner),
+      name.replicasOf,
+      terminal,
+    );
+  }
   // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower one.
   setPriority(10);
   if (isVaultPlace(name))

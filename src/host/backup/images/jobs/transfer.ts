@@ -123,7 +123,7 @@ async function* jobsOf(
   }
 }
 
-async function readBlocks(from: JobSource, blocks: readonly number[], data: Buffer): Promise<void> {
+export async function readBlocks(from: JobSource, blocks: readonly number[], data: Buffer): Promise<void> {
   const read = async ({ index, count, first }: Run): Promise<void> => {
     const into = data.subarray(index * blockBytes, (index + count) * blockBytes);
     const got = await from.read(first * blockBytes, into.length, into);

@@ -50,6 +50,11 @@ export class Checkpoints {
   async remove(name: string): Promise<void> {
     if (await this.#delete(name)) return;
     // libvirt removes none of them if one disk lacks it.
+    await this.removeEverywhere(name);
+  }
+
+  /** Removes the bitmaps of this name, whether libvirt has a record of them or not. */
+  async removeEverywhere(name: string): Promise<void> {
     await this.forget(name);
     for (const disk of this.#disks) await this.#removeFrom(disk, name);
   }

@@ -20,13 +20,16 @@ interface Deps {
 }
 
 /** Reads disks from their storage, without the QEMU of their VM. */
-export function directDisks(deps: Deps): { open(disk: Disk): Promise<DiskView>; close(): Promise<unknown> } {
+export function directDisks(deps: Deps): {
+  open(disk: Disk, bitmap?: string): Promise<DiskView>;
+  close(): Promise<unknown>;
+} {
   const opened: Served[] = [];
   return {
-    async open(disk) {
-      const served = await serveDisk(deps, disk);
+    async open(disk, bitmap) {
+      const served = await serveDisk(deps, disk, bitmap);
       opened.push(served);
-      return nbdView(served.client, 'all');
+      return nbdView(served.client, bitmap === undefined ? 'all' : 'changes');
     },
     // If the VM's storage hangs, so does the end of the program that reads it.
     close: () => settle(Promise.all(opened.map((served) => served.close())), endMs),
@@ -57,15 +60,22 @@ export async function sharedUnderLocks(
   return locked;
 }
 
-async function serveDisk({ runner, virsh }: Deps, disk: Disk): Promise<Served> {
+async function serveDisk({ runner, virsh }: Deps, disk: Disk, bitmap?: string): Promise<Served> {
   const handed = new HandedFiles();
   const lookups: Lookups = {
     volume: (source) => findVolume(virsh, source),
     secret: async (secret) => await handed.addSecret(await secretValue(virsh, secret)),
   };
   try {
-    const opening = { graph: await diskGraph(disk, lookups), handed, options: ['--read-only'] };
-    return await serve(runner, opening, { what: `the disk ${disk.target}`, context: 'base:allocation' });
+    const opening = {
+      graph: await diskGraph(disk, lookups),
+      handed,
+      options: ['--read-only', ...(bitmap === undefined ? [] : [`--bitmap=${bitmap}`])],
+    };
+    return await serve(runner, opening, {
+      what: `the disk ${disk.target}`,
+      context: bitmap === undefined ? 'base:allocation' : `qemu:dirty-bitmap:${bitmap}`,
+    });
   } finally {
     await handed.close();
   }

@@ -11,6 +11,7 @@ import { exclusivelyOr } from '../../../util/exclusively.ts';
 import type { BackupSource, DiskSnapshot } from '../source.ts';
 import { hypervisorVms } from './definition.ts';
 import { mustHaveRoom } from './guard.ts';
+import { readStoppedTracked } from './imageBitmaps.ts';
 import { mustReach } from './mustReach.ts';
 import { beginJob, type Scratch } from './runningVm.ts';
 import { readStopped } from './stoppedVm.ts';
@@ -28,7 +29,12 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
   return {
     ...hypervisorVms(host.hypervisor),
     snapshot: async ({ uuid, name, state }, options) => {
-      if (isOff(state)) return await readStopped({ host, runner, virsh }, { uuid, name }, options);
+      if (isOff(state))
+        return await (options.alwaysTracks === true ? readStoppedTracked : readStopped)(
+          { host, runner, virsh },
+          { uuid, name },
+          options,
+        );
       const folder = scratch.folder ?? (await scratchDisk(host));
       await mustHaveRoom(folder ?? libvirtPaths.state, reserve);
       const begin = async (): Promise<DiskSnapshot> => {

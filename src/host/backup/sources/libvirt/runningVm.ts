@@ -78,7 +78,11 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   });
   const [{ mark, socket, scratchFolder, scratch }, snapshots] = await Promise.all([
     filesFor(virsh, { uuid, definition }, deps.scratch.folder),
-    checkpoints.prepare(last).then(() => virsh.run(['snapshot-list', uuid, '--internal', '--name'])),
+    checkpoints
+      .prepare(last)
+      .then(() =>
+        options.alwaysTracks === true ? '' : virsh.run(['snapshot-list', uuid, '--internal', '--name']),
+      ),
   ]);
   const hasSnapshots = snapshots.trim() !== '';
   const trackedBefore = withSameImage(disks, options.tracked).filter(({ canTrack }) => canTrack);

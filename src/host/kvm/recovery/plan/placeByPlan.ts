@@ -10,6 +10,7 @@ import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { fromSurveys, type TrialsOfVm, trialsOf } from '../../../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../../../planner/input.ts';
 import { plan } from '../../../../planner/plan.ts';
+import { bestReplica, tiedToReplica } from '../../../../planner/replicas.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
 import { type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 
@@ -44,7 +45,10 @@ export function placeByPlan(
   const seen = new Map(running.map((vm) => [vm.uuid, vm]));
   const tried = trialsOf(surveyed.surveys);
   const ours = vms.flatMap((vm): PlanVm[] => {
-    if (vm.phase === 'to-plan') return [candidate(vm, failed, tried(vm.uuid))];
+    if (vm.phase === 'to-plan') {
+      const made = candidate(vm, failed, tried(vm.uuid));
+      return [vm.figures.replicated === true ? tiedToReplica(made, surveyed.surveys) : made];
+    }
     const there = seen.get(vm.uuid);
     if (there !== undefined) return [there];
     if (vm.host === undefined || !alive.has(vm.host)) return [];
@@ -57,7 +61,12 @@ export function placeByPlan(
   });
   const made = plan({ hosts, vms: [...others, ...ours], policy, failed });
   // The planner cannot use a host that did not report its state. The refusals say so.
-  return { placed: made.vms.map(placedOf), plan: made };
+  return {
+    placed: made.vms
+      .map(placedOf)
+      .map((one) => (inRound.get(one.uuid)?.figures.replicated === true ? withReplica(one, surveyed) : one)),
+    plan: made,
+  };
 }
 
 function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
@@ -104,6 +113,22 @@ function placedOf(vm: Plan['vms'][number]): Placed {
   const over = overCpuText(vm);
   const reasons = [...(over === null ? [] : [`It starts ${over}.`]), ...yieldedTexts(vm), ...refusals];
   return { uuid: vm.uuid, outcome: 'start', host: vm.host, position: vm.position, reasons };
+}
+
+function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
+  const best = bestReplica(placed.uuid, surveys);
+  if (
+    placed.outcome === 'start' ||
+    placed.why === undefined ||
+    placed.final === true ||
+    (best !== undefined && best.obstacle === undefined)
+  )
+    return placed;
+  const remedy =
+    best === undefined
+      ? remedies.unprotected
+      : `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${best.host}), which shows what that loses.`;
+  return { ...placed, why: { ...placed.why, remedy } };
 }
 
 export interface PlaceView {

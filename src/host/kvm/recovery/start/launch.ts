@@ -45,7 +45,16 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   state.starts.set(vm.uuid, dead);
   const until = Math.floor(world.clock.now() + (state.ahead.get(host) ?? 0) + patientMs);
   const belongsTo = homeOf(vm);
-  const order = { host, home, belongsTo, definition, timeoutS: startTimeoutS, until, dead: dead.signal };
+  const order = {
+    host,
+    home,
+    belongsTo,
+    definition,
+    timeoutS: startTimeoutS,
+    until,
+    dead: dead.signal,
+    replicated: vm.figures.replicated,
+  };
   const result = await startOn(world.peers, world.clock, order);
   state.starts.delete(vm.uuid);
   await settle(state, vm, attempt, result);
@@ -69,12 +78,13 @@ async function settle(
   switch (result.outcome) {
     case 'running':
       end('running');
+      if (result.lostS !== undefined) attempt.lostS = result.lostS;
       setPhase(world.log, vm, 'running', `started on ${host}`);
       vm.runningAt = now;
       vm.upSince = elapsed;
       delete vm.retry;
       delete vm.lock;
-      await notes.write(homes, { what: 'started', uuid, host });
+      await notes.write(homes, { what: 'started', uuid, host, lostS: result.lostS });
       return;
     case 'failed':
       if (isLockError(result.reason)) {

@@ -19,6 +19,7 @@ export interface StartOrder {
   /** See `vm.start`. */
   belongsTo: string;
   definition: Buffer;
+  replicated?: true | undefined;
   timeoutS: number;
   /** By the clock of `host`. See `vm.start`. */
   until: number;
@@ -31,7 +32,14 @@ export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Pr
   const { host, home, belongsTo, definition, timeoutS, until, dead } = order;
   const timeoutMs = timeoutS * 1000 + graceMs;
   try {
-    const params = { home, belongsTo, definition: definition.toString('base64'), timeoutS, until };
+    const params = {
+      home,
+      belongsTo,
+      definition: definition.toString('base64'),
+      timeoutS,
+      until,
+      replicated: order.replicated,
+    };
     const asked = peers.call(host, 'vm.start', params, { timeoutMs, signal: dead });
     return await Promise.race([withTimeout(asked, timeoutMs + 1000, { clock }), untilDead(dead)]);
   } catch (error) {

@@ -9,8 +9,10 @@ import type { Runner, RunResult } from '../../../ports/runner.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
 import { mkdir } from '../../../util/files.ts';
 import { endBackupJob } from '../backupJob.ts';
+import { withCopyMark } from '../definitions/copyMark.ts';
 import { endPulls } from '../pull.ts';
 import type { Virsh } from '../virsh.ts';
+import { withFiles } from '../virshDocuments.ts';
 import { parseJobInfo } from './jobInfo.ts';
 import { isUnsafeForStorage, migrationFailure } from './migrationFailure.ts';
 import { followMigration } from './migrationProgress.ts';
@@ -50,6 +52,14 @@ export class Migration {
     options.signal?.throwIfAborted();
     const { address, port } = await this.#prepareRoute(target);
     await this.#mustBeIdle(vm);
+    if (options.overlays !== undefined)
+      return await this.#withOverlays(
+        vm,
+        target,
+        migrateArguments(vm, target, { address, port, unsafe: false }),
+        options.overlays,
+        options,
+      );
     const argv = (unsafe: boolean): string[] =>
       virsh.argv(migrateArguments(vm, target, { address, port, unsafe }));
     let result = await this.#run(argv(false), vm, options);
@@ -61,6 +71,36 @@ export class Migration {
     if (result.code === 0) return;
     if (options.signal?.aborted === true) throw cancelled(target);
     throw migrationFailure(target, result);
+  }
+
+  async #withOverlays(
+    vm: string,
+    target: string,
+    usual: readonly string[],
+    { mark, targets }: NonNullable<MigrationOptions['overlays']>,
+    options: MigrationOptions,
+  ): Promise<void> {
+    const { virsh } = this.#deps;
+    const marked = async (...more: string[]): Promise<string> =>
+      withCopyMark(await virsh.run(['dumpxml', vm, '--migratable', '--security-info', ...more]), mark);
+    const storage = [
+      '--suspend',
+      '--copy-storage-inc',
+      '--copy-storage-synchronous-writes',
+      '--migrate-disks',
+      targets.join(),
+    ];
+    const result = await withFiles(
+      [await marked(), await marked('--inactive')],
+      ([live = '', defined = '']) =>
+        this.#run(
+          virsh.argv([...usual, ...storage, '--xml', live, '--persistent-xml', defined]),
+          vm,
+          options,
+        ),
+    );
+    if (result.code !== 0)
+      throw options.signal?.aborted === true ? cancelled(target) : migrationFailure(target, result);
   }
 
   async #run(argv: readonly string[], uuid: string, options: MigrationOptions): Promise<RunResult> {

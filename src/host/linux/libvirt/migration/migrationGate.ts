@@ -90,7 +90,7 @@ function stringsOf(message: Buffer): Map<string, string> {
       const bytes = valueBytes[type];
       if (bytes === undefined) throw refused(`a parameter of type ${type}`);
       at += bytes;
-    } else if (found.has(name)) throw refused(`${name} twice`);
+    } else if (found.has(name) && name !== 'migrate_disks') throw refused(`${name} twice`);
     else found.set(name, string());
   }
   return found;

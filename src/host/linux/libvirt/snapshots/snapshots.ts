@@ -59,11 +59,12 @@ export class Snapshots implements VmSnapshots {
     this.#folders = folders;
   }
 
-  /** All snapshots and checkpoints of a VM, whether libvirt knows them or not. */
+  /** All snapshots and checkpoints of a VM, whether libvirt knows them or not. Those of replicas last only for a pass. */
   async read({ uuid, name }: { uuid: string; name: string }): Promise<Snapshot[]> {
     const own = kinds.map((kind) => snapshotsIn(join(this.#folders.libvirt, kind, name), kind));
     return (await Promise.all([...own, snapshotsIn(this.#keptOf(uuid))]))
       .flat()
+      .filter(({ kind, xml }) => kind !== 'checkpoint' || !xml.includes('<name>minime-replica'))
       .map(({ kind, xml }) => ({ kind, xml }));
   }
 

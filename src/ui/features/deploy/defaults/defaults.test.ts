@@ -8,6 +8,7 @@ import { facts, sharedFolders, threeFacts } from '../../../testing/fixtures/fact
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { memberProblems } from '../cluster/memberProblems.ts';
 import { emptyDraft, touch } from '../draft/draft.ts';
+import { toSpec } from '../draft/toSpec.ts';
 import { perHostParameters } from './agentParameters.ts';
 import { commonDevices, quorumDiskCandidates } from './devices.ts';
 import { commonNetworks, networkOf } from './networks.ts';
@@ -133,6 +134,21 @@ describe('the wizard’s defaults', () => {
     const filled = withDefaults(draft, { ...input, facts: bare });
     expect([filled.quorumDisks, filled.imageFolder]).toEqual(['image', '/srv/vms']);
     expect(filled.fencing).toBe('sbd-watchdog');
+  });
+
+  it.each([
+    [3, undefined, 'sbd-watchdog'],
+    [2, { hostId: 'pi', address: '10.0.0.9' }, 'sbd-watchdog'],
+    [2, undefined, 'manual'],
+  ])('let %i hosts share nothing, with the witness %j', (count, witness, method) => {
+    const bare = threeFacts().map((host) => ({ ...host, blockDevices: [] }));
+    const filled = withDefaults(
+      { ...draft, witness, hostIds: draft.hostIds.slice(0, count) },
+      { ...input, facts: bare, sharedFolders: [] },
+    );
+    const { spec } = toSpec(filled, null);
+    expect(spec).toMatchObject({ sharedFolders: [], quorumDisks: { kind: 'copies' }, fencing: { method } });
+    expect(spec.witness).toEqual(witness);
   });
 
   it('never propose a watchdog alone for two hosts', () => {

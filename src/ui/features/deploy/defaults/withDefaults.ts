@@ -34,11 +34,18 @@ export function withDefaults(draft: DeployDraft, input: DefaultsInput): DeployDr
   if (free('sharedFolders')) {
     const used = input.sharedFolders.filter(({ vms }) => Object.values(vms).some((number) => number > 0));
     const found = used.length > 0 ? used : input.sharedFolders.slice(0, 1);
-    // Otherwise an empty line for the admin to fill in.
-    next.sharedFolders = found.length > 0 ? found.map(({ path }) => path) : [''];
+    // Hosts with a disk for fencing are on a SAN, so the admin gets an empty line to fill in.
+    const none = poisonPillCandidates(commonDevices(facts)).length > 0 ? [''] : [];
+    next.sharedFolders = found.length > 0 ? found.map(({ path }) => path) : none;
   }
-  if (free('quorumDisks')) Object.assign(next, defaultQuorumDisks(next, facts));
-  if (free('fencing')) Object.assign(next, defaultFencing(next, facts));
+  return withStorageDefaults(next, facts);
+}
+
+/** What follows from the shared folders. */
+export function withStorageDefaults(draft: DeployDraft, facts: HostFacts[]): DeployDraft {
+  const next = { ...draft };
+  if (!draft.touched.includes('quorumDisks')) Object.assign(next, defaultQuorumDisks(next, facts));
+  if (!draft.touched.includes('fencing')) Object.assign(next, defaultFencing(next, facts));
   return next;
 }
 
@@ -69,6 +76,7 @@ function defaultNodeNames(facts: HostFacts[], known: Record<string, string>): Re
 }
 
 function defaultQuorumDisks(draft: DeployDraft, facts: HostFacts[]): Partial<DeployDraft> {
+  if (draft.sharedFolders.length === 0) return { quorumDisks: 'copies' };
   const folder = draft.sharedFolders.find((path) => path !== '');
   const devices = assignDevices(draft.hostIds, draft.nodeNames, quorumDiskCandidates(commonDevices(facts)));
   const imageFolder = folder ?? draft.imageFolder;
@@ -84,7 +92,7 @@ function defaultQuorumDisks(draft: DeployDraft, facts: HostFacts[]): Partial<Dep
  * | no               | otherwise                | any   | SBD, disk to be named  |
  *
  * Without a disk two hosts cannot tell which of them is cut off, so two hosts are never proposed a watchdog
- * alone.
+ * alone. Without a shared folder: the watchdog for three votes, else an admin's word.
  */
 function defaultFencing(draft: DeployDraft, facts: HostFacts[]): Partial<DeployDraft> {
   const quorumDevices = draft.quorumDisks === 'device' ? Object.values(draft.quorumDevices) : [];
@@ -93,6 +101,8 @@ function defaultFencing(draft: DeployDraft, facts: HostFacts[]): Partial<DeployD
   );
   const watchdog = commonWatchdogs(facts)[0] ?? '';
   const isHardware = watchdog !== '' && facts.every(({ watchdogDriver }) => watchdogDriver !== 'softdog');
+  if (draft.sharedFolders.length === 0)
+    return { fencing: facts.length > 2 || draft.witness !== undefined ? 'sbd-watchdog' : 'manual', watchdog };
   if (disk !== undefined) return { fencing: 'sbd-disk', poisonPillDisks: [disk.path], watchdog };
   if (isHardware && facts.length > 2) return { fencing: 'sbd-watchdog', watchdog };
   return { fencing: 'sbd-disk', watchdog };

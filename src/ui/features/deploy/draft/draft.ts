@@ -28,6 +28,8 @@ export interface DeployDraft {
   imageSizeMiB: string;
   sharedFolders: string[];
   fencing: DeploymentSpec['fencing']['method'];
+  /** Counts only for two hosts. */
+  witness: DeploymentSpec['witness'];
   poisonPillDisks: string[];
   /** Empty for no watchdog. */
   watchdog: string;
@@ -68,6 +70,7 @@ export function emptyDraft(): DeployDraft {
     imageSizeMiB: '100',
     sharedFolders: [],
     fencing: 'sbd-disk',
+    witness: undefined,
     poisonPillDisks: [''],
     watchdog: '',
     watchdogS: '',

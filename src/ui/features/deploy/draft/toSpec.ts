@@ -68,9 +68,13 @@ function specOf(draft: DeployDraft): unknown {
     quorumDisks:
       draft.quorumDisks === 'device'
         ? { kind: 'device', devices: perNode(trimmed(draft.quorumDevices)) }
-        : { kind: 'image', folder: draft.imageFolder.trim(), sizeMiB: number(draft.imageSizeMiB) },
+        : draft.quorumDisks === 'copies'
+          ? { kind: 'copies' }
+          : { kind: 'image', folder: draft.imageFolder.trim(), sizeMiB: number(draft.imageSizeMiB) },
     fencing: fencingOf(draft, perNode),
     sharedFolders: draft.sharedFolders.map((folder) => folder.trim()),
+    ...(draft.witness !== undefined &&
+      draft.hostIds.length === 2 && { witness: { ...draft.witness, address: draft.witness.address.trim() } }),
     ...(cables.length === 0 ? {} : { serialCables: cables }),
   };
 }
@@ -101,7 +105,9 @@ function fencingOf(
         ...times,
       };
     case 'sbd-watchdog':
-      return { method: 'sbd-watchdog', watchdog: { device }, ...times };
+      return { method: 'sbd-watchdog', watchdog: device === 'none' ? device : { device }, ...times };
+    case 'manual':
+      return { method: 'manual' };
     case 'agent': {
       const differs = (name: string) => draft.agentPerHostNames.includes(name);
       const own = (values: Record<string, string>) =>
@@ -144,6 +150,8 @@ function placeOf(path: PropertyKey[], draft: DeployDraft): { step: InputStep; fi
     case 'clusterName':
     case 'tokenMs':
       return { step: 'network', field: top };
+    case 'witness':
+      return { step: 'fencing', field: 'witness' };
     case 'serialCables':
       return { step: 'network', field: 'links' };
     case 'transport':
@@ -177,7 +185,7 @@ function textOf(path: PropertyKey[], message: string): string {
   if (top === 'tokenMs') return words.tokenTimeout;
   if (top === 'transport') return words.port;
   if (second === 'sizeMiB') return words.imageSize;
-  if (top === 'sharedFolders' && second === undefined) return words.sharedFolders;
+
   if (top === 'fencing' && second === 'watchdog') return words.watchdog;
   if (top === 'fencing' && second === 'watchdogS') return words.watchdogTimeout;
   if (top === 'fencing' && second === 'agent') return words.noAgent;
@@ -202,6 +210,8 @@ function addOwnProblems(draft: DeployDraft, agent: FenceAgent | null, problems: 
   if (draft.transport === 'udp-multicast' && !isMulticast(draft.multicastAddress.trim())) {
     network.multicastAddress ??= words.multicast;
   }
+  if (draft.sharedFolders.length === 0 && draft.quorumDisks !== 'copies')
+    storage.sharedFolders ??= words.sharedFolders;
   if (draft.quorumDisks === 'device') {
     const deviceOf = (id: string) => draft.quorumDevices[id]?.trim() ?? '';
     for (const id of draft.hostIds.filter((host) => deviceOf(host) === '')) {

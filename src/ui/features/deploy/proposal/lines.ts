@@ -38,7 +38,7 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
   });
   const names = draft.hostIds.map((id) => draft.nodeNames[id] ?? id);
   const hosts = names.length < 2 ? words.tooFewHosts : words.hosts;
-  const few = names.length === 2 ? ` ${words.twoHosts}` : '';
+  const few = names.length === 2 && draft.witness === undefined ? ` ${words.twoHosts}` : '';
   const cables = chosenCables(draft).map((cable) => cableText(cable, draft));
   const withPorts = facts.filter(({ serialPorts = [] }) =>
     serialPorts.some(({ usedBy }) => usedBy === undefined),
@@ -54,12 +54,20 @@ export function proposalLines(draft: DeployDraft, known: Known): Line[] {
       [linkValues(draft, facts).join(', '), ...cables, token],
       `${reason('links', linkReason(draft))}${serial}`,
     ),
-    line('folder', 'storage', draft.sharedFolders, folderReason(draft, known)),
+    line(
+      'folder',
+      'storage',
+      draft.sharedFolders.length === 0 ? [words.none] : draft.sharedFolders,
+      folderReason(draft, known),
+    ),
     line('quorumDisks', 'storage', quorumDiskValues(draft), quorumDiskReason(draft)),
+    ...(names.length === 2
+      ? [line('witness', 'fencing', [draft.witness?.address ?? words.none], words.witness)]
+      : []),
     line('fencing', 'fencing', fencingValues(draft), words.fencing[draft.fencing]),
     line('watchdog', 'fencing', watchdogValues(draft), watchdogReason(draft, facts)),
   ];
-  return lines.filter(({ id }) => id !== 'watchdog' || draft.fencing !== 'agent');
+  return lines.filter(({ id }) => id !== 'watchdog' || draft.fencing.startsWith('sbd'));
 }
 
 function linkValues(draft: DeployDraft, facts: HostFacts[]): string[] {
@@ -78,7 +86,8 @@ function linkReason({ links }: DeployDraft): string {
 }
 
 function folderReason({ sharedFolders, nodeNames }: DeployDraft, known: Known): string {
-  const [path = ''] = sharedFolders;
+  const [path] = sharedFolders;
+  if (path === undefined) return words.sharesNothing;
   const folder = known.sharedFolders.find((one) => one.path === path);
   if (folder === undefined) return path === '' ? words.noFolder : words.ownFolder;
   const users = Object.entries(folder.vms).filter(([, number]) => number > 0);
@@ -94,6 +103,7 @@ function folderReason({ sharedFolders, nodeNames }: DeployDraft, known: Known): 
 }
 
 function quorumDiskValues(draft: DeployDraft): string[] {
+  if (draft.quorumDisks === 'copies') return [words.copies];
   if (draft.quorumDisks === 'image') return [words.images(draft.imageSizeMiB, draft.imageFolder)];
   return draft.hostIds.flatMap((id) => {
     const device = draft.quorumDevices[id] ?? '';
@@ -102,7 +112,7 @@ function quorumDiskValues(draft: DeployDraft): string[] {
 }
 
 function quorumDiskReason(draft: DeployDraft): string {
-  if (draft.touched.includes('quorumDisks')) return words.quorumDisks;
+  if (draft.touched.includes('quorumDisks') || draft.quorumDisks === 'copies') return words.quorumDisks;
   return draft.quorumDisks === 'image' ? words.quorumImages : words.quorumDevices;
 }
 
@@ -112,6 +122,8 @@ function fencingValues(draft: DeployDraft): string[] {
       return draft.poisonPillDisks.filter((path) => path !== '').map(words.poisonPillDisk);
     case 'sbd-watchdog':
       return [words.withoutDisk];
+    case 'manual':
+      return [texts.fencing.methods.manual.label];
     case 'agent':
       return [draft.agent];
   }

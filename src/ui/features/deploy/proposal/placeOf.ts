@@ -20,6 +20,7 @@ const aboutLinks = [
 /** The line that a finding of the check concerns. Findings about a host itself belong to `hosts`. */
 export function lineOfFinding({ id, subject }: Finding, poisonPillDisks: readonly string[]): LineId {
   if (id === 'duplicate-name') return 'name';
+  if (isOfFamily(id, 'witness')) return 'witness';
   if (isOfFamily(id, ...aboutLinks)) return 'links';
   if (isOfFamily(id, 'shared-folder', 'storage')) return 'folder';
   if (isOfFamily(id, 'fence', 'fenced', 'poison-pill', 'watchdog-needs')) return 'fencing';
@@ -38,6 +39,7 @@ export function lineOfField(step: InputStep, field: string): LineId {
     case 'storage':
       return field.startsWith('sharedFolder') ? 'folder' : 'quorumDisks';
     case 'fencing':
+      if (field === 'witness') return field;
       return field.startsWith('watchdog') ? 'watchdog' : 'fencing';
   }
 }

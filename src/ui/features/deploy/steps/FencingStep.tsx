@@ -11,12 +11,13 @@ import { texts } from '../texts/index.ts';
 import { AgentForm } from './AgentForm.tsx';
 import { DeviceSelect } from './DeviceSelect.tsx';
 import { StepFrame } from './StepFrame.tsx';
+import { WitnessFields } from './WitnessFields.tsx';
 
 type Problems = Record<string, string>;
 
 const words = texts.fencing;
 
-const methods = ['sbd-disk', 'sbd-watchdog', 'agent'] as const;
+const methods = ['sbd-disk', 'sbd-watchdog', 'agent', 'manual'] as const;
 
 export function FencingStep({ problems }: { problems: Problems }) {
   const draft = useDeploy((state) => state.draft);
@@ -25,6 +26,9 @@ export function FencingStep({ problems }: { problems: Problems }) {
   return (
     <StepFrame title={words.title} intro={words.intro}>
       <Form onSubmit={(event) => event.preventDefault()} className="mm-form">
+        {draft.hostIds.length === 2 ? (
+          <WitnessFields draft={draft} problem={problems.witness} change={change} />
+        ) : null}
         <FormGroup label={words.method} role="radiogroup">
           {methods.map((method) => (
             <Radio
@@ -42,7 +46,7 @@ export function FencingStep({ problems }: { problems: Problems }) {
         ) : null}
         {draft.fencing === 'agent' ? (
           <AgentForm problems={problems} />
-        ) : (
+        ) : draft.fencing === 'manual' ? null : (
           <>
             <Watchdog draft={draft} problem={problems.watchdog} change={change} />
             <TextField

@@ -4,6 +4,7 @@ import { CellInput } from '../../../components/fields/CellInput.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { commonDevices } from '../defaults/devices.ts';
+import { withStorageDefaults } from '../defaults/withDefaults.ts';
 import { type DeployDraft, touch } from '../draft/draft.ts';
 import { fieldNames } from '../draft/toSpec.ts';
 import { texts } from '../texts/index.ts';
@@ -25,7 +26,7 @@ export function StorageStep({ problems }: { problems: Problems }) {
           <SharedFolders draft={draft} problems={problems} />
         </FormGroup>
         <FormGroup label={words.quorumDisks} role="radiogroup">
-          {(['device', 'image'] as const).map((kind) => (
+          {(['device', 'image', 'copies'] as const).map((kind) => (
             <Radio
               key={kind}
               id={`quorum-${kind}`}
@@ -38,7 +39,7 @@ export function StorageStep({ problems }: { problems: Problems }) {
         </FormGroup>
         {draft.quorumDisks === 'device' ? (
           <QuorumDevices draft={draft} problems={problems} />
-        ) : (
+        ) : draft.quorumDisks === 'copies' ? null : (
           <>
             <TextField
               label={words.imageFolder}
@@ -64,8 +65,14 @@ export function StorageStep({ problems }: { problems: Problems }) {
 function SharedFolders({ draft, problems }: { draft: DeployDraft; problems: Problems }) {
   const known = useDeploy((state) => state.sharedFolders).map(({ path }) => path);
   const edit = useEditDraft();
+  const facts = useDeploy((state) => state.facts);
   const set = (sharedFolders: string[]) =>
-    edit((before) => touch({ ...before, sharedFolders }, 'sharedFolders'));
+    edit((before) =>
+      withStorageDefaults(
+        touch({ ...before, sharedFolders }, 'sharedFolders'),
+        before.hostIds.flatMap((id) => facts[id] ?? []),
+      ),
+    );
   return (
     <div className="mm-stack">
       {draft.sharedFolders.map((folder, index) => (

@@ -6,7 +6,7 @@ export const problems = {
   tokenTimeout: 'Enter a number from 500 to 60000.',
   port: 'Enter a port from 1 to 65535.',
   imageSize: 'Enter a number from 32 to 4096.',
-  sharedFolders: 'Enter at least one folder.',
+  sharedFolders: 'Enter at least one folder, or keep the quorum disks on the hosts themselves.',
   watchdog: 'Enter a device under /dev.',
   watchdogTimeout: 'Enter a number from 3 to 60, or leave this empty.',
   noAgent: 'Choose a fence agent.',

@@ -31,6 +31,7 @@ export const lines = {
     links: 'Heartbeat links',
     folder: 'Shared folder',
     quorumDisks: 'Quorum disks',
+    witness: 'Witness',
     fencing: 'Fencing',
     watchdog: 'Watchdog',
   },
@@ -44,7 +45,12 @@ export const lines = {
   cable: (ends: readonly string[]) => `Serial cable from ${ends.join(' to ')}`,
   token: (ms: string) => `Token timeout: ${ms} ms`,
   serialPorts: 'The hosts have serial ports: with Change, a cable between them adds a heartbeat.',
-  noFolder: 'No folder that all hosts share was found. VM disks must be on storage that all hosts share.',
+  none: 'None',
+  noFolder: 'No folder that all hosts share was found. Enter one, or remove the line to use replicas.',
+  sharesNothing:
+    'VMs stay on local disks, and fail over from replicas. That loses their last writes, usually about 10 s.',
+  copies: 'On a majority of the hosts',
+  witness: 'A small Linux machine whose vote decides which of two hosts goes on.',
   ownFolder: 'Your choice. The check proves that all hosts share it.',
   folderOfVms: (vms: number, hosts: readonly string[]) =>
     `${count(vms, 'VM')} of ${listed(hosts)} ${vms === 1 ? 'has its disk' : 'have their disks'} there.`,
@@ -64,6 +70,7 @@ export const lines = {
     'sbd-watchdog':
       'A host that loses quorum is reset by its watchdog. No small free disk that all hosts see was found.',
     agent: 'The other hosts cut the power of a failed host.',
+    manual: '',
   } satisfies Record<DeploymentSpec['fencing']['method'], string>,
   noWatchdog: 'none',
   watchdogTimeout: (seconds: string) => `Timeout: ${seconds} s`,

@@ -75,12 +75,12 @@ interface Choice {
 export const storage = {
   title: 'Storage',
   intro:
-    'VM disks must be on storage that all hosts share. Each host also gets a small quorum disk, which holds what is needed to start its VMs elsewhere.',
+    'VMs on shared storage fail over without a loss, and others from replicas. Each host also gets a small quorum disk, which holds what is needed to start its VMs elsewhere.',
   sharedFolders: 'Shared folders that hold disks of VMs',
   sharedFolder: (place: number) => `Shared folder ${place}`,
   removeFolder: (place: number) => `Remove shared folder ${place}`,
   noneFound:
-    'No folder that all hosts share was found. Enter the shared folder; the check proves that they share it.',
+    'No folder that all hosts share was found. If there is one, enter it; the check proves that they share it.',
   addFolder: 'Add folder',
   quorumDisks: 'Quorum disks',
   kinds: {
@@ -92,6 +92,10 @@ export const storage = {
     image: {
       label: 'As image files',
       description: 'One file per host in a shared folder. Simple where there are no LUNs, as on NFS.',
+    },
+    copies: {
+      label: 'On the hosts themselves',
+      description: 'A majority of the hosts keeps each. Needs no shared storage.',
     },
   } satisfies Record<DeploymentSpec['quorumDisks']['kind'], Choice>,
   imageFolder: 'Folder of the image files',
@@ -114,6 +118,10 @@ export const fencing = {
   intro:
     'Before the VMs of a failed host start elsewhere, the cluster must make sure that it is off. Otherwise a VM could run twice and destroy its disk.',
   method: 'Method',
+  witness: 'Witness',
+  noWitness: 'None',
+  witnessHelp: 'Any small Linux machine that is no VM of these hosts. Add it to Minime first, like a host.',
+  witnessAddress: 'Address at which the hosts reach it, on TCP port 5403',
   methods: {
     'sbd-disk': {
       label: 'SBD with a poison-pill disk',
@@ -123,12 +131,16 @@ export const fencing = {
     'sbd-watchdog': {
       label: 'SBD without a disk',
       description:
-        'A host without quorum is reset by its watchdog. Needs a hardware watchdog and three hosts or more.',
+        'A host without quorum is reset by its watchdog. Needs a hardware watchdog and three hosts, or two and a witness.',
     },
     agent: {
       label: 'Fence agent',
       description:
         'The other hosts cut the power of a failed host, through IPMI, a switched PDU, or the hypervisor beneath it.',
+    },
+    manual: {
+      label: 'An admin confirms',
+      description: 'VMs stay down until you have switched the failed host off, and said so.',
     },
   } satisfies Record<DeploymentSpec['fencing']['method'], Choice>,
   disks: 'Poison-pill disks, one to three',

@@ -71,12 +71,20 @@ function reasonLines(record: FailoverRecord): string[] {
 /** The attempts to start a VM. None if the first one succeeded: that needs no explanation. */
 function attemptLines({ attempts }: FailoverVm): string[] {
   const [only] = attempts;
-  if (attempts.length === 1 && only?.outcome === 'running') return [];
-  return attempts.map(({ host, startedAt, outcome, reason }) => {
-    const result = outcome === undefined ? texts.reasons.notRecorded : texts.attempts[outcome];
-    const text = words.attempt(clock(startedAt), host, result);
-    return `- ${reason === undefined ? text : words.attemptBecause(text, reason)}`;
-  });
+  if (attempts.length === 1 && only?.outcome === 'running' && only.lostS === undefined) return [];
+  return attempts.map(
+    ({
+      host,
+      startedAt,
+      outcome,
+      lostS,
+      reason = lostS === undefined ? undefined : texts.vms.lost(lostS),
+    }) => {
+      const result = outcome === undefined ? texts.reasons.notRecorded : texts.attempts[outcome];
+      const text = words.attempt(clock(startedAt), host, result);
+      return `- ${reason === undefined ? text : words.attemptBecause(text, reason)}`;
+    },
+  );
 }
 
 function planLines({ plan }: FailoverRecord, { uuid }: FailoverVm): string[] {

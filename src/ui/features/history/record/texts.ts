@@ -1,4 +1,5 @@
 import type { FailoverVm, StartAttempt } from '../../../../contract/cluster/failover.ts';
+import { lossInWords } from '../../../../contract/vm/replicas.ts';
 
 export type StepId = 'detected' | 'fenced' | 'mounted' | 'begun' | 'planned' | 'first' | 'last' | 'ended';
 
@@ -77,6 +78,7 @@ const vms = {
   planned: 'Planned',
   runsOn: 'Runs on',
   notAsPlanned: 'not as planned',
+  lost: (seconds: number) => `from its replica: lost up to ${lossInWords(seconds)}`,
   outcome: 'Outcome',
   after: 'Running after',
   starts: 'Starts',

@@ -1,5 +1,6 @@
 import type { PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
 import { shorterLease } from '../../../../contract/cluster/storageLocks.ts';
+import { lossInWords } from '../../../../contract/vm/replicas.ts';
 import { count, firstOf } from '../../../../util/words.ts';
 
 /** Why a VM stays down, in two words for a narrow column. */
@@ -45,6 +46,7 @@ const plan = {
   label: 'Starts in order, scrollable',
   now: (fate: string) => `now ${fate}`,
   overCpu: 'over CPU',
+  loses: (seconds: number) => `loses ${lossInWords(seconds)}`,
   notApart: 'not apart',
   notTogether: 'not together',
   starts: (host: string) => `→ ${host}`,

@@ -76,6 +76,9 @@ function PlanLine({ outcome, isOpen, toggle }: { outcome: Outcome; isOpen: boole
           <span className="mm-prio-otherwise">{words.now(resultText(otherwise))}</span>
         )}
         {over === null ? null : <span className="mm-prio-over">{words.overCpu}</span>}
+        {starts && planned.losesS !== undefined ? (
+          <span className="mm-prio-otherwise">{words.loses(planned.losesS)}</span>
+        ) : null}
         {starts && planned.yielded !== undefined ? (
           <span className="mm-prio-over">
             {planned.yielded.some(({ kind }) => kind === 'keep-apart') ? words.notApart : words.notTogether}

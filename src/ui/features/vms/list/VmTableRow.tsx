@@ -1,6 +1,7 @@
 import { EllipsisVIcon } from '@patternfly/react-icons';
 import { Td, Tr } from '@patternfly/react-table';
 import { memo, useLayoutEffect, useRef } from 'react';
+import { isDoubt } from '../../../../contract/host-api/protection.ts';
 import { selectLastBackups } from '../../../../health/site/backups.ts';
 import { isMissed } from '../../../../health/site/leftVms.ts';
 import type { VmRow } from '../../../../health/site/vms.ts';
@@ -17,6 +18,7 @@ import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { backupWord } from '../../backups/backupWords.ts';
 import { CopyLines } from '../../copies/OtherCopies.tsx';
+import { ReplicaLoss } from '../../replicas/ReplicaLoss.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
 import { texts as actions } from '../texts/actions.ts';
 import { texts } from '../texts/list.ts';
@@ -170,6 +172,7 @@ function Protection({ row }: { row: VmRow }) {
     <>
       <Status tone={tone}>{word}</Status>
       {reason === undefined ? null : <div className="mm-because">{reason}</div>}
+      {row.shown.vm.protection.replicated ? <ReplicaLoss row={row} /> : null}
     </>
   );
 }
@@ -177,7 +180,7 @@ function Protection({ row }: { row: VmRow }) {
 function firstReason(row: VmRow): string {
   const [first, ...more] = [
     ...row.findings.filter(({ severity }) => severity === 'error'),
-    ...row.findings.filter(({ id }) => id === 'vm-not-proved'),
+    ...row.findings.filter(isDoubt),
   ];
   if (first === undefined) return words.noReason;
   const title = first.title.charAt(0).toLowerCase() + first.title.slice(1);

@@ -10,6 +10,7 @@ import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';
+import { ReplicaPanel } from '../../replicas/ReplicaPanel.tsx';
 import { Migrations } from '../actions/Migrations.tsx';
 import { VmActions } from '../actions/VmActions.tsx';
 import { VmProblems } from '../actions/VmProblems.tsx';
@@ -61,6 +62,7 @@ export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
         </Panel>
         <Migrations rows={[row]} />
       </VmActions>
+      <ReplicaPanel cluster={cluster} row={row} />
       <div className="mm-halves">
         <VmForecast cluster={cluster} row={row} />
         <VmPriority cluster={cluster} uuid={uuid} nameOf={nameOf} />

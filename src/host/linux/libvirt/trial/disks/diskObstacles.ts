@@ -51,6 +51,7 @@ export async function judgeDisks(
   const elements = children(child(domain, 'devices'), 'disk');
   const found = await Promise.all([
     ...disks.map(async (disk, index) => {
+      if (origin.isReplicated === true && disk.device === 'disk') return [];
       const [known] = disksStillUsed(devices, [disk]);
       const difference = known === undefined ? undefined : await differenceOf(known, sources.disks);
       return known === undefined || difference === undefined

@@ -1,7 +1,7 @@
-import { sharedFileSystems } from '../../../contract/host-api/sharedFileSystems.ts';
-import type { VmSource } from '../../ports/hypervisor.ts';
-import type { Mount } from '../../ports/machine.ts';
-import { mountOf } from '../../util/proc.ts';
+import { sharedFileSystems } from '../../contract/host-api/sharedFileSystems.ts';
+import type { VmSource } from '../ports/hypervisor.ts';
+import type { Mount } from '../ports/machine.ts';
+import { mountOf } from './proc.ts';
 
 export interface StorageView {
   mounts: readonly Mount[];

@@ -1,0 +1,110 @@
+import { type DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { type DeployContext, type Node, unreachable } from '../context.ts';
+import { distribution } from '../distributions/families.ts';
+import { testPath } from '../facts/answers.ts';
+import { describeDistribution } from '../facts/osRelease.ts';
+import { type Probe, probeOf } from '../facts/probe.ts';
+import { type Inspection } from './inspection.ts';
+import { plainNeed, planPackages } from './packages/packagePlan.ts';
+import { packageSteps } from './packages/packages.ts';
+import { allAre, commandStep, type Step } from './step.ts';
+
+/** The machine whose `corosync-qnetd` gives two hosts a third vote. */
+export type WitnessMachine = Pick<Inspection, 'node' | 'distribution' | 'packages'>;
+
+const QNETD = '/etc/corosync/qnetd/nssdb';
+export const QDEVICE_KEYS = '/etc/corosync/qdevice/net/nssdb';
+
+/** Undefined without a witness, and for work on a cluster that has it already. */
+export async function inspectWitness(
+  { witness }: DeploymentSpec,
+  { hosts, signal }: Pick<DeployContext, 'hosts' | 'signal'>,
+): Promise<WitnessMachine | undefined> {
+  if (witness === undefined || witness.hostId === '') return undefined;
+  const remote = hosts.get(witness.hostId);
+  if (remote === undefined) throw unreachable(witness.address);
+  const [node, probe] = [{ name: witness.address, hostId: witness.hostId, remote }, probeOf(remote, signal)];
+  const release = describeDistribution((await probe.text('/etc/os-release')) ?? '');
+  const family = distribution(release.family, node.name, release.prettyName);
+  return {
+    node,
+    distribution: family,
+    packages: await planPackages(probe, node, family, [plainNeed('corosync-qnetd')], signal),
+  };
+}
+
+export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
+  if (machine === undefined) return [];
+  const units = ['corosync-qnetd.service'];
+  return [
+    ...packageSteps(machine),
+    commandStep(machine.node, 'keys', 'authority', 'Make the certificate of the witness', {
+      argv: ['corosync-qnetd-certutil', '-i'],
+      done: (probe) => testPath(probe, '-e', `${QNETD}/qnetd-cacert.crt`),
+    }),
+    commandStep(machine.node, 'keys', 'qnetd', 'Start the witness, also at every boot', {
+      argv: ['systemctl', 'enable', '--now', ...units],
+      done: async (probe) =>
+        (await allAre(probe, 'is-active', units, 'active')) &&
+        (await allAre(probe, 'is-enabled', units, 'enabled')),
+    }),
+  ];
+}
+
+const withInput = (script: string, ...args: string[]): string[] => [
+  'sh',
+  '-ec',
+  `given=$(mktemp); trap 'rm -f "$given"' EXIT; cat >"$given"; ${script}`,
+  'sh',
+  ...args,
+];
+
+/** Each host has a key of its own, which never leaves it. The witness signs it. */
+export function voterSteps(
+  { witness, clusterName }: DeploymentSpec,
+  machine: WitnessMachine | undefined,
+  node: Node,
+): Step[] {
+  if (witness === undefined || machine === undefined) return [];
+  const { remote } = machine.node;
+  const authority = async (): Promise<Buffer> =>
+    (await remote.readFile(`${QNETD}/qnetd-cacert.crt`)) ?? Buffer.alloc(0);
+  const isSigned = async (probe: Probe): Promise<boolean> =>
+    (await testPath(probe, '-e', `${QDEVICE_KEYS}/qdevice-net-node.p12`)) &&
+    (await probe.text(`${QDEVICE_KEYS}/witness.crt`)) === (await authority()).toString();
+  const sign = async (signal: AbortSignal): Promise<Buffer> => {
+    const stdin = (await node.remote.readFile(`${QDEVICE_KEYS}/qdevice-net-node.crq`, { signal })) ?? '';
+    const script = `exec 9<${QNETD}; flock 9; corosync-qnetd-certutil -s -c "$given" -n "$1" >&2; base64 "${QNETD}/cluster-$1.crt"`;
+    return Buffer.from(
+      (await remote.run(withInput(script, clusterName), { asRoot: true, stdin, signal })).stdout,
+      'base64',
+    );
+  };
+  const tool = 'corosync-qdevice-net-certutil';
+  return [
+    commandStep(node, 'files', 'witness-key', 'Make a key for the witness', {
+      argv: withInput(
+        `rm -rf ${QDEVICE_KEYS}; ${tool} -i -c "$given"; cp "$given" ${QDEVICE_KEYS}/witness.crt; ${tool} -r -n "$1"`,
+        clusterName,
+      ),
+      input: authority,
+      done: isSigned,
+      verify: false,
+    }),
+    commandStep(node, 'files', 'witness-certificate', 'Have the witness sign that key', {
+      argv: withInput(`${tool} -M -c "$given"`),
+      input: sign,
+      done: isSigned,
+    }),
+    commandStep(node, 'membership', 'witness', 'Connect to the witness', {
+      argv: ['systemctl', 'restart', 'corosync-qdevice.service'],
+      done: async (probe) =>
+        /^State:\s+Connected/m.test((await probe.exec('corosync-qdevice-tool', '-s')).stdout),
+      wait: {
+        timeoutMs: 30_000,
+        pending: async () =>
+          `${node.name} gets no vote from ${witness.address}. Open TCP port 5403 there, and check that no other cluster of that witness is called ${clusterName}.`,
+      },
+    }),
+  ];
+}

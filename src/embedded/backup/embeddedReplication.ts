@@ -1,0 +1,90 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { MinimeError } from '../../contract/errors.ts';
+import { type Replication } from '../../host/backup/replication/ports.ts';
+import { ReplicaReceiver } from '../../host/backup/targets/replica/receiver.ts';
+import { type ReplicaPeer, replicaCalls } from '../../host/backup/targets/replica/replicaCalls.ts';
+import { type ReplicaStorage } from '../../host/backup/targets/replica/replicaFiles.ts';
+import { minuteMs } from '../../util/units.ts';
+import { type ClusterParts } from '../clusterParts.ts';
+import { sleepOn } from '../time/worldClock.ts';
+import { overlayBitmap } from '../world/bitmaps.ts';
+import { Boot, type Guest } from '../world/boot.ts';
+import { Life, type Program } from '../world/life.ts';
+
+/** The counterpart of `linuxReplication`. An overlay is only the list of the blocks that it would hold. */
+export function embeddedReplication(
+  cluster: ClusterParts,
+  boot: Boot,
+  life: Life,
+  storageOn: (boot: Boot, program: Program) => ReplicaStorage,
+): Replication {
+  const guestOf = (uuid: string): Guest | undefined =>
+    cluster.guests.copiesOf(uuid).findLast(({ localTo }) => localTo === boot.host);
+  return {
+    reach: async (peer) => await connect(cluster, boot, life, peer, storageOn),
+    writeMarks: async () =>
+      new Map(
+        [...boot.instances.values()].map(({ guest }) => [
+          guest.name,
+          { run: `${boot.id} ${guest.runs.length}`, writes: String(guest.writes ?? 0) },
+        ]),
+      ),
+    writtenAt: async (path) => cluster.guests.on(path, boot.host)?.runs.at(-1)?.to ?? 0,
+    endTracking: async ({ uuid }, checkpoint) => void guestOf(uuid)?.bitmaps?.delete(checkpoint),
+    cover: async (uuid, _disks, kept) => {
+      const guest = guestOf(uuid);
+      if (guest !== undefined)
+        guest.bitmaps = new Map([...(guest.bitmaps ?? [])].filter(([name]) => name.includes(kept))).set(
+          overlayBitmap,
+          new Set(),
+        );
+    },
+    coverImage: async () => undefined,
+    uncover: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
+    copyImage: async (from, to) =>
+      writeFileSync(cluster.at(to, boot.host), readFileSync(cluster.at(from, boot.host))),
+    strip: async () => undefined,
+  };
+}
+
+/** Starts a receiver there. Like one behind sshd, it notices only after a while that its sender is gone. */
+async function connect(
+  cluster: ClusterParts,
+  boot: Boot,
+  life: Life,
+  peer: string,
+  storageOn: (boot: Boot, program: Program) => ReplicaStorage,
+): Promise<ReplicaPeer> {
+  const { clock, timing } = cluster.options;
+  const there = cluster.host(peer).boot;
+  const lost = async (): Promise<never> => {
+    await sleepOn(clock, timing.connectTimeoutMs);
+    throw new MinimeError({ kind: 'unreachable', message: `${peer} does not answer.` });
+  };
+  if (there === undefined || !cluster.reaches(boot, peer)) return await lost();
+  const program = cluster.program(there);
+  const receiver = new ReplicaReceiver(storageOn(there, program), boot.host);
+  const close = (): void =>
+    void clock.after(
+      cluster.reaches(boot, peer) ? 0 : minuteMs,
+      () => void receiver.close().then(() => program.life.end()),
+    );
+  const travel = async (): Promise<void> => {
+    await sleepOn(clock, timing.messageMs);
+    if (program.life.over || !cluster.reaches(boot, peer)) await lost();
+  };
+  const ask = async (name: keyof typeof replicaCalls, params: unknown): Promise<unknown> => {
+    await travel();
+    const given = replicaCalls[name].params.parse(params);
+    const handle = receiver.handlers[name] as (params: unknown) => Promise<unknown>;
+    const answer = new Promise((resolve, reject) => {
+      void handle('bytes' in given ? { ...given, bytes: Buffer.from(given.bytes) } : given)
+        .then(resolve, reject)
+        .finally(program.life.onEnd(() => resolve(undefined)));
+    });
+    await answer.then(travel, travel);
+    return await answer;
+  };
+  program.life.onEnd(life.onEnd(close));
+  return { close, ask: (name, params) => life.receive(ask(name, params)) as never };
+}

@@ -1,0 +1,153 @@
+import { type Finding, inSentences } from '../../contract/finding.ts';
+import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
+import { dayMs, minuteMs } from '../../util/units.ts';
+import { count } from '../../util/words.ts';
+import { kvmCopyId, type NamedVm, standingOf } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
+import { configOf, type Host, nodeNameOf } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
+import { localDisksOf } from '../replicas/localDisks.ts';
+import { replicasFolder } from '../replicas/records.ts';
+import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
+import { readSending, replicaTrouble, replicaTroublesName } from '../replicas/status.ts';
+import { activityWriter } from '../run-files/activity.ts';
+import { StatusFile } from '../run-files/statusFile.ts';
+import { namesIn } from '../util/filesIfThere.ts';
+import { isSharedPath } from '../util/sharedPaths.ts';
+import { RetryLoop } from './retryLoop.ts';
+
+/** A peer that reboots, or a first pass, is no reason for a mail. */
+const patienceMs = { 'vm-replica-old': 0, 'vm-replica-missing': 2 * minuteMs, 'vm-replica-copying': dayMs };
+
+interface Judged extends NamedVm {
+  peer: string | undefined;
+  trouble: Finding | undefined;
+}
+
+const unused = (name: string, host: string): Finding => ({
+  id: 'replica-unused',
+  severity: 'warning',
+  host,
+  subject: name,
+  title: `${name} has no local disks on ${host} any more, so its replica is not renewed.`,
+  remedy: 'If it was deleted or is on shared storage now, end its replication with "vmcl replica remove".',
+});
+
+/** Keeps the sender of this host running while there are replicas, and reports those that would not start. */
+export class ReplicaWatch {
+  readonly #host: Host;
+  readonly #sender: RetryLoop;
+  readonly #onSettings: () => void;
+  readonly #troubles: StatusFile<unknown>;
+  readonly #show: ReturnType<typeof activityWriter>;
+  /** By UUID. `since`: by `clock.elapsed`. */
+  #troubled = new Map<string, { since: number; isTold: boolean }>();
+  #replicated = '';
+  #isSending = false;
+  #hasEnded = false;
+
+  /** `host`: may answer from its last known state. `onSettings`: called when other VMs are replicated. */
+  constructor(host: Host, sender: RetryLoop, onSettings: () => void) {
+    this.#host = host;
+    this.#sender = sender;
+    this.#onSettings = onSettings;
+    this.#troubles = new StatusFile(host, replicaTroublesName);
+    this.#show = activityWriter(host, 'replicas');
+  }
+
+  async look(): Promise<void> {
+    const host = this.#host;
+    // The copy on this host does meanwhile.
+    await fetchReplicaSettings(host).catch(() => undefined);
+    const { vms } = await replicaSettings(host);
+    const replicated = Object.keys(vms).join();
+    if (replicated !== this.#replicated) this.#onSettings();
+    this.#replicated = replicated;
+    const isNeeded =
+      replicated !== '' || (await namesIn(replicasFolder(host))).some((name) => /^[\da-f-]{36}\./.test(name));
+    if (this.#hasEnded || !(isNeeded || this.#isSending)) return;
+    if (!isNeeded) await this.#sender.stop();
+    else if (!this.#isSending) this.#sender.start();
+    this.#isSending = isNeeded;
+    await this.#report(vms);
+  }
+
+  end(): Promise<void> {
+    this.#hasEnded = true;
+    return this.#sender.stop();
+  }
+
+  async #report(wishes: ReplicaSettings['vms']): Promise<void> {
+    const host = this.#host;
+    const [self, now, before] = [await nodeNameOf(host), host.clock.elapsed(), this.#troubled];
+    const { found, gone } = await this.#judge(wishes, self);
+    const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
+    this.#troubled = new Map();
+    for (const { uuid, name, trouble } of found) {
+      const { since = now, isTold = false } = before.get(uuid) ?? {};
+      if (trouble === undefined && isTold) ended.push(name);
+      if (trouble === undefined) continue;
+      const isDue = now - since >= patienceMs[trouble.id as keyof typeof patienceMs];
+      const problem: Finding = {
+        ...trouble,
+        id: 'replica-at-risk',
+        severity: 'error',
+        host: self,
+        subject: name,
+        title: `${name}: ${trouble.title}`,
+      };
+      if (isDue) problems.push(problem);
+      if (isDue && !isTold) news.push(problem);
+      this.#troubled.set(uuid, { since, isTold: isTold || isDue });
+    }
+    if (news.length > 0)
+      notifyInBackground(host, {
+        kind: 'vm-copies',
+        title: `If ${self} fails, ${count(news.length, 'replicated VM')} would not restart.`,
+        lines: news.map(inSentences),
+      });
+    if (ended.length > 0)
+      notifyInBackground(host, {
+        kind: 'vm-copies',
+        title: `Replicas of ${self} are up to date again.`,
+        lines: ended,
+      });
+    await this.#troubles.show(found.map(({ uuid, peer, trouble }) => [uuid, peer, trouble]));
+    await this.#show([], [...problems, ...gone]);
+  }
+
+  /** Goes by the VMs, not by what the sender says: that may have failed at its start. */
+  async #judge(wishes: ReplicaSettings['vms'], self: string): Promise<{ found: Judged[]; gone: Finding[] }> {
+    const host = this.#host;
+    const [sending, record, mounts, { sharedFolders = [] }, vms] = await Promise.all([
+      readSending(host),
+      knownCopies(host),
+      host.machine.mounts(),
+      configOf(host),
+      host.hypervisor.vms().catch(() => undefined),
+    ]);
+    const [found, gone]: [Judged[], Finding[]] = [[], []];
+    for (const [uuid, wish] of Object.entries(wishes)) {
+      const [sent, vm, entry] = [
+        sending.find((each) => each.uuid === uuid),
+        vms?.find((each) => each.uuid === uuid),
+        record.get(uuid),
+      ];
+      const isDue =
+        vm === undefined
+          ? vms === undefined && sent !== undefined
+          : standingOf(entry, kvmCopyId(vm.spec.copyMark)) === 'current' &&
+            localDisksOf(vm.spec, (path) => isSharedPath(path, { mounts, sharedFolders })).disks.length > 0;
+      if (isDue)
+        found.push({
+          uuid,
+          name: vm?.name ?? wish.name,
+          peer: sent?.peer,
+          trouble: replicaTrouble(wish, { ...sent, error: this.#sender.failure ?? sent?.error }),
+        });
+      else if (vms !== undefined && entry?.current?.copy.host === self && entry.order === undefined)
+        gone.push(unused(wish.name, self));
+    }
+    return { found, gone };
+  }
+}

@@ -1,0 +1,212 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import { MinimeError } from '../../../contract/errors.ts';
+import { inSentences } from '../../../contract/finding.ts';
+import { printable } from '../../../contract/printable.ts';
+import {
+  lossInWords,
+  type ReplicaChange,
+  type ReplicasSection,
+  type ReplicaWish,
+  replicaChangeSchema,
+  shortestIntervalS,
+  usualLossS,
+} from '../../../contract/vm/replicas.ts';
+import { type NamedVm } from '../../copies/entry.ts';
+import { poll } from '../../copies/poll.ts';
+import { utcTime } from '../../copies/words.ts';
+import { allTold } from '../../history/note.ts';
+import { heldReplicas, oldDisks } from '../../replicas/records.ts';
+import { changeReplicaSettings, replicaSettings } from '../../replicas/settings.ts';
+import { readSending, replicaTrouble } from '../../replicas/status.ts';
+import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
+import { adminHere } from './admin.ts';
+import { answer, type HostContext, type JsonFlag, jsonOption } from './backup/context.ts';
+
+interface AddFlags {
+  every?: number;
+  mayLose?: number;
+  to?: string;
+}
+
+function seconds(text: string): number {
+  const [, number, unit = 's'] = /^(\d+) ?(s|m|min|h|d)?$/.exec(text.trim()) ?? [];
+  if (number === undefined) throw new InvalidArgumentError('Give a time like 30s, 5min, 2h or 1d.');
+  return Number(number) * ({ m: 60, min: 60, h: 3600, d: 86_400 }[unit] ?? 1);
+}
+
+export function addReplicaCommands(program: Command, context: HostContext): void {
+  const { host } = context;
+  const say = (...lines: string[]): void =>
+    answer(
+      context,
+      {},
+      undefined,
+      lines.map((line) => printable(line)),
+    );
+  const change = async (wanted: ReplicaChange, text: string): Promise<void> => {
+    const read = replicaChangeSchema.safeParse(wanted);
+    if (!read.success)
+      throw new MinimeError({
+        kind: 'invalid-input',
+        message: read.error.issues.map(({ message }) => message).join(' '),
+      });
+    await changeReplicaSettings(host, read.data, await adminHere(host));
+    await allTold(host);
+    say(text);
+  };
+  const unchanged = 'Nothing was changed. To do it, add --yes.';
+  const yes = ['--yes', 'do it; without this, only show what it would lose'] as const;
+  const replica = program
+    .command('replica')
+    .description('copies of local disks on another host, for a failover without shared storage');
+
+  replica
+    .command('list')
+    .description('the replicated VMs of all hosts, and what each would lose')
+    .option(...jsonOption)
+    .action(async (flags: JsonFlag) => {
+      const { answers, silent } = await poll(host, 'members', (other) =>
+        host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
+      );
+      const hosts = [...answers.values()].sort((one, other) => one.host.localeCompare(other.host));
+      const lines = [
+        ...Object.entries((await replicaSettings(host)).vms).map(([uuid, wish]) => lineOf(uuid, wish, hosts)),
+        ...hosts.flatMap((each) =>
+          each.old.map(
+            ({ name, files, until }) =>
+              `${name}: ${each.host} keeps ${files.join(', ')} until ${utcTime(until)}.`,
+          ),
+        ),
+      ];
+      answer(
+        context,
+        flags,
+        { hosts, silent: [...silent.keys()] },
+        [...(lines.length === 0 ? ['No VM is replicated.'] : lines), ...silent.values()].map((line) =>
+          printable(line),
+        ),
+      );
+    });
+  replica
+    .command('add <vm>')
+    .description('replicate a VM of this host, or change how')
+    .option('--every <time>', 'the interval; 10s at first', seconds)
+    .option(
+      '--may-lose <time>',
+      'a failover that would lose more waits for an admin; 5min or three intervals at first',
+      seconds,
+    )
+    .option('--to <host>', 'the host for the replica; "any" lets Minime choose')
+    .action(async (given: string, { every, mayLose, to }: AddFlags) => {
+      const { uuid, name } = named(given, await host.hypervisor.vms(), 'VM');
+      const before = (await replicaSettings(host)).vms[uuid];
+      const intervalS = every ?? before?.intervalS ?? shortestIntervalS;
+      const wish = {
+        name,
+        intervalS,
+        mostLossS: mayLose ?? before?.mostLossS ?? usualLossS(intervalS),
+        peer: to === 'any' ? undefined : (to ?? before?.peer),
+      };
+      await change(
+        { vms: { [uuid]: wish } },
+        `${name} is being replicated. "vmcl replica list" shows how far that is.`,
+      );
+    });
+  replica
+    .command('remove <vm>')
+    .description('end the replication of a VM, and delete its replica')
+    .option(...yes)
+    .action(async (given: string, flags: { yes?: boolean }) => {
+      const wishes = Object.entries((await replicaSettings(host)).vms).map(([uuid, wish]) => ({
+        uuid,
+        name: wish.name,
+      }));
+      const { uuid, name } = named(given, [...wishes, ...(await readSending(host))], 'replicated VM');
+      if (flags.yes !== true)
+        return say(
+          `The replica of ${name} would be deleted, and the VM would stay down if its host fails.`,
+          unchanged,
+        );
+      await change({ vms: { [uuid]: null } }, `${name} is no longer replicated.`);
+    });
+  replica
+    .command('limit <MiB/s>')
+    .description('how much each host may send; 0 for no limit')
+    .action((rate: string) => change({ vms: {}, limit: Number(rate) }, 'The limit is set.'));
+  replica
+    .command('start <vm>')
+    .description('start a VM whose host is off from its replica on this host, whatever that loses')
+    .option(...yes)
+    .action(async (given: string, flags: { yes?: boolean }) => {
+      const { uuid, name } = named(given, await heldReplicas.all(host), 'replica of');
+      const { lossS, warning } = await startReplica(host, { uuid });
+      if (flags.yes !== true)
+        return say(
+          `${name} would lose up to ${lossInWords(lossS)} of its last writes.`,
+          ...(warning === undefined ? [] : [warning]),
+          unchanged,
+        );
+      await startReplica(host, { uuid, acceptedS: lossS, by: await adminHere(host) });
+      await allTold(host);
+      say(`${name} runs, and has lost up to ${lossInWords(lossS)}.`);
+    });
+  replica
+    .command('discard <vm>')
+    .description('give up the disks that a VM had on this host before its failover')
+    .option(...yes)
+    .action(async (given: string, flags: { yes?: boolean }) => {
+      const { uuid, sets } = named(given, await oldDisks.all(host), 'old disks of');
+      if (flags.yes !== true)
+        return say(
+          'Only these files have the writes that the failover has lost:',
+          ...sets.flatMap(({ disks }) => disks.map(({ file }) => file)),
+          unchanged,
+        );
+      await discardOldDisks(host, uuid, await adminHere(host));
+      await allTold(host);
+      say('They are given up.');
+    });
+}
+
+function named<T extends NamedVm>(given: string, all: readonly T[], what: string): T {
+  const [found, ...others] = all.filter(({ uuid, name }) => uuid === given.toLowerCase() || name === given);
+  if (found === undefined)
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `This host has no ${what} ${given}.`,
+      remedy: '"vmcl status" and "vmcl replica list" show which host has.',
+    });
+  if (others.some(({ uuid }) => uuid !== found.uuid))
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `Several VMs are called ${given}.`,
+      remedy: 'Give its UUID.',
+    });
+  return found;
+}
+
+function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection[]): string {
+  for (const { host, sent } of hosts) {
+    const vm = sent.find((each) => each.uuid === uuid);
+    if (vm === undefined) continue;
+    const trouble = replicaTrouble(wish, vm);
+    return [
+      `${vm.name} on ${host}:`,
+      vm.lossS !== undefined && `Its replica on ${vm.peer} would lose ${lossInWords(vm.lossS)}.`,
+      vm.copying && `Copying to ${vm.copying.to}, ${Math.floor(100 * vm.copying.share)} %.`,
+      trouble === undefined ? vm.error?.message : inSentences(trouble),
+    ]
+      .filter(Boolean)
+      .join(' ');
+  }
+  const replicas = hosts.flatMap(({ host, held }) =>
+    held
+      .filter((each) => each.uuid === uuid)
+      .map(({ lossS, obstacle }) =>
+        lossS === undefined
+          ? ` ${host}: ${obstacle}.`
+          : ` Its replica on ${host} would lose ${lossInWords(lossS)}.`,
+      ),
+  );
+  return `${wish.name}: No host that answers is sending it.${replicas.join('')}`;
+}

@@ -1,0 +1,110 @@
+import { type Policy } from '../../../contract/cluster/policy.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { type HostSurvey } from '../../../contract/host-api/survey.ts';
+import { fromSurveys } from '../../../planner/fromSurveys.ts';
+import { plan } from '../../../planner/plan.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { policyForFailover } from '../../policy/policyInForce.ts';
+import { ordinaryMemory, type VmRecord } from '../../ports/hypervisor.ts';
+import { type LocalDiskFile } from '../../replicas/records.ts';
+import { onlineMembers } from '../../survey/members.ts';
+import { survey } from '../../survey/survey.ts';
+import { bytesOnDisk, noRoomForReplica } from '../targets/replica/replicaFiles.ts';
+import { PeerLinks } from './peerLinks.ts';
+import { type Replicating } from './ports.ts';
+
+/** By UUID, for all replicated VMs of this host: where each has or gets its replica. */
+export type Assigned = ReadonlyMap<string, string | undefined>;
+
+export interface PeerView {
+  self: string;
+  surveys: readonly HostSurvey[];
+  policy: Policy;
+}
+
+/** By UUID: where a failover of this host would start its VMs, or null for nowhere. Replicas that are not assigned may be anywhere. Pure. */
+export function plannedHosts(
+  { self, surveys, policy }: PeerView,
+  assigned: Assigned,
+): Map<string, string | null> {
+  const { hosts, vms: all } = fromSurveys(surveys);
+  const vms = all.map((vm) => {
+    const excludedHosts = hosts.flatMap(({ name }) =>
+      (assigned.get(vm.uuid) ?? name) === name ? [] : { host: name, reason: '' },
+    );
+    return assigned.has(vm.uuid) ? { ...vm, excludedHosts, provedHosts: [] } : vm;
+  });
+  const planned = hosts.some(({ name }) => name === self)
+    ? plan({ hosts, vms, policy, failed: [self] }).vms
+    : [];
+  return new Map(planned.map((vm) => [vm.uuid, vm.outcome === 'start' ? vm.host : null]));
+}
+
+export async function viewOfPeers(host: Host): Promise<PeerView> {
+  const [self, { policy }, members] = await Promise.all([
+    nodeNameOf(host),
+    policyForFailover(host),
+    onlineMembers(host.engine),
+  ]);
+  return { self, policy, surveys: (await survey(host.peers, host.clock, members)).surveys };
+}
+
+/**
+ * The host for a new replica. In this order: it could start the VM; it has its data, and room to run it; the planner would
+ * choose it. Rejects with all reasons.
+ */
+export async function choosePeer(
+  { host, images }: Replicating,
+  links: PeerLinks,
+  { vm, disks }: { vm: VmRecord; disks: readonly LocalDiskFile[] },
+  { assigned, except }: { assigned: Assigned; except: string | undefined },
+): Promise<string> {
+  const [view, needed] = await Promise.all([
+    viewOfPeers(host),
+    bytesOnDisk(
+      images,
+      disks.map(({ path }) => path),
+    ),
+  ]);
+  const allowed = view.surveys.filter(
+    ({ host: name }) =>
+      ![view.self, except].includes(name) &&
+      view.policy.rules.vms[vm.uuid]?.allowedHosts?.includes(name) !== false,
+  );
+  const plannedWith = (peer?: string): string | null | undefined =>
+    plannedHosts(view, new Map(assigned).set(vm.uuid, peer)).get(vm.uuid);
+  const refusals: ErrorInfo[] = [];
+  const ranked: { name: string; rank: number; memory: number }[] = [];
+
+  const planned = plannedWith();
+  for (const { host: name, unavailable, trials, memoryFree } of allowed) {
+    try {
+      const { free, has } = await links
+        .to(name)
+        .ask('room', { uuid: vm.uuid, paths: disks.map(({ path }) => path) });
+      if (free < (has ? 0 : needed)) throw noRoomForReplica(name);
+      const memory = memoryFree - ordinaryMemory(vm.spec);
+      const merits = [
+        trials?.find(({ uuid, replicated }) => uuid === vm.uuid && replicated)?.failure === undefined,
+        unavailable === undefined,
+        has && plannedWith(name) !== null,
+        name === planned,
+        name === assigned.get(vm.uuid),
+      ];
+      ranked.push({ name, memory, rank: merits.reduce((sum, merit) => 2 * sum + Number(merit), 0) });
+    } catch (error) {
+      refusals.push(toErrorInfo(error));
+    }
+  }
+  const [best] = ranked.sort((one, other) => other.rank - one.rank || other.memory - one.memory);
+  if (best !== undefined) return best.name;
+  throw new MinimeError(
+    refusals[0] === undefined
+      ? {
+          kind: 'unreachable',
+          message: 'No other host that may run it is online.',
+          remedy: 'Bring one back, or add one.',
+        }
+      : { ...refusals[0], message: refusals.map(({ message }) => message).join(' ') },
+  );
+}

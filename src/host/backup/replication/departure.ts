@@ -1,0 +1,106 @@
+import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
+import { standingOf } from '../../copies/entry.ts';
+import { mustBeTheVm } from '../../copies/gate.ts';
+import { readEntry } from '../../copies/majority.ts';
+import { nodeNameOf } from '../../host.ts';
+import { localDisksOf } from '../../replicas/localDisks.ts';
+import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
+import { momentNow } from '../../replicas/loss.ts';
+import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { hasFile, moveFile } from '../targets/replica/replicaFiles.ts';
+import { adoptImages } from './oldCopies.ts';
+import { makePass, replicaXml, trackingId } from './pass.ts';
+import { PeerLinks } from './peerLinks.ts';
+import { type Replicating } from './ports.ts';
+
+/* The old host's part of a move. The caller holds `disksLock`. */
+
+/** Afterwards the replica has all that lies below the overlays, so a migration need copy only these. Resolves with the pass. */
+export async function coverDisks(
+  platform: Replicating,
+  { vm: uuid, peer: to }: BackupWorkParams<'cover-disks'>,
+  signal: AbortSignal,
+): Promise<string> {
+  const { host, images, replication } = platform;
+  const [vm, source] = [
+    (await host.hypervisor.vms()).find((each) => each.uuid === uuid),
+    await replicaSources.read(host, uuid),
+  ];
+  if (
+    vm === undefined ||
+    source === undefined ||
+    source.move !== undefined ||
+    !isSameJson(localDisksOf(vm.spec, () => false).disks, source.disks)
+  )
+    throw replicaInUse();
+  const { disks } = source;
+  const links = new PeerLinks(platform);
+  const order = {
+    vm,
+    disks,
+    to,
+    signal,
+    peer: links.to(to),
+    run: (await replication.writeMarks()).get(vm.name)?.run,
+    beforeSending: async () => undefined,
+  };
+  try {
+    // Most failures show here, before backups lose their tracking.
+    if ((await makePass(platform, order)).base.isBehind) throw replicaInUse();
+    const move = {
+      to,
+      moment: await momentNow(host),
+      xml: replicaXml((await host.hypervisor.content(uuid)).xml, vm, disks, images.vmFormat),
+    };
+    await replicaSources.write(host, { ...source, move });
+    await replication.cover(uuid, disks, trackingId(await nodeNameOf(host), to));
+    const { pass, base } = await makePass(platform, { ...order, coveredXml: move.xml });
+    if (base.isBehind) throw replicaInUse();
+    await replicaSources.write(host, { ...source, move: { ...move, base } });
+    return pass;
+  } finally {
+    links.close();
+  }
+}
+
+/** However far the move has come: either the VM has its plain disks again, or they become its replica. */
+export async function settleDeparture(platform: Replicating, uuid: string): Promise<void> {
+  const { host, images, replication } = platform;
+  const source = await replicaSources.read(host, uuid);
+  if (source?.move === undefined) return;
+  const { move, disks } = source;
+  const entry = await readEntry(host, source);
+  const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  if (entry?.order?.next !== undefined) {
+    // Off, it may have arrived. The first start decides.
+    if (vm === undefined || isOff(vm.state)) return;
+    await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
+  }
+  const hasLeft =
+    move.mark !== undefined &&
+    standingOf(entry, source.copyId) === 'outdated' &&
+    entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
+  await replication.uncover(uuid, disks);
+  if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
+    return void (await replicaSources.write(host, { ...source, move: undefined }));
+  await host.hypervisor.undefine(uuid);
+  await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    const held = await adoptImages(platform, source, disks, async (disk, to) => {
+      if (await hasFile(images, disk.path)) await replication.strip(disk.path);
+      await moveFile(images, disk.path, to);
+    });
+    const { to: from, mark: generation = '', moment, base, definition } = move;
+    await heldReplicas.write(host, {
+      ...held,
+      from,
+      generation,
+      moment,
+      base,
+      definition,
+      isReady: definition !== undefined,
+    });
+    await replicaSources.remove(host, uuid);
+  });
+}

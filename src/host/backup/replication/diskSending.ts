@@ -1,0 +1,127 @@
+import { randomInt } from 'node:crypto';
+import type { Range } from '../images/blocks.ts';
+import { blockBytes, blockCount, split, union, wantedBlocks } from '../images/blocks.ts';
+import { isChanged, type JobTarget, marks } from '../images/jobs/job.ts';
+import { type Pace, type Section, transfer } from '../images/jobs/transfer.ts';
+import { type DiskView } from '../sources/source.ts';
+import { decodeKnown, encodeJob, garbled, mostJobBytes } from '../targets/remote/jobBytes.ts';
+import { borrow, giveBack } from '../targets/remote/spareMemory.ts';
+import { BlockSet } from '../targets/replica/blockSet.ts';
+import { type ReplicaPeer, windowBlocks } from '../targets/replica/replicaCalls.ts';
+
+/** One step of a comparison reads at most 32 MiB. */
+const stepBlocks = 512;
+const sampledBlocks = 32;
+/** Several VMs are sent at a time, and each job in progress takes its memory twice. */
+const pace: Pace = { lanes: 2, inRequest: 16, hasOwnThreads: true };
+
+export interface SendingOptions {
+  peer: ReplicaPeer;
+  uuid: string;
+  signal: AbortSignal;
+  /** Resolves when so many bytes may be sent. */
+  beforeSending: (bytes: number) => Promise<void>;
+  onRead: () => void;
+}
+
+/** Sends a replica what it lacks of one disk. */
+export class DiskSending {
+  /** True once a comparison has found a difference that was not among the changes. */
+  hasFoundMore = false;
+  readonly target: string;
+  readonly blocks: number;
+  readonly #options: SendingOptions;
+  readonly #open: (what: 'changes' | 'all') => Promise<DiskView>;
+  readonly #sent = new BlockSet();
+
+  constructor(
+    { target, size }: { target: string; size: number },
+    open: (what: 'changes' | 'all') => Promise<DiskView>,
+    options: SendingOptions,
+  ) {
+    this.target = target;
+    this.blocks = blockCount(size);
+    this.#open = open;
+    this.#options = options;
+  }
+
+  async sendChanges(): Promise<void> {
+    const view = await this.#open('changes');
+    await transfer({ ...view, pace }, this.#to(true), changedSections(view), this.#options);
+  }
+
+  /** Resolves with the block that it has reached. */
+  async compareFrom(first: number): Promise<number> {
+    const ranges: Range[] = [];
+    let left = stepBlocks;
+    for (const { start, end } of await this.#withData(first)) {
+      if (left > 0) ranges.push({ start, end: Math.min(end, start + left) });
+      left -= end - start;
+    }
+    await this.#compare(first, ranges);
+    return Math.min(this.blocks, first + (left < 0 ? (ranges.at(-1)?.end ?? 0) : windowBlocks));
+  }
+
+  /** Finds an image that was exchanged, and rarely a single write that was missed. */
+  async compareSample(): Promise<void> {
+    for (const first of new Set([0, windowBlocks * randomInt(Math.ceil(this.blocks / windowBlocks))])) {
+      const all = [...split(await this.#withData(first), 1)];
+      await this.#compare(
+        first,
+        all.filter((_, index) => index === 0 || randomInt(all.length) < sampledBlocks),
+      );
+    }
+  }
+
+  /** On either side. */
+  async #withData(first: number): Promise<Range[]> {
+    const { peer, uuid } = this.#options;
+    const view = await this.#open('all');
+    const length = Math.min(windowBlocks * blockBytes, view.size - first * blockBytes);
+    const { ranges } = await peer.ask('data', { uuid, target: this.target, first });
+    if (ranges.some(({ start, end }) => start >= end || end > blockCount(length))) throw garbled();
+    return union([...ranges, ...(await wantedBlocks(view, first * blockBytes, length))]);
+  }
+
+  async #compare(first: number, ranges: readonly Range[]): Promise<void> {
+    await transfer(
+      { ...(await this.#open('all')), pace },
+      this.#to(false),
+      [{ first, ranges }],
+      this.#options,
+    );
+  }
+
+  #to(areChanges: boolean): JobTarget {
+    const { peer, uuid, beforeSending } = this.#options;
+    const disk = { uuid, target: this.target };
+    return {
+      known: async (blocks) =>
+        decodeKnown(
+          (await peer.ask('known', { ...disk, blocks: [...blocks], withPrints: areChanges })).bytes,
+          blocks.length,
+        ),
+      write: async (job) => {
+        const wanted = job.marks.map((mark, index) =>
+          this.#sent.has(job.blocks[index] ?? 0) ? 0 : mark & ~marks.learned,
+        );
+        if (!wanted.some(isChanged)) return;
+        const sent = encodeJob({ ...job, marks: wanted }, borrow(mostJobBytes));
+        this.#sent.add(sent.blocks);
+        this.hasFoundMore ||= !areChanges;
+        await beforeSending(sent.bytes.length);
+        await peer.ask('job', { ...disk, ...sent });
+        giveBack(sent.bytes);
+      },
+    };
+  }
+}
+
+async function* changedSections(view: DiskView): AsyncGenerator<Section, void> {
+  const step = 3 * windowBlocks * blockBytes;
+  for (let offset = 0; offset < view.size; offset += step)
+    yield {
+      first: offset / blockBytes,
+      ranges: await wantedBlocks(view, offset, Math.min(step, view.size - offset)),
+    };
+}

@@ -1,0 +1,102 @@
+import { stat } from 'node:fs/promises';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { receiverCommand } from '../../../../contract/vm/replicas.ts';
+import { isOff } from '../../../../contract/vm/vm.ts';
+import { type Host } from '../../../host.ts';
+import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { forDiskData, type OpenTransport, routesToPeer, sshToPeer } from '../../../linux/ssh/ssh.ts';
+import { type Runner } from '../../../ports/runner.ts';
+import { localDisksOf } from '../../../replicas/localDisks.ts';
+import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
+import { connectWithin } from '../../targets/remote/openWithin.ts';
+import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
+import { type Replication, type WriteMark } from '../ports.ts';
+import { checkpointsOf, coverImage, coverVm, uncoverVm, wholeImageMs } from './overlays.ts';
+
+export function linuxReplication(host: Host, runner: Runner, open: OpenTransport): Replication {
+  const virsh = new Virsh(runner);
+  const tools = { host, runner, virsh };
+  return {
+    reach: (peer) => reach(host, peer, open),
+    writeMarks: async () => {
+      const [list = '', stats = ''] = await virsh.runTogether([
+        'list --id --name',
+        'domstats --list-active --block --nowait',
+      ]);
+      return parseWriteMarks((await host.machine.identity()).bootId, list, stats);
+    },
+    writtenAt: async (path) => (await stat(path)).mtimeMs,
+    endTracking: async ({ uuid, state, spec }, checkpoint) => {
+      if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
+      for (const { path } of localDisksOf(spec, () => false).disks)
+        await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);
+    },
+    cover: (uuid, disks, kept) => coverVm(tools, uuid, disks, kept),
+    coverImage: (path) => coverImage(runner, path),
+    uncover: (uuid, disks) => uncoverVm(tools, uuid, disks),
+    copyImage: async (from, to, signal) => {
+      await runner.must(['qemu-img', 'convert', '-t', 'writeback', '-f', 'qcow2', '-O', 'qcow2', from, to], {
+        timeoutMs: wholeImageMs,
+        signal,
+      });
+    },
+    strip: async (path) => {
+      const { snapshots, bitmaps, hasBase } = await imageFacts(runner, path);
+      const change = (...args: string[]): Promise<string> =>
+        runner.must(['qemu-img', ...args], { timeoutMs: wholeImageMs });
+      for (const { name } of bitmaps) await change('bitmap', '--remove', '-f', 'qcow2', path, name);
+      for (const { name } of snapshots) await change('snapshot', '-d', name, path);
+      if (hasBase) await change('rebase', '-f', 'qcow2', '-b', '', path);
+    },
+  };
+}
+
+/** The last network first: Corosync uses the first. */
+async function reach(host: Host, peer: string, open: OpenTransport): Promise<ReplicaPeer> {
+  const lost = (said: string): MinimeError =>
+    new MinimeError({
+      kind: 'unreachable',
+      message: `${peer} does not answer.`,
+      details: said,
+      remedy: 'Check that host, and the network to it.',
+    });
+  const failures = {
+    lost,
+    refusal: lost,
+    otherProgram: () =>
+      new MinimeError({
+        kind: 'protocol-mismatch',
+        message: `${peer} has another host program.`,
+        remedy: 'Choose Update host program.',
+      }),
+  };
+  let failure: unknown = lost('It is no host of this cluster.');
+  for (const way of routesToPeer(await host.config(), peer).reverse()) {
+    try {
+      return await connectWithin(
+        open([...sshToPeer(way, { ...forDiskData, ServerAliveInterval: '4' }), receiverCommand]),
+        replicaCalls,
+        failures,
+        async (connection) => connection,
+      );
+    } catch (error) {
+      failure = error;
+    }
+  }
+  throw failure;
+}
+
+/** From `virsh list --id --name` and `domstats --block`. A VM that is busy reports no counters, and counts as changed. */
+export function parseWriteMarks(bootId: string, list: string, stats: string): Map<string, WriteMark> {
+  const blocks = new Map(
+    stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),
+  );
+  const markOf = ([, id, name = '']: RegExpMatchArray): [string, WriteMark] => {
+    const writes = (blocks.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? []).join();
+    return [
+      name,
+      { run: `${bootId} ${id}`, writes: writes.includes('.wr.reqs=') ? writes : String(Math.random()) },
+    ];
+  };
+  return new Map([...list.matchAll(/^(\d+) (.+)$/gm)].map(markOf));
+}

@@ -1,0 +1,153 @@
+import { chown, rm, stat } from 'node:fs/promises';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { isOff } from '../../../../contract/vm/vm.ts';
+import { dayMs, minuteMs } from '../../../../util/units.ts';
+import {
+  attribute,
+  change,
+  child,
+  element,
+  parseXml,
+  withAttributes,
+  without,
+  writeXml,
+  type XmlElement,
+} from '../../../../util/xml.ts';
+import { type Host } from '../../../host.ts';
+import { endBackupJob } from '../../../linux/libvirt/backupJob.ts';
+import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
+import { type Runner } from '../../../ports/runner.ts';
+import { type LocalDiskFile } from '../../../replicas/records.ts';
+import { backingOptions, createImage } from '../../images/makeImage.ts';
+import { Checkpoints } from '../../sources/libvirt/checkpoints.ts';
+import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
+import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
+import { overlayOf } from '../ports.ts';
+
+export const wholeImageMs = dayMs;
+
+interface Tools {
+  host: Host;
+  runner: Runner;
+  virsh: Virsh;
+}
+
+export async function checkpointsOf(virsh: Virsh, uuid: string): Promise<Checkpoints> {
+  const disks = disksIn(await virsh.run(['dumpxml', uuid]))
+    .filter(({ device }) => device === 'disk')
+    .map(jobDiskOf);
+  return new Checkpoints(virsh, { uuid, repositoryId: '', disks });
+}
+
+export async function coverVm(
+  { runner, virsh }: Tools,
+  uuid: string,
+  disks: readonly LocalDiskFile[],
+  kept: string,
+): Promise<void> {
+  const overlay = ({ target: name }: Disk): XmlElement => {
+    const path = disks.find(({ target }) => target === name)?.path;
+    return path === undefined
+      ? element('disk', { name, snapshot: 'no' })
+      : element('disk', { name, snapshot: 'external', type: 'file' }, [
+          element('driver', { type: 'qcow2' }),
+          element('source', { file: overlayOf(path) }),
+        ]);
+  };
+  const xml = writeXml(
+    element('domainsnapshot', {}, [
+      element('disks', {}, disksIn(await virsh.run(['dumpxml', uuid])).map(overlay)),
+    ]),
+  );
+  await withDocuments(virsh, ['snapshot-create', uuid, '--disk-only', '--atomic', '--no-metadata'], [xml]);
+  // Of each bitmap, only the overlay's part would migrate, and the next incremental backup would be wrong without any
+  // sign. libvirt has no record of most, and an image lists them all only now that it is read-only.
+  const checkpoints = await checkpointsOf(virsh, uuid);
+  const others = async (): Promise<Set<string>> => {
+    const facts = await Promise.all(disks.map(({ path }) => imageFacts(runner, path)));
+    return new Set(
+      facts.flatMap(({ bitmaps }) => bitmaps.map(({ name }) => name)).filter((name) => !name.includes(kept)),
+    );
+  };
+  for (const name of await others()) await checkpoints.removeEverywhere(name);
+  const left = [...(await others())];
+  if (left.length > 0)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The bitmap ${left.join(', ')} cannot be removed, and would be wrong after the move.`,
+      remedy: 'Remove it with the program that has made it.',
+    });
+}
+
+export async function coverImage(runner: Runner, path: string): Promise<void> {
+  const [{ size }, { uid, gid }] = await Promise.all([imageFacts(runner, path), stat(path)]);
+  await createImage(runner, { path: overlayOf(path), format: 'qcow2' }, size, backingOptions(path, 'qcow2'));
+  await chown(overlayOf(path), uid, gid);
+}
+
+/** An overlay counts only while the VM uses it: after a pivot it is older than the image below. */
+export async function uncoverVm(tools: Tools, uuid: string, disks: readonly LocalDiskFile[]): Promise<void> {
+  const { host, runner, virsh } = tools;
+  // No start may come between the merge and the new definition.
+  await host.exclusively(`start-${uuid}`, async () => {
+    const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+    for (const disk of disks) {
+      const overlay = overlayOf(disk.path);
+      if (vm !== undefined && !isOff(vm.state)) await pivot(tools, uuid, disk);
+      else if (
+        (vm === undefined || (await covered(virsh, uuid, disk)) !== undefined) &&
+        (await stat(overlay).catch(() => undefined)) !== undefined
+      )
+        await runner.must(['qemu-img', 'commit', '-q', '-d', '-f', 'qcow2', overlay], {
+          timeoutMs: wholeImageMs,
+        });
+      if (vm !== undefined) await nameInDefinition(virsh, uuid, disk);
+      await rm(overlay, { force: true });
+    }
+  });
+}
+
+const covered = async (virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<Disk | undefined> =>
+  disksIn(await virsh.run(['dumpxml', uuid])).find(({ source }) => pathOf(source) === overlayOf(path));
+
+async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDiskFile): Promise<void> {
+  await endBackupJob(virsh, host.clock, uuid);
+  let isBegun = false;
+  for (
+    let now = await covered(virsh, uuid, disk);
+    now !== undefined;
+    now = await covered(virsh, uuid, disk)
+  ) {
+    const mirror = child(now.element, 'mirror');
+    if (mirror === undefined && isBegun)
+      throw new MinimeError({
+        kind: 'storage',
+        message: `${overlayOf(disk.path)} cannot be merged into its disk.`,
+        remedy: 'Check that its storage has room.',
+      });
+    if (mirror === undefined)
+      await virsh.run(['blockcommit', uuid, disk.target, '--active', '--shallow'], minuteMs);
+    else if (attribute(mirror, 'ready') === 'yes')
+      await virsh.run(['blockjob', uuid, disk.target, '--pivot'], 10 * minuteMs);
+    else await host.clock.sleep(200);
+    isBegun = true;
+  }
+}
+
+/** A pivot does this by itself, unless libvirt ends at that moment. */
+async function nameInDefinition(virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<void> {
+  const xml = await virsh.run(['dumpxml', uuid, '--inactive', '--security-info']);
+  const isCovered = (one: XmlElement): boolean => attribute(child(one, 'source'), 'file') === overlayOf(path);
+  if (!disksIn(xml).some((each) => isCovered(each.element))) return;
+  const disk = (one: XmlElement): XmlElement =>
+    isCovered(one)
+      ? change(without(one, 'backingStore'), { source: (source) => withAttributes(source, { file: path }) })
+      : one;
+  await withDocuments(
+    virsh,
+    ['define'],
+    [writeXml(change(parseXml(xml, 'domain'), { devices: (devices) => change(devices, { disk }) }))],
+  );
+}

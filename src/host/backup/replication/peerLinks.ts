@@ -1,0 +1,59 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { withTimeout } from '../../../util/time.ts';
+import { hourMs } from '../../../util/units.ts';
+import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
+import { type Replicating } from './ports.ts';
+
+/** A receiver on dead storage never answers. Only a commit, which applies the log, may take longer. */
+const answerMs = { usual: 150_000, commit: hourMs };
+
+/** One connection to each peer, opened anew after a failure. */
+export class PeerLinks {
+  readonly #platform: Replicating;
+  readonly #open = new Map<string, Promise<ReplicaPeer>>();
+
+  constructor(platform: Replicating) {
+    this.#platform = platform;
+  }
+
+  /** A pass stays on its connection. `signal` ends the wait for an answer. */
+  to(name: string, signal?: AbortSignal): ReplicaPeer {
+    const {
+      host: { clock },
+      replication,
+    } = this.#platform;
+    const opening = this.#open.get(name) ?? replication.reach(name);
+    this.#open.set(name, opening);
+    const close = (): void => {
+      if (this.#open.get(name) === opening) this.#open.delete(name);
+      opening.then(
+        (peer) => peer.close(),
+        () => undefined,
+      );
+    };
+    opening.catch(close);
+    return {
+      close,
+      ask: (call, params) => {
+        const asking = withTimeout(
+          opening.then((peer) => peer.ask(call, params)),
+          call === 'commit' ? answerMs.commit : answerMs.usual,
+          { clock, message: `${name} does not answer. Its storage may hang.` },
+        );
+        asking.catch((error: unknown) => {
+          if (['unreachable', 'timeout'].includes(toErrorInfo(error).kind)) close();
+        });
+        return new Promise((resolve, reject) => {
+          const giveUp = (): void => reject(signal?.reason as Error);
+          if (signal?.aborted === true) giveUp();
+          signal?.addEventListener('abort', giveUp);
+          void asking.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp));
+        });
+      },
+    };
+  }
+
+  close(): void {
+    for (const name of this.#open.keys()) this.to(name).close();
+  }
+}

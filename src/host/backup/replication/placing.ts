@@ -1,0 +1,91 @@
+import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { headsOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
+import { readEntry } from '../../copies/majority.ts';
+import { nodeNameOf } from '../../host.ts';
+import { openDefinition } from '../../replicas/definition.ts';
+import { replicaInUse } from '../../replicas/locks.ts';
+import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { withLogApplied } from '../targets/replica/openReplica.ts';
+import {
+  hasFile,
+  imagePathOf,
+  logPathOf,
+  moveFile,
+  mustBeFreePath,
+  removeFile,
+} from '../targets/replica/replicaFiles.ts';
+import { overlayOf, type Replicating } from './ports.ts';
+
+/* A replica becomes the VM's disks. The caller holds `replicaLock`. */
+
+export async function placeReplica(
+  platform: Replicating,
+  { vm: uuid, mark, isMove, resumes }: BackupWorkParams<'place-replica'>,
+): Promise<void> {
+  const { host, images, replication } = platform;
+  const found = await heldReplicas.read(host, uuid);
+  if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
+  const held = await withLogApplied(platform, found);
+  const { xml } = (await openDefinition(host, uuid, held.definition)).content;
+  for (const { path } of held.disks) await mustBeFreePath(platform, path);
+  await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: false } });
+  for (const disk of held.disks) {
+    await moveFile(images, imagePathOf(held, disk), disk.path);
+    await images.forVms?.handOver(xml, disk.path);
+    if (isMove) await replication.coverImage(disk.path);
+  }
+  if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
+}
+
+/** After `placeReplica`, however far that and the order have come: either the VM has the images, or they are a replica again. */
+export async function settleReplica({ host, images, replication }: Replicating, uuid: string): Promise<void> {
+  const held = await heldReplicas.read(host, uuid);
+  if (held?.taken === undefined) return;
+  const {
+    name,
+    disks,
+    taken: { mark, isMove, resumes },
+  } = held;
+  const copy = { id: kvmCopyId(mark), host: await nodeNameOf(host) };
+  const vm = (await host.hypervisor.vms()).find(
+    (each) => each.uuid === uuid && (each.spec.copyMark === mark || each.incoming === true),
+  );
+  if (vm?.incoming === true) throw replicaInUse();
+  let entry = await readEntry(host, held);
+  if (vm !== undefined && standingOf(entry, copy.id) === 'pending')
+    entry = await mustBeTheVm(host, held, copy, 'started');
+  const wasTheVm =
+    entry !== undefined &&
+    [...headsOf(entry).map((head) => head.copy), ...entry.former].some(({ id }) => id === copy.id);
+  if (wasTheVm) {
+    if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
+    if (isMove) await replication.uncover(uuid, disks);
+    await replicaSources.write(host, {
+      format: 1,
+      uuid,
+      name,
+      copyId: copy.id,
+      disks: disks.map(({ target, path }) => ({ target, path })),
+      peer: isMove ? held.from : undefined,
+    });
+    await removeFile(images, logPathOf(held));
+    return await heldReplicas.remove(host, uuid);
+  }
+  if (vm !== undefined) {
+    // Minime has not let it run. If an admin has, that is an outdated copy to decide about.
+    if (vm.state === 'running') throw replicaInUse();
+    await host.hypervisor.destroy(uuid);
+    await host.hypervisor.undefine(uuid);
+  }
+  for (const disk of disks) {
+    if (isMove) await removeFile(images, overlayOf(disk.path));
+    if (!(await hasFile(images, imagePathOf(held, disk))) && (await hasFile(images, disk.path)))
+      await moveFile(images, disk.path, imagePathOf(held, disk));
+  }
+  await heldReplicas.write(host, {
+    ...held,
+    taken: undefined,
+    ...(vm !== undefined && !isMove && { isReady: false, base: undefined }),
+  });
+}

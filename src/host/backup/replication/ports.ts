@@ -1,0 +1,39 @@
+import { type VmRecord } from '../../ports/hypervisor.ts';
+import { type LocalDiskFile } from '../../replicas/records.ts';
+import { type BackupSource } from '../sources/source.ts';
+import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
+import { type ReplicaStorage } from '../targets/replica/replicaFiles.ts';
+
+/** `run` changes when the VM is started, and `writes` with each write, disk or size. */
+export interface WriteMark {
+  run: string;
+  writes: string;
+}
+
+/** What replicas need of a host beyond backups. Paths are those that the hypervisor knows. */
+export interface Replication {
+  reach(peer: string): Promise<ReplicaPeer>;
+  /** Of the VMs that run, by name. Cheap. Misses trim. */
+  writeMarks(): Promise<ReadonlyMap<string, WriteMark>>;
+  /** Unix milliseconds. */
+  writtenAt(path: string): Promise<number>;
+  /** Removes the bitmap of a replica that is given up. */
+  endTracking(vm: VmRecord, checkpoint: string): Promise<void>;
+  /** From now on the VM writes to `overlayOf` its disks. Removes all tracking but that whose name has this ID. */
+  cover(uuid: string, disks: readonly LocalDiskFile[], kept: string): Promise<void>;
+  /** Puts an empty overlay on an image that no VM has yet. */
+  coverImage(path: string): Promise<void>;
+  /** Merges and removes the overlays, whether the VM runs, is off or is gone. Can be repeated from any point. */
+  uncover(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
+  /** Copies the content of an image into a new one. */
+  copyImage(from: string, to: string, signal: AbortSignal): Promise<void>;
+  /** Leaves only the content of an image: no base image, snapshot or bitmap. */
+  strip(path: string): Promise<void>;
+}
+
+export interface Replicating extends ReplicaStorage {
+  source: BackupSource;
+  replication: Replication;
+}
+
+export const overlayOf = (path: string): string => `${path}.minime-move`;

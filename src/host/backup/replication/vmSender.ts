@@ -1,0 +1,239 @@
+import { setMaxListeners } from 'node:events';
+import type { LimitFunction } from 'p-limit';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import { type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
+import { hourMs, minuteMs } from '../../../util/units.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
+import { explained } from '../../linux/libvirt/explained.ts';
+import { type VmRecord } from '../../ports/hypervisor.ts';
+import { type LocalDisks } from '../../replicas/localDisks.ts';
+import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
+import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
+import { type SendingStatus } from '../../replicas/status.ts';
+import { type Assigned, choosePeer } from './choosePeer.ts';
+import { makePass, type PassResult } from './pass.ts';
+import { PeerLinks } from './peerLinks.ts';
+import { overlayOf, type Replicating } from './ports.ts';
+
+/** A peer that only reboots keeps its replicas. */
+const replacedAfterMs = 10 * minuteMs;
+/** Counters of writes miss trim. */
+const passAtLeastMs = hourMs;
+
+/** What the VMs of a host share. */
+export interface SenderParts {
+  platform: Replicating;
+  links: PeerLinks;
+  /** Long comparisons have a lane of their own, so that no other replica ages for them. */
+  lanes: Record<'short' | 'long' | 'choosing', LimitFunction>;
+  signal: AbortSignal;
+  pace: (bytes: number, signal: AbortSignal) => Promise<void>;
+  assigned: () => Assigned;
+  onChange: () => void;
+}
+
+/** A VM as a round has found it. */
+export interface Sighted extends LocalDisks {
+  vm: VmRecord;
+  wish: ReplicaWish;
+  run: string | undefined;
+  generation: string | undefined;
+  /** The same as long as there is nothing to send. */
+  mark: string;
+  /** Where a move or an admin wants the replica. */
+  wanted: string | undefined;
+}
+
+/** Keeps the replica of one VM up to date. While another peer gets a new one, the old one is renewed too. */
+export class VmSender {
+  readonly status: SendingStatus;
+  working: Promise<void> | undefined;
+  seen: Sighted | undefined;
+  /** Its peer could not run it, so the next pass looks for a better one. */
+  isPeerUnfit = false;
+  readonly #parts: SenderParts;
+  /** By peer. `mark`: set if that pass left nothing to do. `at`: by `clock.elapsed`. */
+  readonly #last = new Map<string, PassResult & { mark: string | undefined; at: number }>();
+  #next: string | undefined;
+  #failingSince: number | undefined;
+  #renewedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: SenderParts, status: SendingStatus) {
+    this.#parts = parts;
+    this.status = status;
+  }
+
+  get peers(): string[] {
+    return [this.status.peer, this.#next].filter((name) => name !== undefined);
+  }
+
+  /** Begins a pass if one is due. If the VM has not changed, returns the last one instead. */
+  look(seen: Sighted): string | undefined {
+    if (this.working !== undefined) return undefined;
+    const { clock } = this.#parts.platform.host;
+    const { peer = '' } = this.status;
+    if (this.seen?.generation !== undefined && this.seen.generation !== seen.generation)
+      this.status.at = undefined;
+    const isSameRun = this.seen?.run === seen.run;
+    this.seen = seen;
+    this.status.name = seen.vm.name;
+    const last = this.#last.get(peer);
+    if (
+      last?.mark !== undefined &&
+      this.#next === undefined &&
+      (seen.wanted ?? peer) === peer &&
+      !this.isPeerUnfit &&
+      this.status.at !== undefined
+    ) {
+      if (last.mark === seen.mark && (seen.run === undefined || clock.elapsed() - last.at < passAtLeastMs))
+        return last.pass;
+      if (
+        isSameRun &&
+        clock.elapsed() - this.#renewedAt < (seen.wish.intervalS - shortestIntervalS / 2) * 1000
+      )
+        return undefined;
+    }
+    this.working = this.#work(seen).finally(() => {
+      this.working = undefined;
+      this.#parts.onChange();
+    });
+    return undefined;
+  }
+
+  /** The answer of its peer about that pass. `at`: undefined if there was none, or it lacks the pass. */
+  renewed(at: number | undefined): void {
+    const last = this.#last.get(this.status.peer ?? '');
+    if (at === undefined && last !== undefined) last.mark = undefined;
+    if (at === undefined) return;
+    Object.assign(this.status, { at, error: undefined });
+    this.#renewedAt = this.#parts.platform.host.clock.elapsed();
+  }
+
+  /** Never rejects: a bitmap that stays costs only some memory. */
+  async endTracking(vm: VmRecord, peers = [...this.#last.keys()]): Promise<void> {
+    const { host, replication } = this.#parts.platform;
+    for (const peer of peers) {
+      const checkpoint = this.#last.get(peer)?.base.checkpoint;
+      this.#last.delete(peer);
+      if (typeof checkpoint === 'string')
+        await replication
+          .endTracking(vm, checkpoint)
+          .catch((error: unknown) =>
+            host.log.warn({ error, vm: vm.name }, 'cannot remove the bitmap of a replica'),
+          );
+    }
+  }
+
+  async #work(seen: Sighted): Promise<void> {
+    const {
+      platform: { host },
+      signal,
+    } = this.#parts;
+    const errors: ErrorInfo[] = [];
+    const note = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
+    if (seen.obstacle !== undefined) errors.push(seen.obstacle);
+    else {
+      await this.#choose(seen).catch((error: unknown) =>
+        this.status.peer === undefined ? note(error) : undefined,
+      );
+      for (const to of this.peers) await this.#pass(seen, to).catch(note);
+    }
+    const error = errors.at(-1);
+    if (signal.aborted) return;
+    if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
+      host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
+    this.status.error = error;
+    if (error === undefined) this.#failingSince = undefined;
+    else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();
+  }
+
+  async #choose(seen: Sighted): Promise<void> {
+    const { platform, links, lanes, assigned } = this.#parts;
+    const now = platform.host.clock.elapsed();
+    const { peer } = this.status;
+    const { isPeerUnfit } = this;
+    this.isPeerUnfit = false;
+    const hasFailed =
+      now - (this.#failingSince ?? now) > (this.status.at === undefined ? 2 * minuteMs : replacedAfterMs);
+    if (seen.wanted !== undefined) this.#next = seen.wanted === peer ? undefined : seen.wanted;
+    else if (this.peers.length === 0 || hasFailed || (isPeerUnfit && this.#next === undefined))
+      await lanes.choosing(async () => {
+        this.#failingSince = undefined;
+        this.#next = undefined;
+        const best = await choosePeer(platform, links, seen, {
+          assigned: assigned(),
+          except:
+            hasFailed && !isPeerUnfit && this.#last.get(peer ?? '')?.mark === undefined ? peer : undefined,
+        });
+        if (best !== peer) this.#next = best;
+      });
+    if (this.#next === undefined && this.status.copying?.to !== peer) this.status.copying = undefined;
+  }
+
+  #pass({ vm, disks, run, mark }: Sighted, to: string): Promise<void> {
+    const { platform, links, lanes, pace, signal: end } = this.#parts;
+    const { host } = platform;
+    const last = this.#last.get(to);
+    if (last !== undefined) last.mark = undefined;
+    const work = async (signal: AbortSignal): Promise<void> => {
+      setMaxListeners(0, signal);
+      await this.#record(vm, disks);
+      const [at, began] = [host.clock.now(), host.clock.elapsed()];
+      const made = await makePass(platform, {
+        vm,
+        disks,
+        run,
+        to,
+        signal,
+        peer: links.to(to, signal),
+        beforeSending: (bytes) => {
+          this.status.sent += bytes;
+          return pace(bytes, signal);
+        },
+        onBegun: (ageMs) => {
+          if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
+        },
+      });
+      this.#last.set(to, { ...made, at: began, mark: made.base.cursor === undefined ? mark : undefined });
+      if (made.base.isBehind) {
+        this.status.copying = { to, share: made.share };
+        if (to === this.status.peer && !made.isReady) this.status.at = undefined;
+        return;
+      }
+      if (to === this.#next) this.#next = undefined;
+      Object.assign(this.status, {
+        peer: to,
+        at,
+        copying: this.#next === undefined ? undefined : this.status.copying,
+      });
+      this.#renewedAt = began;
+      await this.#record(vm, disks);
+      await this.endTracking(
+        vm,
+        [...this.#last.keys()].filter((name) => !this.peers.includes(name)),
+      );
+    };
+    const isLong = last?.base.isBehind ?? to === this.#next;
+    return (isLong ? lanes.long : lanes.short)(() =>
+      givingWay(host, disksLock(vm.uuid), { occupied: disksInUse(vm.name), signal: end }, work),
+    );
+  }
+
+  /** Before any replica exists, so that this host knows its old copy after a failover. */
+  async #record({ uuid, name, spec }: VmRecord, disks: LocalDiskFile[]): Promise<void> {
+    const { host } = this.#parts.platform;
+    const before = await replicaSources.read(host, uuid);
+    if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
+      throw disksInUse(name);
+    const now: ReplicaSource = {
+      format: 1,
+      uuid,
+      name,
+      copyId: kvmCopyId(spec.copyMark),
+      disks,
+      peer: this.status.peer,
+    };
+    if (!isSameJson(before, now)) await replicaSources.write(host, now);
+  }
+}

@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto';
+import { z } from 'zod';
+import { type NamedVm } from '../../../copies/entry.ts';
+import { type Host } from '../../../host.ts';
+import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
+import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { type Runner } from '../../../ports/runner.ts';
+import { parseJson } from '../../../util/json.ts';
+import { mustNotDelayFailover } from '../guards.ts';
+import { type DiskSnapshot, type SnapshotOptions } from '../source.ts';
+import { chooseDisks } from './chooseDisks.ts';
+import { directDisks } from './directDisks.ts';
+import { jobDiskOf } from './jobXml.ts';
+import { readStopped } from './stoppedVm.ts';
+
+const infoSchema = z.object({
+  'virtual-size': z.number(),
+  'backing-filename': z.string().optional(),
+  snapshots: z.array(z.object({ name: z.string() })).default([]),
+  'format-specific': z.object({
+    data: z.object({
+      bitmaps: z.array(z.object({ name: z.string(), flags: z.array(z.string()) })).default([]),
+    }),
+  }),
+});
+
+/** Of a qcow2 image that no VM writes to. */
+export async function imageFacts(
+  runner: Runner,
+  path: string,
+): Promise<{
+  size: number;
+  hasBase: boolean;
+  snapshots: { name: string }[];
+  bitmaps: { name: string; flags: string[] }[];
+}> {
+  const info = infoSchema.parse(
+    parseJson(await runner.must(['qemu-img', 'info', '--force-share', '--output=json', '-f', 'qcow2', path])),
+  );
+  return {
+    size: info['virtual-size'],
+    hasBase: info['backing-filename'] !== undefined,
+    snapshots: info.snapshots,
+    bitmaps: info['format-specific'].data.bitmaps,
+  };
+}
+
+/** Like `readStopped`, but by the bitmap that the VM has left. Where that is missing, or a crash has left it "in-use", a new one begins. */
+export async function readStoppedTracked(
+  deps: { host: Host; runner: Runner; virsh: Virsh },
+  vm: NamedVm,
+  { repositoryId, last, tracked }: SnapshotOptions,
+): Promise<DiskSnapshot> {
+  const { runner, virsh } = deps;
+  await mustNotDelayFailover(deps.host);
+  const { disks } = chooseDisks(disksIn(await virsh.run(['dumpxml', vm.uuid, '--inactive'])), []);
+  const images = await Promise.all(
+    disks.map(async (disk) => {
+      const path = pathOf(disk.source && (await findVolume(virsh, disk.source))) ?? '';
+      return { ...jobDiskOf(disk), ...(await imageFacts(runner, path)), path };
+    }),
+  );
+  const isTracked =
+    last !== null &&
+    images.every(
+      ({ target, image, bitmaps }) =>
+        tracked.get(target) === image &&
+        bitmaps.some(({ name, flags }) => name === last && flags.join() === 'auto'),
+    );
+  const checkpoint = isTracked ? last : `minime-${repositoryId}-${randomBytes(4).toString('hex')}`;
+  for (const { path, bitmaps } of isTracked ? [] : images) {
+    for (const { name } of bitmaps)
+      if (name.includes(repositoryId))
+        await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, name]);
+    await runner.must(['qemu-img', 'bitmap', '--add', '-f', 'qcow2', path, checkpoint]);
+  }
+  const stopped = await readStopped(deps, vm, { excluded: [], tracked: new Map() });
+  const direct = directDisks(deps);
+  return {
+    ...stopped,
+    checkpoint,
+    incremental: new Set(isTracked ? images.map(({ target }) => target) : []),
+    tracked: new Map(images.map(({ target, image }) => [target, image])),
+    open: (target, what) => {
+      const disk = disks.find((each) => each.target === target);
+      return what === 'all' || disk === undefined
+        ? stopped.open(target, what)
+        : direct.open(disk, checkpoint);
+    },
+    end: () => direct.close().then(() => stopped.end()),
+  };
+}

@@ -1,0 +1,161 @@
+import { randomBytes, randomUUID } from 'node:crypto';
+import { dirname, posix } from 'node:path';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { localFiles } from '../../../../files/localFiles.ts';
+import { MiB } from '../../../../util/units.ts';
+import { type NamedVm } from '../../../copies/entry.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
+import {
+  type Held,
+  heldReplicas,
+  type LocalDiskFile,
+  type Moment,
+  type OldDisks,
+} from '../../../replicas/records.ts';
+import { diskSteps } from '../../../util/atomicFile.ts';
+import { mkdir, rename, rm, stat } from '../../../util/files.ts';
+import { isMissing } from '../../../util/filesIfThere.ts';
+import { type ImageFile } from '../../images/image.ts';
+import { type Images } from '../../images/images.ts';
+
+export interface ReplicaStorage {
+  host: Host;
+  images: Images;
+}
+
+/** Beside the disk, so that a rename moves it there. libvirt's pools do not list what is in a folder. */
+export const besideDisk = (path: string, name: string): string =>
+  posix.join(posix.dirname(path), '.minime-replicas', name);
+
+export const imagePathOf = (
+  { uuid, id }: Pick<Held, 'uuid' | 'id'>,
+  { target, path }: LocalDiskFile,
+): string => besideDisk(path, `${uuid}-${id}-${target}`);
+
+export const logPathOf = ({ uuid, id, disks }: Held): string =>
+  besideDisk(disks[0]?.path ?? '', `${uuid}-${id}.log`);
+
+export const imageAt = (images: Images, path: string): ImageFile => ({
+  path: images.at(path),
+  format: images.vmFormat,
+});
+
+export const emptyLog: Held['log'] = { bytes: 0, mustApply: false };
+
+export const newReplica = ({ uuid, name }: NamedVm, moment: Moment): Held => ({
+  format: 1,
+  uuid,
+  name,
+  id: randomBytes(4).toString('hex'),
+  from: '',
+  generation: '',
+  isReady: false,
+  disks: [],
+  pass: randomUUID(),
+  moment,
+  log: emptyLog,
+});
+
+export const hasFile = (images: Images, path: string): Promise<boolean> =>
+  stat(images.at(path)).then(
+    () => true,
+    (error: unknown) => (isMissing(error) ? false : Promise.reject(error)),
+  );
+
+export const removeFile = (images: Images, path: string): Promise<void> =>
+  rm(images.at(path), { force: true });
+
+export async function makeFolderFor(images: Images, path: string): Promise<void> {
+  if (await hasFile(images, posix.dirname(path))) return;
+  await mkdir(dirname(images.at(path)), { recursive: true, mode: 0o700 });
+  await diskSteps.flushFolder(dirname(dirname(images.at(path))));
+}
+
+/** Survives a power cut, and can be repeated. Replaces nothing. */
+export async function moveFile(images: Images, from: string, to: string): Promise<void> {
+  if (await hasFile(images, to)) {
+    if (await hasFile(images, from)) throw pathTaken(to, 'This host');
+    return;
+  }
+  await makeFolderFor(images, to);
+  await rename(images.at(from), images.at(to));
+  for (const path of [to, from]) await diskSteps.flushFolder(dirname(images.at(path)));
+}
+
+const systemFolders =
+  /^\/(etc|usr|boot|dev|proc|sys|run|tmp|s?bin|lib\w*|var\/(spool|run|lib\/(minime|pacemaker|corosync|dpkg|rpm)))\/|\/\./;
+
+/** Rejects unless a replica could get this path when it starts. */
+export async function mustBeFreePath({ host, images }: ReplicaStorage, path: string): Promise<void> {
+  const self = await nodeNameOf(host);
+  if (!/^\/[^\0\n]*[^/\0\n]$/.test(path) || posix.normalize(path) !== path || systemFolders.test(path))
+    throw new MinimeError({
+      kind: 'not-permitted',
+      message: `${self} keeps no replica at ${path}.`,
+      remedy: 'Move the disk out of hidden folders and those of the system.',
+    });
+  if (!(await hasFile(images, posix.dirname(path))))
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `${self} has no folder ${posix.dirname(path)}.`,
+      remedy: 'Create or mount it there: a replica gets the same path as its disk.',
+    });
+  if (await hasFile(images, path)) throw pathTaken(path, self);
+}
+
+const pathTaken = (path: string, host: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${host} has another file at ${path}.`,
+    remedy: 'Move it away, or rename the disk: a replica gets the same path as its disk.',
+  });
+
+/** The host's own VMs must be able to go on writing. */
+const reserveBytes = 1024 * MiB;
+
+/** Bytes that replicas may still take beside these disks. */
+export async function roomBeside({ machine }: Host, disks: readonly { path: string }[]): Promise<number> {
+  const folders = [...new Set(disks.map(({ path }) => posix.dirname(path)))];
+  return (
+    Math.min(...(await Promise.all(folders.map(async (folder) => (await machine.space(folder)).free)))) -
+    reserveBytes
+  );
+}
+
+export const noRoomForReplica = (peer: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${peer} has no room for its replica.`,
+    cause: '1 GiB must stay free for the VMs there.',
+    remedy: 'Make room there, or choose another host.',
+  });
+
+export async function deleteReplica({ host, images }: ReplicaStorage, held: Held): Promise<void> {
+  await heldReplicas.write(host, { ...held, isReady: false, base: undefined, log: emptyLog });
+  for (const path of [logPathOf(held), ...held.disks.map((disk) => imagePathOf(held, disk))])
+    await removeFile(images, path);
+  await heldReplicas.remove(host, held.uuid);
+}
+
+/** Files that are missing count as empty. */
+export async function bytesOnDisk(images: Images, paths: readonly string[]): Promise<number> {
+  const all = await Promise.all(
+    paths.map((path) =>
+      localFiles.stat(images.at(path)).then(
+        ({ blocks }) => 512 * blocks,
+        () => 0,
+      ),
+    ),
+  );
+  return all.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+export const hasRoomForSeed = async (
+  { host, images }: ReplicaStorage,
+  { disks }: OldDisks['sets'][number],
+): Promise<boolean> =>
+  (await roomBeside(host, disks)) >
+  (await bytesOnDisk(
+    images,
+    disks.map(({ file }) => file),
+  ));

@@ -1,0 +1,23 @@
+import { type BackupWorkParams, type BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import { replicaWork } from '../../../contract/backups/replicaWork.ts';
+import { coverDisks } from '../replication/departure.ts';
+import { placeReplica, settleReplica } from '../replication/placing.ts';
+import { type Replicating } from '../replication/ports.ts';
+import { replicate } from '../replication/sender.ts';
+import { retireCopies } from '../replication/upkeep.ts';
+import { done } from '../targets/remote/serveCalls.ts';
+
+export type ReplicaWorkers = {
+  [K in keyof typeof replicaWork]: (
+    params: BackupWorkParams<K>,
+    options: { signal: AbortSignal },
+  ) => Promise<BackupWorkResult<K>>;
+};
+
+export const replicaWorkers = (platform: Replicating): ReplicaWorkers => ({
+  replicate: (_, { signal }) => done(replicate(platform, signal)),
+  'place-replica': (params) => done(placeReplica(platform, params)),
+  'settle-replica': ({ vm }) => done(settleReplica(platform, vm)),
+  'cover-disks': async (params, { signal }) => ({ pass: await coverDisks(platform, params, signal) }),
+  'retire-copies': () => done(retireCopies(platform)),
+});

@@ -1,0 +1,295 @@
+import { randomUUID } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { MinimeError } from '../../contract/errors.ts';
+import { DISPATCH_PROTOCOL } from '../../contract/host-api/dispatchProtocol.ts';
+import { isSameJson } from '../../contract/stored/unknownFields.ts';
+import { type Ballot, ballotSchema } from '../../contract/vm/copies.ts';
+import { MiB } from '../../util/units.ts';
+import { noBallot } from '../copies/entry.ts';
+import { isMajority, type Poll, poll } from '../copies/poll.ts';
+import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../host.ts';
+import { notMounted } from '../linux/quorum-disk/diskErrors.ts';
+import { checkWritable, claimDisk } from '../linux/quorum-disk/diskFiles.ts';
+import { type FolderMounts, type QuorumDisks } from '../ports/quorumDisks.ts';
+import { markSynced, readLastSync } from '../quorum-disk/syncMark.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { writeAtomically, writeUntilReboot } from '../util/atomicFile.ts';
+import { mkdir, readFile, rm, stat } from '../util/files.ts';
+import { isMissing, namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
+import {
+  type DiskContent,
+  type DiskCopy,
+  isLaterContent,
+  nameOfContent,
+  openDiskCopy,
+  signDiskCopy,
+  storedDiskFile,
+} from './diskCopyStore.ts';
+
+/** A member that has just died must not hold up a failover's journal, which waits 10 s. */
+const answering = { timeoutMs: 8000 };
+const mostAtOnce = 2 * MiB;
+
+/** What the holder has last sent. `told`: the members that have it. */
+const sentSchema = z.object({
+  ballot: ballotSchema,
+  number: z.number(),
+  files: z.record(z.string(), z.string()),
+  syncedAt: z.number().nullable(),
+  told: z.array(z.string()),
+});
+
+export const workingFolder = ({ paths }: Pick<Host, 'paths'>, home: string): string =>
+  join(paths.run, 'disks', home);
+
+/** Quorum disks without shared storage. The holder works in memory, and what counts is what a majority of the hosts has stored. */
+class CopiedDisks implements QuorumDisks {
+  readonly folderOf: QuorumDisks['folderOf'];
+  readonly mounted: QuorumDisks['mounted'];
+  readonly usage: QuorumDisks['usage'];
+  readonly #host: Host;
+  readonly #mounts: FolderMounts;
+
+  constructor(host: Host, mounts: FolderMounts) {
+    this.#host = host;
+    this.#mounts = mounts;
+    this.folderOf = (home) => mounts.folderOf(home);
+    this.mounted = () => mounts.mounted();
+    this.usage = (home) => mounts.usage(home);
+  }
+
+  mount(home: string): Promise<void> {
+    return this.#alone(home, async () => {
+      if (await this.#isMounted(home)) return;
+      const host = this.#host;
+      const [folder, { clusterId, nodeName }] = [workingFolder(host, home), await configOf(host)];
+      const { ballot, content: { files = {}, syncedAt = null } = {}, voters } = await this.#takeOver(home);
+      await rm(folder, { recursive: true, force: true });
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      for (const [path, name] of Object.entries(files)) {
+        const bytes = await this.#fetch(home, name, voters);
+        await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
+        await writeAtomically(join(folder, path), bytes);
+      }
+      if (syncedAt !== null) await markSynced(folder, syncedAt);
+      await claimDisk(
+        folder,
+        { format: 1, clusterId, home },
+        { format: 1, node: nodeName, mmpHostname: nodeName, mountedAt: host.clock.now() },
+      );
+      // A minority may have had it, and nobody may act on what the next holder could miss.
+      await this.#send(home, { ballot, number: 0, files, syncedAt, told: [] });
+      await this.#mounts.attach(home, folder);
+    });
+  }
+
+  async unmount(home: string): Promise<void> {
+    await this.publish(home).catch((error: unknown) =>
+      this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),
+    );
+    await this.#alone(home, async () => {
+      await this.#mounts.detach(home);
+      await rm(workingFolder(this.#host, home), { recursive: true, force: true });
+    });
+  }
+
+  async canUse(): Promise<boolean> {
+    return isMajority(
+      await poll(this.#host, 'members', (other) =>
+        this.#host.peers.call(other, 'hello', { protocol: DISPATCH_PROTOCOL }, answering),
+      ),
+    );
+  }
+
+  async check(home: string): Promise<void> {
+    if (!(await this.#isMounted(home))) throw notMounted(home);
+    await checkWritable(this.folderOf(home));
+  }
+
+  async publish(home: string): Promise<void> {
+    const lastSent = async (): Promise<z.infer<typeof sentSchema> | undefined> =>
+      (await this.#isMounted(home))
+        ? await readJsonIfExists(`${workingFolder(this.#host, home)}.json`, sentSchema)
+        : undefined;
+    await this.#alone(home, async () => {
+      const last = await lastSent();
+      if (last !== undefined) await this.#send(home, last);
+    });
+  }
+
+  /** Has a majority refuse all earlier holders. Resolves with the latest content among them. */
+  async #takeOver(
+    home: string,
+  ): Promise<{ ballot: Ballot; content: DiskContent | undefined; voters: string[] }> {
+    const host = this.#host;
+    const promise = async (other: string, promised: Ballot): Promise<DiskCopy | undefined> => {
+      const { signed } = await host.peers.call(
+        other,
+        'diskCopy.store',
+        { home, signed: await signDiskCopy(host, { format: 1, home, promised }), files: [] },
+        answering,
+      );
+      return await openDiskCopy(host, home, signed);
+    };
+    let { epoch } =
+      (await promise(await nodeNameOf(host), noBallot).catch(() => undefined))?.promised ?? noBallot;
+    for (let tries = 1; ; tries++) {
+      const ballot = { epoch: epoch + 1, writer: randomUUID() };
+      const asked = await poll(host, 'members', (other) => promise(other, ballot));
+      const copies = [...asked.answers.values()];
+      epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
+      if (isMajority(asked) && copies.every((copy) => copy?.promised.writer === ballot.writer))
+        return {
+          ballot,
+          voters: [...asked.answers.keys()],
+          content: copies
+            .map((copy) => copy?.content)
+            .reduce((latest, each) => (isLaterContent(each, latest) ? each : latest), undefined),
+        };
+      if (tries === 5) throw noMajorityFor(home, asked);
+      // A host that has just booted is a member before it answers calls.
+      if (!isMajority(asked)) await host.clock.sleep(2000);
+    }
+  }
+
+  /** A file that is damaged everywhere comes empty, and is reported like one on any other disk. */
+  async #fetch(home: string, name: string, voters: readonly string[]): Promise<Buffer> {
+    const own = await storedDiskFile(this.#host, home, name);
+    if (own !== undefined) return own;
+    for (const other of voters) {
+      const bytes = Buffer.from(
+        (await this.#host.peers.call(other, 'diskCopy.file', { home, name }, answering)).file ?? '',
+        'base64',
+      );
+      if (nameOfContent(bytes) === name) return bytes;
+    }
+    return Buffer.alloc(0);
+  }
+
+  async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
+    const host = this.#host;
+    const folder = workingFolder(host, home);
+    const byPath = await filesBelow(folder);
+    const byName = new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes]));
+    const now = {
+      ...last,
+      files: Object.fromEntries([...byPath].map(([path, { name }]) => [path, name])),
+      syncedAt: await readLastSync(folder),
+    };
+    if (
+      isSameJson(now, last) &&
+      told.length > 0 &&
+      (await onlineMembers(host.engine)).every((name) => told.includes(name))
+    )
+      return;
+    const content = { ...now, number: last.number + 1 };
+    const note = (hosts: string[]): Promise<void> =>
+      writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: hosts }));
+    const signed = await signDiskCopy(host, { format: 1, home, promised: last.ballot, content });
+    const known = new Set(Object.values(last.files));
+    const sendTo = async (other: string): Promise<void> => {
+      let wanted = [...byName.keys()].filter((name) => !known.has(name));
+      for (let calls = 0; calls <= byName.size; calls++) {
+        const { isOutvoted, lacking } = await host.peers.call(
+          other,
+          'diskCopy.store',
+          { home, signed, files: firstBatch(wanted.flatMap((name) => byName.get(name) ?? [])) },
+          answering,
+        );
+        if (isOutvoted) break;
+        if (lacking.length === 0) return;
+        wanted = lacking;
+      }
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `By what ${other} knows, another host has taken it over.`,
+      });
+    };
+    // No number is used twice, even if this process ends now.
+    await note([]);
+    const asked = await poll(host, 'members', sendTo);
+    if (!isMajority(asked)) throw noMajorityFor(home, asked);
+    await note([...asked.answers.keys()]);
+  }
+
+  async #isMounted(home: string): Promise<boolean> {
+    return (await this.mounted()).some((disk) => disk.home === home);
+  }
+
+  #alone(home: string, work: () => Promise<void>): Promise<void> {
+    return this.#host.exclusively(`mount-${home}.sending`, work, 40);
+  }
+}
+
+function firstBatch(all: readonly Buffer[]): string[] {
+  const batch: string[] = [];
+  let size = 0;
+  for (const bytes of all) {
+    size += bytes.length;
+    if (size > mostAtOnce && batch.length > 0) break;
+    batch.push(bytes.toString('base64'));
+  }
+  return batch;
+}
+
+/** Without what is being written, or only tests the disk. */
+async function filesBelow(
+  folder: string,
+  below = '',
+  found = new Map<string, { name: string; bytes: Buffer }>(),
+): Promise<typeof found> {
+  for (const entry of (await namesIn(join(folder, below))).sort()) {
+    const path = below + entry;
+    if (/^\.|\.new$/.test(entry) || ['tmp', 'monitor', 'holder', 'synced'].includes(path)) continue;
+    try {
+      if ((await stat(join(folder, path))).isDirectory()) await filesBelow(folder, `${path}/`, found);
+      else
+        found.set(
+          path,
+          await readFile(join(folder, path)).then((bytes) => ({ bytes, name: nameOfContent(bytes) })),
+        );
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+    }
+  }
+  return found;
+}
+
+const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `The definitions of ${home} cannot be saved on a majority of the hosts.`,
+    cause: [...silent.values()].sort().join(' '),
+    remedy: 'Check that the hosts can call each other ("vmcl peers"), and that their system disks have room.',
+  });
+
+/** Whoever changes a quorum disk holds one of these locks, or publishes by itself, as the journals do. */
+const changesDisks = (what: ExclusiveWork): boolean =>
+  what === 'sync' || what === 'guests' || what.startsWith('moved-');
+
+/** Gives a host these quorum disks. */
+export function useCopiedDisks(host: Host, mounts: FolderMounts): void {
+  const disks = new CopiedDisks(host, mounts);
+  const exclusively = host.exclusively.bind(host);
+  // The next sync tries again, and reports it.
+  const publishAll = async (): Promise<void> => {
+    await Promise.all(
+      (await disks.mounted()).map(({ home }) =>
+        disks
+          .publish(home)
+          .catch((error: unknown) =>
+            host.log.warn({ error, home }, 'cannot pass on the changes of a quorum disk'),
+          ),
+      ),
+    );
+  };
+  host.quorumDisks = disks;
+  host.exclusively = async (what, work, waitS) => {
+    try {
+      return await exclusively(what, work, waitS);
+    } finally {
+      if (changesDisks(what)) await publishAll();
+    }
+  };
+}

@@ -1,0 +1,112 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { nodeNameSchema } from '../../contract/deployment/deployment.ts';
+import { MinimeError } from '../../contract/errors.ts';
+import {
+  type DispatchCallParams,
+  type DispatchCallResult,
+} from '../../contract/host-api/dispatchProtocol.ts';
+import { NewerError, readStored } from '../../contract/stored/stored.ts';
+import { ballotSchema } from '../../contract/vm/copies.ts';
+import { isHigher, noBallot } from '../copies/entry.ts';
+import { clusterHosts, configOf, type Host } from '../host.ts';
+import { seal, unseal } from '../quorum-disk/signed.ts';
+import { writeAtomically } from '../util/atomicFile.ts';
+import { mkdir, readFile, rm } from '../util/files.ts';
+import { namesIn, readIfExists } from '../util/filesIfThere.ts';
+
+/* This host's copy of each quorum disk, in a cluster without shared storage: a signed list, and each file under its SHA-256. */
+
+const diskPath = z
+  .string()
+  .max(500)
+  .regex(/^[^./\0\\][^/\0\\]*(\/[^./\0\\][^/\0\\]*)*$/);
+
+const copySchema = z.object({
+  format: z.literal(1),
+  home: nodeNameSchema,
+  /** A holder with a lower ballot is refused. */
+  promised: ballotSchema,
+  /** `ballot`: of the mount. `number`: of the change since. */
+  content: z
+    .object({
+      ballot: ballotSchema,
+      number: z.number().int(),
+      files: z.record(diskPath, z.hash('sha256')),
+      syncedAt: z.number().nullable(),
+    })
+    .optional(),
+});
+export type DiskCopy = z.infer<typeof copySchema>;
+export type DiskContent = NonNullable<DiskCopy['content']>;
+
+export const isLaterContent = (one: DiskContent | undefined, other: DiskContent | undefined): boolean =>
+  one !== undefined &&
+  (other === undefined ||
+    (one.ballot.writer === other.ballot.writer
+      ? one.number > other.number
+      : isHigher(one.ballot, other.ballot)));
+
+export const nameOfContent = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
+
+export const diskCopiesFolder = async (host: Host): Promise<string> =>
+  join(host.paths.state, 'disk-copies', encodeURIComponent((await configOf(host)).clusterId));
+
+const folderOf = async (host: Host, home: string): Promise<string> =>
+  join(await diskCopiesFolder(host), home);
+const listName = 'list.json';
+
+export const signDiskCopy = async (host: Host, copy: DiskCopy): Promise<string> =>
+  seal('disk-copy', copy, await host.clusterKey());
+
+/** Undefined if it is damaged. Rejects with `NewerError`. */
+export async function openDiskCopy(host: Host, home: string, signed = ''): Promise<DiskCopy | undefined> {
+  const opened = unseal('disk-copy', signed, await host.clusterKey());
+  const found = opened.state === 'good' ? readStored(opened.body, copySchema) : opened;
+  if (found.state === 'newer') throw new NewerError(`The copy of the quorum disk of ${home}`, found.cause);
+  return found.state === 'good' && found.value.home === home ? found.value : undefined;
+}
+
+/** Stores a holder's ballot, and its content once all its files are here. */
+export async function storeDiskCopy(
+  host: Host,
+  { home, signed, files }: DispatchCallParams<'diskCopy.store'>,
+): Promise<DispatchCallResult<'diskCopy.store'>> {
+  const sent = await openDiskCopy(host, home, signed);
+  if (sent === undefined || (await clusterHosts(host))?.hosts.includes(home) !== true)
+    throw new MinimeError({
+      kind: 'not-permitted',
+      message: `That is no copy of a quorum disk of this cluster.`,
+    });
+  const folder = await folderOf(host, home);
+  const store = async (): Promise<DispatchCallResult<'diskCopy.store'>> => {
+    const text = await readIfExists(join(folder, listName));
+    const own = await openDiskCopy(host, home, text);
+    if (isHigher(own?.promised ?? noBallot, sent.promised))
+      return { isOutvoted: true, lacking: [], signed: text };
+    const content = isLaterContent(sent.content, own?.content) ? sent.content : own?.content;
+    const needed = new Set(Object.values(content?.files ?? {}));
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const bytes of files.map((file) => Buffer.from(file, 'base64')))
+      if (needed.has(nameOfContent(bytes))) await writeAtomically(join(folder, nameOfContent(bytes)), bytes);
+    const there = new Set(await namesIn(folder));
+    const lacking = sent.content === undefined ? [] : [...needed].filter((name) => !there.has(name));
+    if (lacking.length > 0) return { isOutvoted: false, lacking };
+    const next = await signDiskCopy(host, { ...sent, content });
+    if (next !== text) await writeAtomically(join(folder, listName), next);
+    for (const name of there)
+      if (name !== listName && !needed.has(name)) await rm(join(folder, name), { force: true });
+    return { isOutvoted: false, lacking, signed: sent.content === undefined ? next : undefined };
+  };
+  return await host.exclusively(`mount-${home}.copy`, store, 10);
+}
+
+/** Undefined if it is missing. A damaged one is deleted, so that the holder sends it again. */
+export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
+  const path = join(await folderOf(host, home), name);
+  const bytes = await readFile(path).catch(() => undefined);
+  if (bytes === undefined || nameOfContent(bytes) === name) return bytes;
+  await rm(path, { force: true });
+  return undefined;
+}

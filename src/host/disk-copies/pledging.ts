@@ -1,0 +1,107 @@
+import { join } from 'node:path';
+import { nextStamp } from '../../contract/cluster/failover.ts';
+import { type Beat } from '../../contract/cluster/heartbeats.ts';
+import { poll } from '../copies/poll.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { needsPledges, storedPledge, storePledge } from '../survey/pledges.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { readIfExists } from '../util/filesIfThere.ts';
+
+/** Tells the hosts what holds now. Resolves with those that have stored it. */
+function tell(
+  host: Host,
+  whom: 'members' | 'living',
+  now: () => Promise<Omit<Beat, 'at'>>,
+): Promise<string[]> {
+  return host.exclusively('mount-.pledging', async () => {
+    const self = await nodeNameOf(host);
+    const pledge = {
+      ...(await now()),
+      at: nextStamp(host.clock.now(), (await storedPledge(host, self))?.at),
+    };
+    const { answers } = await poll(
+      host,
+      whom,
+      async (other) => (await host.peers.call(other, 'host.pledge', pledge, { timeoutMs: 5000 })).at,
+    );
+    const latest = Math.max(...answers.values());
+    // Its clock was set back, and its own file is gone.
+    if (latest > pledge.at) await storePledge(host, self, { ...pledge, at: latest });
+    return [...answers].flatMap(([other, at]) => (at === pledge.at ? other : []));
+  });
+}
+
+const runningVms = async (host: Host): Promise<number> =>
+  Math.min(1, (await host.hypervisor.processes()).length);
+
+/** Before Pacemaker stops: resolves once any later majority knows that, or no VM runs here. */
+export async function withdrawPledge(host: Host): Promise<void> {
+  if (!needsPledges(await host.config())) return;
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  for (; (await runningVms(host)) > 0; await host.clock.sleep(1000)) {
+    const told = await tell(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(() => []);
+    if (2 * told.length > hosts.length) return;
+    host.log.warn(
+      {},
+      'Pacemaker keeps running until the other hosts can be told that it stops, or no VM runs here',
+    );
+  }
+}
+
+/** Keeps the other hosts up to date in a cluster without shared storage, above all one that has just joined. */
+export class DiskCopiesWatch {
+  readonly #host: Host;
+  #told = '';
+  #members = '';
+
+  /** `host`: may answer from its last known state. */
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  async look(): Promise<void> {
+    const { engine, quorumDisks } = this.#host;
+    const pledges = needsPledges(await this.#host.config());
+    if (!pledges && quorumDisks.publish === undefined) return;
+    const members = await onlineMembers(engine).catch((): string[] => []);
+    if (pledges) await this.#pledge(members);
+    if (members.join() !== this.#members)
+      for (const { home } of await quorumDisks.mounted()) await quorumDisks.publish?.(home);
+    this.#members = members.join();
+  }
+
+  async #pledge(members: readonly string[]): Promise<void> {
+    let pledge = await this.#state();
+    if (JSON.stringify([pledge, members]) === this.#told) return;
+    const told = await tell(this.#host, 'members', async () => {
+      pledge = await this.#state();
+      return pledge;
+    });
+    this.#told =
+      told.length > 1 && members.every((name) => told.includes(name))
+        ? JSON.stringify([pledge, members])
+        : '';
+  }
+
+  /** SBD spares a host that has never had quorum. One that loses it is reset, so its pledge stays. */
+  async #state(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
+    const host = this.#host;
+    const path = join(host.paths.run, 'disks', '.had-quorum');
+    const run = await host.heartbeats.fencedRun?.();
+    if (run !== undefined && run !== (await readIfExists(path))) {
+      const state = await host.engine.state({ fresh: true }).catch(() => undefined);
+      if (
+        state?.quorate !== true ||
+        !state.members.some(
+          ({ name, pacemaker }) => name === state.localNode && pacemaker?.state === 'online',
+        )
+      )
+        return { canBeFenced: false, vms: await runningVms(host) };
+      await writeUntilReboot(path, run);
+    }
+    return run === undefined
+      ? { canBeFenced: false, vms: await runningVms(host) }
+      : { canBeFenced: true, vms: 1, run };
+  }
+}

@@ -1,0 +1,39 @@
+import { MinimeError } from '../../contract/errors.ts';
+import { type Generation } from '../../contract/vm/copies.ts';
+import { kvmCopyId } from '../copies/entry.ts';
+import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
+import { locateCopies } from '../copies/locate.ts';
+import { withOrder } from '../copies/order.ts';
+import { knownCopies } from '../copies/store.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { type VmRecord } from '../ports/hypervisor.ts';
+
+/** Begins a new generation of the same copy, so that no earlier replica starts. */
+export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
+  const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
+  const generation = (await mustBeTheVm(host, vm, to, 'replicated'))?.current?.id ?? '';
+  await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
+    order.switchTo({ to, make: async () => undefined }),
+  );
+}
+
+/** The generation that a pass names. A receiver accepts only the host that it names, so the first pass records one. */
+export async function generationToSend(host: Host, vm: VmRecord): Promise<string> {
+  const [self, copyId] = [await nodeNameOf(host), kvmCopyId(vm.spec.copyMark)];
+  const current = async (): Promise<Generation | undefined> =>
+    (await knownCopies(host)).get(vm.uuid)?.current;
+  await mustBeWorthBackingUp(host, { ...vm, copyId });
+  if ((await current())?.copy.host !== self) {
+    const rival = (await locateCopies(host, vm.uuid)).copies.find(
+      (copy) => copy.host !== self && copy.id === copyId,
+    );
+    if (rival !== undefined)
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${vm.name} is defined on ${rival.host} too.`,
+        remedy: 'Undefine it on the host whose data you do not need.',
+      });
+    await renewGeneration(host, vm, 'replication');
+  }
+  return (await current())?.id ?? '';
+}

@@ -1,0 +1,65 @@
+import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
+import { child } from '../../util/xml.ts';
+import { disksIn } from '../linux/libvirt/definitions/disk.ts';
+import { type VmSpec } from '../ports/hypervisor.ts';
+import { type LocalDiskFile } from './records.ts';
+
+export interface LocalDisks {
+  /** Those that a replica holds. None if the VM is on shared storage. */
+  disks: LocalDiskFile[];
+  /** Why it can have no replica. */
+  obstacle?: ErrorInfo | undefined;
+}
+
+/** `isShared`: of a path. Pure. */
+export function localDisksOf({ disks: all }: VmSpec, isShared: (path: string) => boolean): LocalDisks {
+  const present = all.filter(
+    ({ device, source }) => source !== undefined && (device === 'disk' || device === 'lun'),
+  );
+  const disks = present.flatMap(({ target, source }) =>
+    source?.kind === 'file' && !isShared(source.real ?? source.path)
+      ? { target, path: source.real ?? source.path }
+      : [],
+  );
+  const other = present.find((disk) => !disks.some(({ target }) => target === disk.target));
+  if (other === undefined) return { disks };
+  return {
+    disks,
+    obstacle: {
+      kind: 'unsupported',
+      message: `Disk ${other.target} is no file on this host's own storage.`,
+      cause:
+        disks.length > 0
+          ? 'After a failover, it would be newer than the replicated disks.'
+          : 'Only such files are replicated.',
+      remedy:
+        'Put all disks of the VM into local qcow2 files. Or put all on shared storage, and end its replication.',
+    },
+  };
+}
+
+/** Throws unless the changes of these disks can be tracked, and a plain copy can stand in for each. */
+export function mustBeReplicable(xml: string, disks: readonly LocalDiskFile[], format: string): void {
+  for (const disk of disksIn(xml)) {
+    const path = disks.find(({ target }) => target === disk.target)?.path;
+    if (path === undefined) continue;
+    const refused = (what: string, remedy: string): MinimeError =>
+      new MinimeError({ kind: 'unsupported', message: `Disk ${disk.target} ${what}.`, remedy });
+    if (disk.encryption !== undefined)
+      throw refused(
+        'is encrypted, and its replica would not be',
+        'Encrypt inside the guest, or the storage of the hosts, instead.',
+      );
+    if (disk.isShareable) throw refused('is shared with other VMs', 'Put these VMs on shared storage.');
+    if (disk.isReadOnly || child(disk.element, 'transient') !== undefined)
+      throw refused(
+        'is read-only or transient, so its changes cannot be tracked',
+        'Make it an ordinary disk.',
+      );
+    if (disk.format !== format)
+      throw refused(
+        `is ${disk.format}, and only qcow2 tracks changes`,
+        `Shut the VM down, convert ${path} with "qemu-img convert -O qcow2", and enter the new file and its type with "virsh edit".`,
+      );
+  }
+}

@@ -1,0 +1,66 @@
+import { MinimeError } from '../../contract/errors.ts';
+import { type Host } from '../host.ts';
+import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
+
+type Lock = `backup-${string}`;
+
+/** libvirt runs one job for each VM, so backups, passes, snapshots and moves take turns. */
+export const disksLock = (uuid: string): Lock => `backup-${uuid}`;
+export const replicaLock = (uuid: string): Lock => `backup-replica-${uuid}`;
+
+/** Most passes have ended by the first look. */
+const lookMs = 1500;
+/** A log that is being applied is not given up. */
+const patienceS = 120;
+
+/** For a pass. Its signal is aborted with `occupied` as soon as other work wants the lock. */
+export function givingWay<T>(
+  host: Host,
+  lock: Lock,
+  { occupied, signal }: { occupied: MinimeError; signal: AbortSignal },
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return exclusivelyOr(host, lock, { waitS: 1, occupied }, async () => {
+    signal.throwIfAborted();
+    const stop = new AbortController();
+    const cancel = (): void => stop.abort(signal.reason);
+    const watch = async (): Promise<void> => {
+      do await host.clock.sleep(lookMs, stop.signal);
+      while (!(await isLocked(host, `${lock}-next`)));
+      stop.abort(occupied);
+    };
+    signal.addEventListener('abort', cancel);
+    watch().catch(() => undefined);
+    try {
+      return await work(stop.signal);
+    } finally {
+      signal.removeEventListener('abort', cancel);
+      stop.abort(occupied);
+    }
+  });
+}
+
+/** Ends a pass that has the lock. Rejects with `occupied` if other work has it. */
+export const goingFirst = <T>(
+  host: Host,
+  lock: Lock,
+  occupied: MinimeError,
+  work: () => Promise<T>,
+): Promise<T> =>
+  exclusivelyOr(host, `${lock}-next`, { waitS: 2, occupied }, () =>
+    exclusivelyOr(host, lock, { waitS: patienceS, occupied }, work),
+  );
+
+export const disksInUse = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `A backup, a snapshot or a move of ${name} is in progress.`,
+    remedy: 'Wait until it has ended, or cancel it.',
+  });
+
+export const replicaInUse = (): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: 'Its replica is being prepared or started.',
+    remedy: 'Wait until that has ended.',
+  });

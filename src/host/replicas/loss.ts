@@ -1,0 +1,112 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { type HostFate } from '../../contract/host-api/survey.ts';
+import { type HeldReplica, lossInWords, shortestIntervalS } from '../../contract/vm/replicas.ts';
+import { withTimeout } from '../../util/time.ts';
+import { dayMs, minuteMs } from '../../util/units.ts';
+import { knownCopies } from '../copies/store.ts';
+import { type Host } from '../host.ts';
+import { fateSeenHere } from '../survey/fates.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { type Held, heldReplicas, type Moment, momentSchema } from './records.ts';
+import { replicaSettings } from './settings.ts';
+
+/* How old a replica is, and what a start from it loses. Whatever is in doubt counts as lost. */
+
+export async function momentNow({ clock, machine }: Host): Promise<Moment> {
+  const at = clock.now();
+  const { bootId, bootedAt } = await machine.identity();
+  return { at, bootId, bootedAt };
+}
+
+/** The time of a boot is known to about a second. */
+const stepMs = 2000;
+/** For an age that cannot be told. More than any limit. */
+const unknownMs = 365 * dayMs;
+
+/** Milliseconds from `then` until `end`, which the clock showed at some time up to `now`. Pure. */
+export function timeBetween(then: Moment, now: Moment, end = now.at): number {
+  const step = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
+  if (Math.abs(step) > stepMs) return now.at - then.at - step + stepMs;
+  return then.at > now.at + stepMs ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
+}
+
+/** By UUID: the VM had written nothing since that pass. Only in memory, since it changes every few seconds. */
+const renewalsSchema = z.record(z.string(), z.object({ pass: z.string(), moment: momentSchema }));
+export type Renewals = z.infer<typeof renewalsSchema>;
+
+export const replicasRunPath = (host: Host, name: string): string => join(host.paths.run, 'replicas', name);
+
+export const readRenewals = async (host: Host, from: string): Promise<Renewals> =>
+  (await readJsonIfExists(replicasRunPath(host, `from-${from}.json`), renewalsSchema)) ?? {};
+
+export const writeRenewals = (host: Host, from: string, renewals: Renewals): Promise<void> =>
+  writeUntilReboot(replicasRunPath(host, `from-${from}.json`), JSON.stringify(renewals));
+
+export async function momentOf(host: Host, { uuid, from, pass, moment }: Held): Promise<Moment> {
+  const renewed = (await readRenewals(host, from))[uuid];
+  return renewed?.pass === pass ? renewed.moment : moment;
+}
+
+/** An isolated host writes on until it is fenced. Its time is in whole seconds, by the clock of any member. */
+function lastWriteOf({ loss, record }: HostFate, since: number): number | undefined {
+  const end = record?.shutdown?.stoppedAt ?? (loss.state === 'fenced' ? loss.fencedAt : undefined);
+  // A last pass follows a clean shutdown. An end long before the pass is that of an earlier loss.
+  return end === undefined || end < since - 2 * minuteMs ? undefined : Math.max(end, since) + stepMs;
+}
+
+/** `fate`: of its source. Without it, the loss is that of a power cut now. */
+export async function judgeReplica(host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> {
+  const { uuid, name, from } = held;
+  if (!held.isReady) return { uuid, name, from, obstacle: 'its replica there is not complete' };
+  if ((await knownCopies(host)).get(uuid)?.current?.id !== held.generation)
+    return {
+      uuid,
+      name,
+      from,
+      obstacle: 'its replica there is from before a restore, a failover or a return to a snapshot',
+    };
+  const moment = await momentOf(host, held);
+  const lossS = Math.ceil(
+    timeBetween(moment, await momentNow(host), fate && lastWriteOf(fate, moment.at)) / 1000,
+  );
+  // Maintenance loses nothing. The sender of a host that shuts down renews its replicas to the end.
+  if (
+    fate?.record?.shutdown?.stoppedAt !== undefined &&
+    (held.base?.isAll !== true || held.base.isBehind || lossS > 3 * shortestIntervalS)
+  )
+    return {
+      uuid,
+      name,
+      from,
+      lossS,
+      obstacle: `its replica there lacks its snapshots or its last writes, and ${from} was only shut down`,
+    };
+  const { mostLossS = 0 } = (await replicaSettings(host)).vms[uuid] ?? {};
+  const obstacle =
+    lossS > mostLossS
+      ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
+      : undefined;
+  return { uuid, name, from, lossS, obstacle };
+}
+
+/** Asks no other host. Never rejects: a survey must not fail for a broken system disk. */
+export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
+  const fates = new Map<string, Promise<HostFate | undefined>>();
+  const fateOf = async (from: string): Promise<HostFate | undefined> =>
+    (await onlineMembers(host.engine)).includes(from) ? undefined : await fateSeenHere(host, from);
+  const judge = async (held: Held): Promise<HeldReplica> => {
+    if (!fates.has(held.from))
+      fates.set(
+        held.from,
+        withTimeout(fateOf(held.from), 2000, { clock: host.clock }).catch(() => undefined),
+      );
+    return await judgeReplica(host, held, await fates.get(held.from));
+  };
+  return await heldReplicas
+    .all(host)
+    .then((all) => Promise.all(all.map(judge)))
+    .catch(() => []);
+}

@@ -1,0 +1,128 @@
+import { z } from 'zod';
+import { type Finding } from '../../contract/finding.ts';
+import {
+  type ReplicasSection,
+  type ReplicaWish,
+  type SentReplica,
+  sentReplicaSchema,
+} from '../../contract/vm/replicas.ts';
+import { minuteMs } from '../../util/units.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { StatusFile } from '../run-files/statusFile.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { rm } from '../util/files.ts';
+import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
+import { judgeReplicas, replicasRunPath } from './loss.ts';
+import { oldDisks } from './records.ts';
+import { replicaSettings } from './settings.ts';
+
+/** `at`: the replica has all that was written before. */
+const statusSchema = z.array(sentReplicaSchema.omit({ lossS: true }).extend({ at: z.number().optional() }));
+export type SendingStatus = z.infer<typeof statusSchema>[number];
+
+export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>
+  new StatusFile(host, 'replicas/sending.json');
+
+/** They age also if the sender hangs. */
+export async function readSending(host: Host): Promise<(SentReplica & SendingStatus)[]> {
+  const all = (await readJsonIfExists(replicasRunPath(host, 'sending.json'), statusSchema)) ?? [];
+  const { vms } = await replicaSettings(host);
+  return all
+    .filter(({ uuid }) => uuid in vms)
+    .map((each) => ({
+      ...each,
+      lossS: each.at === undefined ? undefined : Math.ceil(Math.abs(host.clock.now() - each.at) / 1000),
+    }));
+}
+
+export async function readReplicasSection(host: Host): Promise<ReplicasSection> {
+  return {
+    host: await nodeNameOf(host),
+    settings: await replicaSettings(host),
+    sent: (await readSending(host)).map(({ at: _at, ...sent }) => sent),
+    held: await judgeReplicas(host),
+    old: (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) =>
+      sets.map(({ disks, until }) => ({ uuid, name, until, files: disks.map(({ file }) => file) })),
+    ),
+  };
+}
+
+/** Why a failover would not start the VM by itself. The texts have no figure that changes. Pure. */
+export function replicaTrouble(
+  { mostLossS }: ReplicaWish,
+  { peer, lossS, copying, error }: Partial<SentReplica> = {},
+): Finding | undefined {
+  const why = error && {
+    cause: [error.message, error.cause].filter(Boolean).join(' '),
+    remedy: error.remedy,
+  };
+  if (lossS === undefined)
+    return error === undefined || error.kind === 'busy'
+      ? {
+          id: 'vm-replica-copying',
+          severity: 'warning',
+          title: 'Its replica is not complete yet.',
+          cause: 'If its host fails before, the VM stays down.',
+        }
+      : {
+          id: 'vm-replica-missing',
+          severity: 'warning',
+          title: 'It has no replica that could start.',
+          ...why,
+        };
+  if (lossS + fencingS <= mostLossS)
+    return error !== undefined && error.kind !== 'busy'
+      ? {
+          id: 'vm-replica-missing',
+          severity: 'warning',
+          title: `Its replica on ${peer} cannot be renewed.`,
+          ...why,
+        }
+      : undefined;
+  return {
+    id: 'vm-replica-old',
+    severity: 'warning',
+    title: `Its replica on ${peer} is too old: a failover would wait for an admin.`,
+    ...(why ??
+      (copying === undefined
+        ? {
+            cause: 'The VM writes faster than its changes can be sent, or storage hangs.',
+            remedy: 'Raise the rate or the loss limit, or use a faster network.',
+          }
+        : {
+            cause: 'Its disks are being compared, as after a crash.',
+            remedy: 'Wait until that has ended.',
+          })),
+  };
+}
+
+/** The usual time until a fencing is confirmed, which counts as lost too. */
+const fencingS = 30;
+
+/** Has the sender bring a VM's replica to this host, for the next minute, or with `undefined` no longer. */
+export const wishReplicaOn = (host: Host, uuid: string, peer: string | undefined): Promise<void> =>
+  peer === undefined
+    ? rm(replicasRunPath(host, `${uuid}.toward`), { force: true })
+    : writeUntilReboot(replicasRunPath(host, `${uuid}.toward`), `${host.clock.now()} ${peer}`);
+
+export async function wishedPeer(host: Host, uuid: string): Promise<string | undefined> {
+  const [at, peer] = (await readIfExists(replicasRunPath(host, `${uuid}.toward`)))?.split(' ') ?? [];
+  return Math.abs(host.clock.now() - Number(at)) < minuteMs ? peer : undefined;
+}
+
+/** Changes when the protection of a replicated VM does. It is in the folder that consoles follow. */
+export const replicaTroublesName = 'replica-troubles.json';
+
+/** By UUID, for all replicated VMs. It holds for those of this host. */
+export async function replicaTroubles(
+  host: Host,
+): Promise<Map<string, { peer: string | undefined; trouble: Finding | undefined }>> {
+  const wishes = Object.entries((await replicaSettings(host)).vms);
+  const sent = new Map((wishes.length === 0 ? [] : await readSending(host)).map((each) => [each.uuid, each]));
+  return new Map(
+    wishes.map(([uuid, wish]) => [
+      uuid,
+      { peer: sent.get(uuid)?.peer, trouble: replicaTrouble(wish, sent.get(uuid)) },
+    ]),
+  );
+}

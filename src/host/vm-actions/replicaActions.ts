@@ -1,0 +1,85 @@
+import { MinimeError } from '../../contract/errors.ts';
+import { type HostCallParams, type HostCallResult } from '../../contract/host-api/hostProtocol.ts';
+import { lossInWords } from '../../contract/vm/replicas.ts';
+import { locateCopies } from '../copies/locate.ts';
+import { poll } from '../copies/poll.ts';
+import { knownCopies } from '../copies/store.ts';
+import { noteEvent } from '../history/note.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { policyForFailover } from '../policy/policyInForce.ts';
+import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
+import { heldReplicas, oldDisks } from '../replicas/records.ts';
+import { mustHaveQuorum } from '../replicas/settings.ts';
+import { startDefined } from '../vm-start/superviseStart.ts';
+import { previewReplica, takeReplica } from '../vm-start/takeReplica.ts';
+
+/** Starts a VM from this host's replica on an admin's word, beyond its loss limit or although it was off. Without `acceptedS`, only tells the loss. */
+export async function startReplica(
+  host: Host,
+  { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
+): Promise<HostCallResult<'replica.start'>> {
+  const vm = { uuid, name: (await heldReplicas.read(host, uuid))?.name ?? 'The VM' };
+  const {
+    lossS,
+    held: { from },
+  } = await previewReplica(host, vm);
+  const { id } = (await knownCopies(host)).get(uuid)?.current?.copy ?? {};
+  const newer = (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from);
+  if (newer !== undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${vm.name} is on ${newer.host} now, and its replica is from before that.`,
+      remedy: 'Start it there.',
+    });
+  const hasLeft = (await clusterHosts(host))?.hosts.includes(from) === false;
+  if (acceptedS === undefined)
+    return {
+      lossS,
+      warning: hasLeft
+        ? `${from} has left the cluster with ${vm.name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`
+        : undefined,
+    };
+  await mustHaveQuorum(host);
+  const { startTimeoutS } = (await policyForFailover(host)).policy.failover;
+  const outcome = await host.exclusively(`start-${uuid}`, async () => {
+    // If it is not known when its host went off, the loss has grown while the admin decided.
+    await takeReplica(host, vm, acceptedS + decidingS);
+    return await startDefined(host, vm, startTimeoutS);
+  });
+  await noteEvent(host, {
+    kind: 'vm-power',
+    severity: 'info',
+    host: await nodeNameOf(host),
+    by,
+    text: `A loss of up to ${lossInWords(lossS)} was accepted for ${vm.name}.`,
+  });
+  // The failover that waits for it finds it here.
+  await poll(host, 'members', (other) =>
+    host.peers.call(other, 'vm.decide', { uuid, what: 'try-again' }, { timeoutMs: 5000 }),
+  );
+  if (outcome.outcome === 'running') return { lossS };
+  throw new MinimeError({
+    kind: 'tool-failed',
+    message: `The replica of ${vm.name} is the VM now, but does not start.`,
+    cause: 'reason' in outcome ? outcome.reason : undefined,
+    remedy: 'Repair that, and start it here.',
+  });
+}
+
+const decidingS = 300;
+
+/** Gives up the disks from before a failover now. If no replica was made of them yet, they become it. */
+export function discardOldDisks(host: Host, uuid: string, by: string | undefined): Promise<void> {
+  return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    const old = await oldDisks.read(host, uuid);
+    if (old === undefined) return;
+    await oldDisks.write(host, { ...old, sets: old.sets.map((set) => ({ ...set, until: 0 })) });
+    await noteEvent(host, {
+      kind: 'backups-changed',
+      severity: 'info',
+      host: await nodeNameOf(host),
+      by,
+      text: `The disks that ${old.name} had before its failover were given up.`,
+    });
+  });
+}

@@ -1,0 +1,152 @@
+import { beforeAll, expect, it } from 'vitest';
+import { uuidOf } from '../../src/embedded/description.ts';
+import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+
+const uuid = uuidOf('web');
+
+// Virtual time does not wait for an import.
+beforeAll(() => import('../../src/host/backup/worker/replicaWorkers.ts'));
+
+/** web runs on n3, and n1 has its replica with the first write. */
+const withReplica = (test) =>
+  VmwareSite.run(
+    {
+      hosts: [],
+      datastores: [],
+      linux: { sharesNothing: true, vms: [{ name: 'web', host: 'n3', local: true }] },
+    },
+    async (site) => {
+      site.write('web');
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90, peer: 'n1' } },
+      });
+      await site.wait(40);
+      await test(site);
+    },
+  );
+
+const running = (site) =>
+  site.copies('web').flatMap(({ runsOn, data }) => runsOn.map((host) => [host, data]));
+const replicasOf = async (site, host) => (await site.order(host, 'status', {})).sections.replicas;
+
+it('a failover says what it has lost, and the way home loses nothing', () =>
+  withReplica(async (site) => {
+    expect(JSON.stringify(await site.order('n1', 'drill.rehearse', { target: 'n3' }))).toMatch(
+      /from its replica, and loses about \d+ s/,
+    );
+    site.write('web');
+    site.cluster.kill('n3');
+    await site.wait(40);
+    expect(running(site)).toEqual([['n1', [1]]]);
+    expect(site.letters.map(({ text }) => text).join()).toMatch(/has lost up to \d+ s/);
+    site.cluster.powerOn('n3');
+    await site.wait(60);
+    expect((await replicasOf(site, 'n3')).old).toHaveLength(1);
+    await site.order('n3', 'failback.start', { uuids: [uuid] });
+    const written = [1];
+    for (let seconds = 0; seconds < 40; seconds++) {
+      written.push(...site.write('web'));
+      await site.wait(1);
+    }
+    expect(running(site)).toEqual([['n3', written]]);
+  }));
+
+it('a replica that is too old is named beforehand, and starts only on the word of an admin', () =>
+  withReplica(async (site) => {
+    site.cluster.host('n1').isFull = true;
+    site.write('web');
+    await site.wait(120);
+    expect(await site.problems()).toContainEqual(
+      expect.objectContaining({ id: 'replica-at-risk', cause: expect.stringContaining('no room') }),
+    );
+    await expect(site.order('n1', 'replica.start', { uuid, acceptedS: 999 })).rejects.toThrow(
+      'not confirmed to be off',
+    );
+    site.cluster.kill('n3');
+    await site.wait(60);
+    expect(running(site)).toEqual([]);
+    const { lossS } = await site.order('n1', 'replica.start', { uuid });
+    expect(lossS).toBeGreaterThan(120);
+    await site.order('n1', 'replica.start', { uuid, acceptedS: lossS });
+    expect(running(site)).toEqual([['n1', [1]]]);
+  }));
+
+it('a write that tracking has missed is found after the next start', () =>
+  withReplica(async (site) => {
+    site.write('web');
+    for (const { bitmaps } of site.cluster.guests.copiesOf(uuid))
+      for (const blocks of bitmaps.values()) blocks.clear();
+    for (const action of ['force-off', 'start'])
+      await site.order('n3', 'vm.power', { uuids: [uuid], action });
+    await site.wait(40);
+    site.cluster.kill('n3');
+    await site.wait(40);
+    expect(running(site)).toEqual([['n1', [1, 2]]]);
+  }));
+
+it('the check counts on a replica', () =>
+  withReplica(async (site) => {
+    await site.wait(120);
+    expect((await site.health('n2')).problems.map(({ id }) => id)).toEqual([
+      'fencing-never-tested',
+      'backup-no-job',
+    ]);
+  }));
+
+it('a replica that is given up is deleted', () =>
+  withReplica(async (site) => {
+    expect((await replicasOf(site, 'n1')).held).toHaveLength(1);
+    await site.order('n2', 'replica.set', { vms: { [uuid]: null } });
+    await site.wait(40);
+    expect((await replicasOf(site, 'n1')).held).toEqual([]);
+  }));
+
+it.each([
+  [false, [['n1', [1, 2]]]],
+  [true, []],
+])('a clean shutdown loses no write; the peer is full: %s', (isFull, expected) =>
+  withReplica(async (site) => {
+    site.cluster.host('n1').isFull = isFull;
+    site.cluster.host('n2').isFull = true;
+    site.write('web');
+    void site.cluster.shutDown('n3');
+    await site.wait(300);
+    expect(running(site)).toEqual(expected);
+  }),
+);
+
+it('the replica of a VM whose host is dead is not deleted, nor replaced without a word', () =>
+  withReplica(async (site) => {
+    await site.task(
+      'n3',
+      await site.ask('n3', { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' }),
+    );
+    await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
+    await site.wait(20);
+    site.cluster.kill('n3');
+    await site.wait(40);
+    await expect(site.order('n1', 'replica.set', { vms: { [uuid]: null } })).rejects.toThrow(
+      'all that is left',
+    );
+    const { notes } = await site.order('n2', 'backup.previewRestore', {
+      folder: '/shared/backup',
+      vm: uuid,
+      point: site.points('web')[0].name,
+      to: { kind: 'in-place', folder: '/shared/vms', start: 'no' },
+    });
+    expect(notes.join()).toContain('n1 has a replica');
+  }));
+
+it('a start from the replica warns of a host that has left with the VM', () =>
+  withReplica(async (site) => {
+    await site.outcome(site.membership.remove('n3'));
+    expect((await site.order('n1', 'replica.start', { uuid })).warning).toContain('may still run there');
+  }));
+
+it('a replica leaves a host that could not run its VM', () =>
+  withReplica(async (site) => {
+    await site.order('n1', 'replica.set', { vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90 } } });
+    await site.order('n1', 'maintenance.enter', {});
+    await site.wait(90);
+    expect((await replicasOf(site, 'n3')).sent[0].peer).toBe('n2');
+  }));

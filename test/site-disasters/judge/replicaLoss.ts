@@ -1,0 +1,103 @@
+import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { noteWrite } from '../../../src/embedded/world/bitmaps.ts';
+import type { Scene } from './scene.ts';
+import type { Verdict } from './verdict.ts';
+
+export const lossLimitS = 120;
+
+/** Each write also leaves its number in one of three other blocks, so that a disk of two moments shows. */
+const blockOf = (state: number): number => 1 + (state % 3);
+const markAt = (block: number): number => block * 65_536 + 8192;
+
+/** What the failovers of a replicated VM have truly lost, against what Minime says. */
+export class ReplicaLoss {
+  /** By an admin, beyond the limit. */
+  acceptedS = 0;
+  /** Its host has gone down since its last write. */
+  isCutOff = false;
+  readonly #vm: { uuid: string; name: string };
+  readonly #scene: Scene;
+  readonly #verdict: Verdict;
+  /** `at`: in Unix milliseconds. */
+  readonly #losses: { host: string; at: number; lostS: number }[] = [];
+  readonly #writtenAt = new Map<number, number>();
+  #forget = (): void => undefined;
+
+  constructor(vm: { uuid: string; name: string }, scene: Scene, verdict: Verdict) {
+    this.#vm = vm;
+    this.#scene = scene;
+    this.#verdict = verdict;
+  }
+
+  /** `data`: of the disk, after a write. `before`: the state that the VM had. */
+  wrote(host: string, data: readonly number[], before: number): void {
+    const { cluster } = this.#scene.site;
+    const { boot } = cluster.host(host);
+    const guest = boot?.instances.get(this.#vm.uuid)?.guest;
+    if (boot === undefined || guest === undefined) return;
+    const [state = 0, path] = [data.at(-1), cluster.at(guest.disk, guest.localTo)];
+    const bytes = readFileSync(path);
+    if ((data.at(-2) ?? 0) !== before)
+      this.#verdict.fail('writes-lost', 'while it runs', `It lacks write ${before} on ${host}.`);
+    for (const block of [1, 2, 3]) {
+      const last = data.slice(0, -1).findLast((each) => blockOf(each) === block);
+      if (last !== undefined && bytes.readUInt32BE(markAt(block)) !== last)
+        this.#verdict.fail(
+          'writes-lost',
+          'two moments',
+          `Block ${block} on ${host} is not of write ${last}.`,
+        );
+    }
+    const file = openSync(path, 'r+');
+    writeSync(file, bytes, 0, bytes.writeUInt32BE(state), markAt(blockOf(state)));
+    closeSync(file);
+    noteWrite(guest, blockOf(state));
+    this.#writtenAt.set(state, this.#scene.now);
+    this.isCutOff = false;
+    this.#forget();
+    this.#forget = boot.life.onEnd(() => {
+      this.isCutOff = true;
+    });
+  }
+
+  /** It has started without these writes, the latest first. */
+  lost(host: string, writes: readonly number[]): void {
+    const times = writes.map((state) => this.#writtenAt.get(state) ?? 0);
+    const lostS = (Math.max(...times) - Math.min(...times)) / 1000;
+    if (lostS > Math.max(lossLimitS, this.acceptedS))
+      this.#verdict.fail('writes-lost', 'beyond the limit', `It has lost ${lostS} s on ${host}.`);
+    this.#losses.push({ host, lostS, at: this.#scene.site.clock.now() });
+  }
+
+  /** Each loss is in the record of its failover, or else in the history, and never as less than it was. */
+  async checkRecords(): Promise<void> {
+    const { site, online, members } = this.#scene;
+    const said: { host: string | undefined; at: number; lostS: number }[] = [];
+    for (const on of this.#losses.length === 0 ? [] : online) {
+      const history = (await site.order(on, 'status', {}).catch(() => undefined))?.sections.history;
+      for (const { host, at, text } of history?.events ?? []) {
+        const [, count, unit] =
+          new RegExp(`^${this.#vm.name} continues .* up to (\\d+) (\\w+)`).exec(text) ?? [];
+        if (unit !== undefined) said.push({ host, at, lostS: Number(count) * (unit === 's' ? 1 : 60) });
+      }
+      for (const { id } of history?.failovers ?? []) {
+        const found = await site.order(on, 'failover.get', { id }).catch(() => undefined);
+        for (const { host, endedAt: at = 0, lostS } of found?.record.vms.find(
+          ({ uuid }) => uuid === this.#vm.uuid,
+        )?.attempts ?? [])
+          if (lostS !== undefined) said.push({ host, at, lostS });
+      }
+    }
+    for (const { host, at, lostS } of this.#losses.filter((each) => members.includes(each.host))) {
+      const claim = said
+        .filter((each) => each.host === host)
+        .sort((one, other) => Math.abs(one.at - at) - Math.abs(other.at - at))[0];
+      if (claim === undefined || claim.lostS < lostS)
+        this.#verdict.fail(
+          'writes-lost',
+          claim === undefined ? 'in silence' : 'more than was said',
+          `It has lost ${lostS} s on ${host}, not ${claim?.lostS}.`,
+        );
+    }
+  }
+}
