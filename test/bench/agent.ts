@@ -22,8 +22,8 @@ interface Process {
 const ticksPerS = 100;
 const pagesPerMb = 256;
 
-async function processesOf(lab: Lab): Promise<Process[]> {
-  const stats = await lab.exec(host, ['sh', '-c', 'cat /proc/[0-9]*/stat 2>/dev/null || true']);
+export async function processesOf(lab: Lab, on = host): Promise<Process[]> {
+  const stats = await lab.exec(on, ['sh', '-c', 'cat /proc/[0-9]*/stat 2>/dev/null || true']);
   return stats
     .trim()
     .split('\n')

@@ -9,6 +9,7 @@ import { dragBench } from './drag.ts';
 import { failoverBench } from './failover/failover.ts';
 import { latencyBench } from './latency.ts';
 import { runPlannerBench } from './planner/planner.ts';
+import { replicaBench } from './replica.ts';
 import { startBench } from './start.ts';
 import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
@@ -25,6 +26,7 @@ const benches: Record<string, () => Promise<object>> = {
   failover: failoverBench,
   latency: latencyBench,
   planner: runPlannerBench,
+  replica: replicaBench,
   start: startBench,
   sync: syncBench,
   trial: trialBench,

@@ -44,11 +44,10 @@ async function stopGroup(child: ChildProcess): Promise<void> {
 
 const command = new Command('demo')
   .addArgument(
-    new Argument('[kind]', 'with simulated ESXi hosts, of a total loss, or of an intrusion').choices([
-      'vmware',
-      'recovery',
-      'vault',
-    ]),
+    new Argument(
+      '[kind]',
+      'with simulated ESXi hosts, of a total loss, of an intrusion, or without shared storage',
+    ).choices(['vmware', 'recovery', 'vault', 'replica']),
   )
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .parse();

@@ -39,14 +39,22 @@ program
   .command('up')
   .description('bring the lab up, or finish and repair it')
   .option('--hosts <number>', 'how many hosts (1 to 32)', toNumber, 3)
+  .option('--witness', 'one more machine, the last, to choose as the witness')
+  .option('--no-shared-storage', 'without the shared folder and the shared disks')
   .option('--esxi <number>', 'how many simulated ESXi hosts beside them (up to 32)', toNumber)
   .addOption(releaseOption())
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .addOption(keepLocksOption())
-  .action(async (wanted: Omit<UpOptions, 'name'> & { esxi?: number }) => {
+  .action(async (wanted: Omit<UpOptions, 'name'> & { esxi?: number; witness?: true }) => {
     const { esxi: count = 0 } = wanted;
     if (count < 0 || count > maximumHosts) program.error(`A lab has up to ${maximumHosts} ESXi hosts.`);
-    const lab = await Lab.up({ ...wanted, name: labName(), selfTests: true, onProgress: say });
+    const lab = await Lab.up({
+      ...wanted,
+      hosts: wanted.hosts + (wanted.witness ? 1 : 0),
+      name: labName(),
+      selfTests: true,
+      onProgress: say,
+    });
     const { hosts } = await EsxiSite.attach(lab);
     if (hosts.length === 0 && count > 0) await EsxiSite.start({ hosts: count, lab });
     else if (count > 0 && count !== hosts.length) {

@@ -25,7 +25,7 @@ export interface GuestOptions {
   autostart?: boolean;
 }
 
-const localDirectory = '/var/lib/libvirt/images';
+export const localDirectory = '/var/lib/libvirt/images';
 const firmware = '/usr/share/OVMF';
 
 export const guestDiskName = (vm: string): string => `${vm}.qcow2`;

@@ -62,6 +62,8 @@ export interface UpOptions {
   keepLocks?: KeepLocks;
   /** True if new hosts test themselves unasked, as real ones do. That takes both cores for a minute after each deployment. */
   selfTests?: boolean;
+  /** False: hosts that boot from now on see neither the shared disks nor the shared directory. */
+  sharedStorage?: boolean;
   onProgress?: (message: string) => void;
 }
 
@@ -111,6 +113,7 @@ export class Lab {
       const state = await prepareState(name, count, system, image);
       if (keepLocks !== undefined) state.keepLocks = keepLocks;
       if (options.selfTests === true) state.selfTests = true;
+      if (options.sharedStorage === false) state.sharesNothing = true;
       await writeState(state);
       await bringUp(state, image, onProgress);
       return await Lab.#open(state);

@@ -84,14 +84,14 @@ async function renewSwitch(state: LabState): Promise<void> {
 /** Switches a host on, or updates a running one with hosts and disks that were added. */
 export async function switchOn(state: LabState, host: string, image: Image): Promise<void> {
   await prepareRoot(state, host, image);
-  const devices = await attachDisks(state, host);
+  const devices = state.sharesNothing ? [] : await attachDisks(state, host);
   await writeSurroundings(state, host, devices);
   await writeCabling(state, host);
   if (await isPowered(state.name, host)) {
     await execIn(state.name, host, ['systemd-tmpfiles', '--create', devicesFile]);
   } else {
     await releaseLocks(state.name, host);
-    await powerOn(state.name, host, image);
+    await powerOn(state.name, host, image, state.sharesNothing);
   }
 }
 

@@ -27,6 +27,7 @@ const stateSchema = z.object({
   keepLocks: keepLocksSchema.optional(),
   /** See `UpOptions`. */
   selfTests: z.literal(true).optional(),
+  sharesNothing: z.literal(true).optional(),
   /** The kept lab whose hosts these were. */
   snapshot: z.string().optional(),
 });

@@ -78,6 +78,33 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/targets/vault'],
   },
   {
+    name: 'replicas',
+    needs: ['lab'],
+    runs: [lab('replicas')],
+    minutes: 9,
+    guards: [
+      'src/host/backup/replication',
+      'src/host/backup/targets/replica',
+      'src/host/replicas',
+
+      'test/lab/replicas',
+    ],
+  },
+  {
+    name: 'shared-nothing',
+    needs: ['lab'],
+    runs: [lab('sharedNothing'), { argv: ['npm', 'run', 'demo:replica'] }],
+    minutes: 11,
+    guards: ['src/host/disk-copies'],
+  },
+  {
+    name: 'replica-cuts',
+    needs: ['lab'],
+    runs: [lab('replicaCuts')],
+    minutes: 24,
+    guards: ['src/host/backup/targets/replica'],
+  },
+  {
     name: 'self-test',
     needs: ['lab'],
     runs: [lab('selfTest')],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../command.ts';
 import type { Lab } from '../lab.ts';
-import { sharedMountPoint } from '../names.ts';
+import { rootDirectory, sharedMountPoint } from '../names.ts';
 
 const mib = 2 ** 20;
 const sectorBytes = 512;
@@ -27,20 +27,31 @@ export class Recorder {
     this.name = name;
   }
 
-  /** Resolves once it writes. `more`: XML of additional devices. */
-  static async start(lab: Lab, host: string, name: string, more = ''): Promise<Recorder> {
+  /** Resolves once it writes. `more`: XML of additional devices. `folder`: of its disks. */
+  static async start(
+    lab: Lab,
+    host: string,
+    name: string,
+    more = '',
+    folder = sharedMountPoint,
+  ): Promise<Recorder> {
     const raw = join(lab.sharedDirectory, `${name}.raw`);
     await must(['nasm', '-f', 'bin', '-o', raw, join(import.meta.dirname, 'recorder.asm')]);
     await must(['truncate', `--size=${diskBytes}`, raw]);
     const ballast = ['dd', 'if=/dev/urandom', `of=${raw}`, 'bs=1M', `count=${ballastMib}`, 'conv=notrunc'];
     await must([...ballast, `seek=${ballastAt / mib}`]);
     for (const disk of recorderDisks) {
-      const image = join(lab.sharedDirectory, `${name}-${disk}.qcow2`);
+      const image = join(
+        folder === sharedMountPoint ? lab.sharedDirectory : join(rootDirectory(lab.name, host), folder),
+        `${name}-${disk}.qcow2`,
+      );
       await must(['qemu-img', 'convert', '-O', 'qcow2', raw, image]);
     }
     await rm(raw);
     const define = 'set -e; cat >/run/recorder.xml; virsh --quiet define /run/recorder.xml';
-    await lab.exec(host, ['sh', '-c', define], { stdin: domainXml(name, more) });
+    await lab.exec(host, ['sh', '-c', define], {
+      stdin: domainXml(name, more).replaceAll(sharedMountPoint, folder),
+    });
     await lab.startVm(host, name);
     const recorder = new Recorder(lab, host, name);
     await recorder.expectStillWriting();

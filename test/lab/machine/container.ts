@@ -24,7 +24,7 @@ const lookTimeoutMs = 10_000;
 const powerOffTimeoutMs = 5_000;
 
 /** Switches a host on. Returns as soon as its power is on; use `waitUntilUp` to wait until it has booted. */
-export async function powerOn(lab: string, host: string, image: Image): Promise<void> {
+export async function powerOn(lab: string, host: string, image: Image, sharesNothing = false): Promise<void> {
   const machine = machineName(lab, host);
   const directory = hostDirectory(lab, host);
   await writeFile(`${directory}/cgroups`, `${(await makeGroup(machine)).join('\n')}\n`);
@@ -46,7 +46,9 @@ export async function powerOn(lab: string, host: string, image: Image): Promise<
     '--system-call-filter=@mount pidfd_getfd',
     '--resolv-conf=off',
     '--timezone=off',
-    `--bind=${sharedPath(lab)}:${sharedMountPoint}`,
+    sharesNothing
+      ? `--bind-ro=${sharedPath(lab)}/boot:${sharedMountPoint}/boot`
+      : `--bind=${sharedPath(lab)}:${sharedMountPoint}`,
     `--bind-ro=${image.packages}:${packagesMountPoint}`,
   ];
   const log = await open(`${directory}/console.log`, 'a');

@@ -1,0 +1,129 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildProduct } from '../support/openLab.ts';
+import { ballastBytes, Recorder, recorderDisks } from './backup/recorder.ts';
+import { must } from './command.ts';
+import { localDirectory } from './guestXml.ts';
+import { rootDirectory } from './names.ts';
+import { recordsIn } from './replicas/recorded.ts';
+import { ReplicaSite } from './replicas/replicaSite.ts';
+
+describe('replicas on three hosts that share nothing', { concurrent: false }, () => {
+  const vm = 'recorder';
+  let site, guest, uuid;
+
+  const expectSame = async (host, disks = recorderDisks) => {
+    await site.sh(host, `virsh suspend ${vm} || true`);
+    const peer = await site.untilReplicated(host, vm);
+    const [here, there] = [host, peer].map((each) => rootDirectory(site.lab.name, each) + localDirectory);
+    for (const disk of disks)
+      await must([
+        'sh',
+        '-c',
+        `qemu-img compare -U ${here}/${vm}-${disk}.qcow2 ${there}/.minime-replicas/${uuid}-*-${disk}`,
+      ]);
+    await site.sh(host, `virsh resume ${vm} || true`);
+  };
+  const untilError = (pattern) =>
+    site.console.until(`n1 says ${pattern}`, async () =>
+      pattern.test((await site.sent('n1', vm))?.error?.message),
+    );
+
+  beforeAll(async () => {
+    buildProduct();
+    site = await ReplicaSite.open('replicas', 'three');
+    guest = await Recorder.start(site.lab, 'n1', vm, '', localDirectory);
+    uuid = await site.sh('n1', `virsh domuuid ${vm}`);
+  });
+  afterAll(() => site?.close());
+
+  test('protects a VM, and proves it by a trial start', async () => {
+    await site.sh('n1', `vmcl replica add ${vm} --to n2`);
+    await expectSame('n1');
+    await site.console.until(
+      'it is tried',
+      async () => (await site.console.view('n2')).sections.trials?.trials[0]?.obstacles.length === 0,
+      120_000,
+    );
+    const protection = async () => (await site.console.view('n1')).sections.vms.vms[0].protection;
+    await site.console.until('it is protected', async () => (await protection()).protected);
+    expect((await protection()).replicaOn).toBe('n2');
+  });
+
+  test('moves it without a loss, also to a third host, and the next backup is right', async () => {
+    const backUp = `vmcl backup run ${vm} -r /var/backups/vms`;
+    await site.sh(
+      'n1',
+      `mount --mkdir -t tmpfs backups /var/backups/vms; vmcl backup init /var/backups/vms; ${backUp}`,
+    );
+    await site.move(vm, 'n1', 'n2');
+    await expectSame('n2');
+    await site.move(vm, 'n2', 'n3');
+    await site.move(vm, 'n3', 'n1');
+    await guest.expectStillWriting();
+    await site.sh('n1', `virsh suspend ${vm}; ${backUp}`);
+    expect(await recordsIn(site.lab, 'n1', `${localDirectory}/${vm}-DISK.qcow2`)).toBeGreaterThan(1000);
+    for (const disk of recorderDisks)
+      await site.sh(
+        'n1',
+        `qemu-img compare -U ${localDirectory}/${vm}-${disk}.qcow2 $(ls /var/backups/vms/${uuid}/2*/${disk}.qcow2 /var/backups/vms/${uuid}/2*/${disk}.raw | tail -1)`,
+      );
+    await expectSame('n1');
+  });
+
+  test('follows a disk that grows or is added, and names a raw one', async () => {
+    const attach = (disk, format) =>
+      site.sh(
+        'n1',
+        `cd ${localDirectory}; head -c 3M /dev/urandom >data; qemu-img convert -O ${format} data ${vm}-${disk}.${format}; virsh attach-disk ${vm} $PWD/${vm}-${disk}.${format} ${disk} --subdriver ${format} --config`,
+      );
+    await site.sh('n1', `virsh blockresize ${vm} vdb 300M`);
+    await expectSame('n1');
+    await site.sh('n1', `virsh destroy ${vm}`);
+    await expectSame('n1');
+    await attach('vdc', 'qcow2');
+    await attach('vdd', 'raw');
+    await untilError(/vdd is raw/);
+    await site.sh('n1', `virsh detach-disk ${vm} vdd --config; virsh start ${vm}`);
+    await expectSame('n1', [...recorderDisks, 'vdc']);
+  });
+
+  test('follows a return to a snapshot', async () => {
+    for (const what of ['take', 'revert', 'delete']) {
+      await site.operate('vm.changeSnapshot', {
+        node: 'n1',
+        uuid,
+        change: { what, name: 'before', description: '' },
+      });
+      await guest.expectStillWriting();
+      await expectSame('n1');
+    }
+  });
+
+  test('names a dead peer, and goes on when that is back', async () => {
+    await site.lab.kill('n2');
+    await untilError(/n2 does not answer/);
+    await guest.expectStillWriting();
+    await site.lab.boot('n2');
+    await site.untilHealthy();
+    await expectSame('n1');
+  });
+
+  test('fails over with its UEFI variables, and sends only differences back', async () => {
+    await site.lab.addVm('n1', { name: 'uefi', disk: 'local', nvram: true });
+    await site.sh('n1', 'virsh start uefi; vmcl replica add uefi');
+    await site.untilReplicated('n1', 'uefi');
+    const since = Date.now();
+    await site.lab.kill('n1');
+    expect((await site.failover('n1', 'uefi', since)).lostS).toBeLessThan(300);
+    await guest.on('n2').expectStillWriting();
+    await site.lab.boot('n1');
+    await site.untilHealthy();
+    await site.untilReplicated('n2', vm);
+    const { sent } = await site.sent('n2', vm);
+    await site.sh('n2', `vmcl replica add ${vm} --to n1`);
+    await site.console.until('n1 has the replica', async () => (await site.sent('n2', vm)).peer === 'n1');
+    expect((await site.sent('n2', vm)).sent - sent).toBeLessThan(ballastBytes);
+    expect(await site.lab.guests.list('n1', 'all')).toEqual([]);
+    await expectSame('n2');
+  });
+});

@@ -1,0 +1,86 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildProduct } from '../support/openLab.ts';
+import { waitUntil } from '../support/progress.ts';
+import { ReplicaSite } from './replicas/replicaSite.ts';
+
+describe('two hosts that share nothing', { concurrent: false }, () => {
+  let site, lab;
+
+  const untilSaid = (host, pattern) =>
+    waitUntil(
+      `${host} says ${pattern}`,
+      async () => pattern.test((await lab.run(host, ['vmcl', 'check'])).stdout),
+      { pause: () => sleep(3000), timerS: 60 },
+    );
+  const replicate = async (host) => {
+    await site.sh(host, 'vmcl replica add web');
+    await site.untilReplicated(host, 'web');
+  };
+  const guestPid = (host) => site.sh(host, 'cat /run/libvirt/qemu/web.pid');
+
+  beforeAll(async () => {
+    buildProduct();
+    site = await ReplicaSite.open('nothing', 'witness');
+    lab = site.lab;
+    await lab.addVm('n2', { name: 'web', disk: 'local' });
+    await lab.startVm('n2', 'web');
+    await replicate('n2');
+  });
+  afterAll(() => site?.close());
+
+  test('survive the loss of their witness, and name it', async () => {
+    const pid = await guestPid('n2');
+    await lab.kill('n3');
+    await untilSaid('n1', /no vote from the witness/);
+    await lab.boot('n3');
+    for (const host of site.hosts)
+      await site.console.until(
+        'it votes again',
+        async () => (await site.console.view(host)).sections.cluster.witness.votes,
+      );
+    expect(await guestPid('n2')).toBe(pid);
+  });
+
+  test('start a VM of a host that is cut off only after that has reset itself', async () => {
+    const since = Date.now();
+    await lab.partition(['n2']);
+    await waitUntil('n1 has the VM', async () => (await lab.guests.list('n1', 'all')).includes('web'));
+    await expect(guestPid('n2')).rejects.toThrow(/./);
+    await site.failover('n2', 'web', since);
+    await lab.heal();
+    await site.untilHealthy();
+    await site.untilReplicated('n1', 'web');
+  });
+
+  test('do not trust the fencing of a host whose SBD was stopped', async () => {
+    await site.sh('n1', 'systemctl stop corosync');
+    await lab.partition(['n1']);
+    await lab.run('n2', ['stonith_admin', '--reboot', 'n1']);
+    await sleep(45_000);
+    expect([await lab.guests.list('n1', 'running'), await lab.guests.list('n2', 'running')]).toEqual([
+      ['web'],
+      [],
+    ]);
+    await lab.heal();
+    await site.sh('n1', 'systemctl start pacemaker');
+    await site.untilHealthy();
+    await site.operate('deploy.verify', {});
+  });
+
+  test('without a witness, fail over on the word of an admin', async () => {
+    await site.operate('deploy.removeCluster', { confirm: 'lab' });
+    await site.deploy('manual');
+    await replicate('n1');
+    const since = Date.now();
+    await lab.kill('n1');
+    await untilSaid('n2', /n1 could not be fenced/);
+    expect(await lab.guests.list('n2', 'running')).toEqual([]);
+    await site.console.call('failover.confirmFenced', {
+      clusterId: site.clusterId,
+      target: 'n1',
+      confirm: 'n1',
+    });
+    expect((await site.failover('n1', 'web', since)).host).toBe('n2');
+  });
+});
