@@ -6,8 +6,10 @@ import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { knownCopies } from '../copies/store.ts';
 import { type Host } from '../host.ts';
+import { confirmedByHand } from '../linux/pacemaker/loss.ts';
 import { fateSeenHere } from '../survey/fates.ts';
 import { onlineMembers } from '../survey/members.ts';
+import { witnessOf } from '../survey/witness.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { type Held, heldReplicas, type Moment, momentSchema } from './records.ts';
@@ -50,11 +52,21 @@ export async function momentOf(host: Host, { uuid, from, pass, moment }: Held): 
   return renewed?.pass === pass ? renewed.moment : moment;
 }
 
-/** An isolated host writes on until it is fenced. Its time is in whole seconds, by the clock of any member. */
-function lastWriteOf({ loss, record }: HostFate, since: number): number | undefined {
-  const end = record?.shutdown?.stoppedAt ?? (loss.state === 'fenced' ? loss.fencedAt : undefined);
-  // A last pass follows a clean shutdown. An end long before the pass is that of an earlier loss.
-  return end === undefined || end < since - 2 * minuteMs ? undefined : Math.max(end, since) + stepMs;
+/** An isolated host writes on until it is fenced, and longer if no SBD has reset it. Times are in whole seconds, by the clock of any member. */
+function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): number | undefined {
+  const { stoppedAt } = record?.shutdown ?? {};
+  const beats = heard.flatMap(({ last }) => last ?? []);
+  // A last pass follows a clean shutdown. A stop long before the pass is an earlier one.
+  if (stoppedAt !== undefined)
+    return stoppedAt < since - 2 * minuteMs
+      ? undefined
+      : Math.max(stoppedAt, since, ...beats.map(({ at, vms }) => (vms > 0 ? at : 0))) + stepMs;
+  const { state, fencedAt = 0, how, doubtful } = loss;
+  const isProved =
+    how === confirmedByHand || (doubtful !== true && ['stopped', 'none'].includes(witnessOf(heard).kind));
+  return state === 'fenced' && isProved && fencedAt >= since
+    ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + stepMs
+    : undefined;
 }
 
 /** `fate`: of its source. Without it, the loss is that of a power cut now. */
