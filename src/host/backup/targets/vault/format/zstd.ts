@@ -34,7 +34,8 @@ async function natively(bytes: number): Promise<NativeZstd | undefined> {
 async function withZstd(given: Buffer, size: number, level?: number): Promise<Buffer | undefined> {
   const native = await natively(Math.max(given.length, size));
   if (native !== undefined) return await native.order(given, level);
-  const { bytes } = await inWebAssembly({ bytes: given, level });
+  const { bytes, error } = await inWebAssembly({ bytes: given, level });
+  if (error !== undefined) throw new Error(error.message);
   return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 

@@ -11,16 +11,20 @@ export interface ZstdAnswer {
   error?: { message: string };
 }
 
-let loading: Promise<void> | undefined;
+/** Kept with the library: a second `init` leaves it with the functions of one instance and the memory of another. */
+const library: typeof init & { loading?: Promise<void> } = init;
+
+/** Any code of zstd but that for a lack of memory, which says nothing about the data. */
+const refusal = /with code -(?!64$)\d+$/;
 
 /** The answer has no bytes if zstd refuses. */
 export async function carryOutZstd({ bytes, level }: ZstdOrder): Promise<ZstdAnswer> {
-  loading ??= init();
-  await loading;
+  library.loading ??= init();
+  await library.loading;
   try {
     return { bytes: level === undefined ? decompress(bytes) : compress(bytes, level) };
-  } catch {
-    return {};
+  } catch (error) {
+    return refusal.test(String(error)) ? {} : { error: { message: `zstd has failed: ${String(error)}` } };
   } finally {
     free(bytes);
   }
