@@ -18,7 +18,9 @@ const command = new Command('npm run disasters --')
   .option('--cases <count>', 'how many to draw', whole, 200)
   .option('--seed <number>', 'a new one in each run', whole, randomInt(2 ** 31))
   .option('--case <number>', 'replay this one of the seed', whole)
-  .addOption(new Option('--sites <kind>', 'draw only these').choices(['plain', 'esxi', 'replica']))
+  .addOption(
+    new Option('--sites <kind>', 'draw only these').choices(['plain', 'esxi', 'replica', 'esxi-replica']),
+  )
   .option('--shrink <count>', 'how many failures of each kind to shrink', whole, 1)
   .option('--jobs <count>', 'processes', whole, availableParallelism())
   .option('--verbose', 'in a replay, also print the logs of the host programs')

@@ -185,6 +185,13 @@ export const esxiConformance: Record<string, (pair: SimulatedPair) => Promise<vo
     expect((await now(one, vm))?.disks).toMatchObject([{ file, uuid }]);
   },
 
+  async 'no disk of an admin is changed, grown or removed'(pair) {
+    const { one } = pair;
+    const file = (await added(pair, 'foreign')).disks[0]?.file ?? '';
+    for (const kind of [one.changeDisk(file), one.growDisk(file, 2 ** 40), one.removeDisk(file)].map(kindOf))
+      expect(await kind).toBe('not-permitted');
+  },
+
   async 'the state names a vCenter, and the free licence limits the API'(pair) {
     const { one, facts } = pair;
     const vm = await added(pair, 'free');

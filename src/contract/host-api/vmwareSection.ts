@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
+import { vmwareReplicaSchema } from '../vm/replicas.ts';
 import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
 import { vmwareStateSchema, vmwareVmSchema } from '../vmware/vmwareState.ts';
 import { kvmMoveSchema } from './kvmMove.ts';
@@ -37,6 +38,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
     autostart: z.literal(true).optional(),
     /** Absent while it is not valid. */
     needs: vmwareNeedsSchema.optional(),
+    /** Present if it is replicated. */
+    replica: vmwareReplicaSchema.optional(),
     /** What limits its backups or a move. With an `error`, it is not backed up whole. */
     findings: z.array(findingSchema),
     /** Set if this copy is not the VM, or not the only one. Minime does not start it. */

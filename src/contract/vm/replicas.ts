@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
+import { folderSchema } from '../folder.ts';
 import { vmUuidSchema } from './vm.ts';
 
 /* Replicas: copies of a VM's local disks on another host, from which a failover starts it. */
@@ -29,6 +30,40 @@ export const replicaWishSchema = z.object({
 });
 export type ReplicaWish = z.infer<typeof replicaWishSchema>;
 
+/** Each pass is a snapshot. */
+export const shortestVmwareIntervalS = 300;
+
+export const vmwareWishSchema = replicaWishSchema.extend({
+  /** Seconds from one pass to the next. */
+  intervalS: replicaWishSchema.shape.intervalS.min(
+    shortestVmwareIntervalS,
+    'On ESXi, the interval is at least 5 min: each pass is a snapshot.',
+  ),
+  /** Set if `peer` is a Linux host: the folder for its disks there. */
+  folder: folderSchema.optional(),
+});
+export type VmwareWish = z.infer<typeof vmwareWishSchema>;
+
+/** The replica of a VM on ESXi, as a failover would find it. */
+export const vmwareReplicaSchema = z.object({
+  /** A failover that would lose more seconds waits for an admin. */
+  mostLossS: z.number(),
+  /** The host that keeps it. Absent while none could start. */
+  host: host.optional(),
+  /** Set if that is a Linux host. */
+  onKvm: z.literal(true).optional(),
+  /** Seconds of writes that a start from it would lose, at most. */
+  lossS: z.number().optional(),
+  /** Set once the VM's host is confirmed to be off. */
+  isFenced: z.literal(true).optional(),
+});
+export type VmwareReplica = z.infer<typeof vmwareReplicaSchema>;
+
+export const isWithinLimit = (
+  replica: VmwareReplica | undefined,
+): replica is VmwareReplica & { host: string; lossS: number } =>
+  replica?.lossS !== undefined && replica.lossS <= replica.mostLossS;
+
 export const usualLossS = (intervalS: number): number => Math.max(300, 3 * intervalS);
 /** The loss counts until the fencing is confirmed, which may take a minute. */
 export const leastLossS = (intervalS: number): number => intervalS + 60;
@@ -36,6 +71,8 @@ export const leastLossS = (intervalS: number): number => intervalS + 60;
 export const replicaSettingsSchema = z.object({
   /** The replicated VMs, by UUID. */
   vms: z.record(vmUuidSchema, replicaWishSchema),
+  /** The same for VMs on ESXi. An entry rests while its VM is on KVM. */
+  vmware: z.record(vmUuidSchema, vmwareWishSchema).optional(),
   /** MiB per second that each host may send. 0 means no limit. */
   limit: z.number().int().min(0).max(100_000),
 });
@@ -47,6 +84,7 @@ export const noReplicas: ReplicaSettings = { vms: {}, limit: 80 };
 export const replicaChangeSchema = z.object({
   /** Null ends the replication of that VM, and deletes its replica. */
   vms: z.record(vmUuidSchema, replicaWishSchema.nullable()),
+  vmware: z.record(vmUuidSchema, vmwareWishSchema.nullable()).optional(),
   limit: replicaSettingsSchema.shape.limit.optional(),
 });
 export type ReplicaChange = z.infer<typeof replicaChangeSchema>;
@@ -59,6 +97,8 @@ const named = z.object({
 });
 
 export const sentReplicaSchema = named.extend({
+  /** The ESXi host that has the VM, if one does. */
+  from: host.optional(),
   /** The host that keeps its replica. */
   peer: host.optional(),
   /** Seconds of writes that a power cut would lose now. Absent while no replica could start. */
@@ -79,9 +119,16 @@ export const sentReplicaSchema = named.extend({
 });
 export type SentReplica = z.infer<typeof sentReplicaSchema>;
 
+export const wishFor = (
+  { vms, vmware = {} }: ReplicaSettings,
+  { uuid, from }: Pick<SentReplica, 'uuid' | 'from'>,
+): VmwareWish | undefined => (from === undefined ? vms : vmware)[uuid];
+
 export const heldReplicaSchema = named.extend({
   /** The host that has the VM. */
   from: host,
+  /** Set if that is an ESXi host. */
+  ofVmware: z.literal(true).optional(),
   /** Seconds of writes that a start from it would lose, at most. Absent if it cannot start. */
   lossS: z.number().optional(),
   /** Why no failover starts it, to follow a colon. */
@@ -107,6 +154,8 @@ export const replicasSectionSchema = z.object({
   held: z.array(heldReplicaSchema),
   /** Disks from before a failover, with the writes that it has lost. */
   old: z.array(oldDisksSchema),
+  /** By UUID, on the host that looks after VMware: the replicas of the VMs on ESXi. */
+  onEsxi: z.record(z.string(), vmwareReplicaSchema).optional(),
 });
 export type ReplicasSection = z.infer<typeof replicasSectionSchema>;
 
@@ -123,3 +172,12 @@ export const receiverCommand = 'vmcl replica receive';
 /** `acceptedS`: the loss that the admin has seen. Without it, nothing is started. */
 export const replicaStartSchema = z.object({ uuid: vmUuidSchema, acceptedS: z.number().optional() });
 export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string().optional() });
+
+/** What allows the start of a replica of a VM on ESXi. */
+export const replicaLeaveSchema = z.object({
+  /** When its host was confirmed to be off, in Unix milliseconds. */
+  fencedAt: z.number(),
+  /** The seconds that it may lose. */
+  allowedS: z.number(),
+});
+export type ReplicaLeave = z.infer<typeof replicaLeaveSchema>;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MinimeError } from '../errors.ts';
 import { folderSchema } from '../folder.ts';
 
 const port = z.number().int().min(1).max(65_535);
@@ -44,3 +45,13 @@ export const ownPrefix = (clusterId: string): string => `minime-${clusterId.repl
 export const esxiKeysFile = '/etc/ssh/keys-root/authorized_keys';
 /** Those of the account that runs the VMs of Workstation, within its home. */
 export const workstationKeysFile = '.ssh/authorized_keys';
+
+/** Throws `not-permitted` unless the file lies directly in a folder that has this `ownPrefix`. */
+export function ownFile(file: string, prefix: string): string {
+  if (/^\/vmfs\/volumes\/(?!\.\.?\/)[^/]+\/([^/]+)\/[^/]+$/.exec(file)?.[1]?.startsWith(prefix) === true)
+    return file;
+  throw new MinimeError({
+    kind: 'not-permitted',
+    message: `${file} is in no folder of this cluster, so Minime does not change it.`,
+  });
+}

@@ -1,9 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { MinimeError } from '../../contract/errors.ts';
 import { type Replication } from '../../host/backup/replication/ports.ts';
-import { ReplicaReceiver } from '../../host/backup/targets/replica/receiver.ts';
+import { receiverHere } from '../../host/backup/targets/replica/receiver.ts';
 import { type ReplicaPeer, replicaCalls } from '../../host/backup/targets/replica/replicaCalls.ts';
 import { type ReplicaStorage } from '../../host/backup/targets/replica/replicaFiles.ts';
+import { localStore } from '../../host/backup/targets/replica/store.ts';
 import { minuteMs } from '../../util/units.ts';
 import { type ClusterParts } from '../clusterParts.ts';
 import { sleepOn } from '../time/worldClock.ts';
@@ -63,22 +64,21 @@ async function connect(
   };
   if (there === undefined || !cluster.reaches(boot, peer)) return await lost();
   const program = cluster.program(there);
-  const receiver = new ReplicaReceiver(storageOn(there, program), boot.host);
+  const receiver = receiverHere(localStore(storageOn(there, program)), boot.host, async () =>
+    program.life.end(),
+  );
   const close = (): void =>
-    void clock.after(
-      cluster.reaches(boot, peer) ? 0 : minuteMs,
-      () => void receiver.close().then(() => program.life.end()),
-    );
+    void clock.after(cluster.reaches(boot, peer) ? 0 : minuteMs, () => receiver.close());
   const travel = async (): Promise<void> => {
     await sleepOn(clock, timing.messageMs);
     if (program.life.over || !cluster.reaches(boot, peer)) await lost();
   };
   const ask = async (name: keyof typeof replicaCalls, params: unknown): Promise<unknown> => {
     await travel();
-    const given = replicaCalls[name].params.parse(params);
-    const handle = receiver.handlers[name] as (params: unknown) => Promise<unknown>;
+
     const answer = new Promise((resolve, reject) => {
-      void handle('bytes' in given ? { ...given, bytes: Buffer.from(given.bytes) } : given)
+      void receiver
+        .ask(name, params as never)
         .then(resolve, reject)
         .finally(program.life.onEnd(() => resolve(undefined)));
     });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Board } from '../../contract/vmware/board.ts';
-import { ownPrefix, type VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
+import { ownFile, ownPrefix, type VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
 import type { VmwareHost, VmwareHosts, VmwareLogin } from '../../host/ports/vmware.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import { type Caller, Connection } from './connection.ts';
@@ -47,6 +47,7 @@ export function vmwareHosts(esxi: Esxi, caller: Caller): VmwareHosts {
 function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, caller: Caller): VmwareHost {
   const connection = new Connection(esxi, address, caller);
   const disks = new PortDisks(esxi, connection);
+  const own = (file: string): string => ownFile(file, ownPrefix(login.clusterId));
   const vimCmd = <T>(id: string, work: (vm: Vm) => T, extraMs = 0): Promise<T> =>
     connection.change('vim-cmd', (host) => work(vmOf(host, id)), extraMs);
   return {
@@ -88,6 +89,9 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     cloneDisk: (file, to, options) => disks.cloneDisk(file, to, options),
     openFlatDisk: (file) => disks.openFlatDisk(file),
     createDisk: (file, size) => disks.createDisk(file, size),
+    changeDisk: async (file) => await disks.changeDisk(own(file)),
+    growDisk: async (file, size) => await disks.growDisk(own(file), size),
+    removeDisk: async (file) => await disks.removeDisk(own(file)),
     close: async () => {
       connection.isClosed = true;
       disks.close();

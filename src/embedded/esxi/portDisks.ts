@@ -1,7 +1,8 @@
 import type { DiskReader, DiskWriter } from '../../host/ports/vmware.ts';
+import { type ChangingDisk } from '../../host/ports/vmware.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import type { Connection } from './connection.ts';
-import { addLink, fileOf, linkOf, mountOf, mustBeNew, newLink, storeFor, use } from './files.ts';
+import { addLink, fileOf, linkOf, mountOf, mustBeNew, newLink, removeFile, storeFor, use } from './files.ts';
 import type { Link } from './link.ts';
 import { lockOn } from './locks.ts';
 import { type Esxi, type EsxiHost, refusal } from './model.ts';
@@ -162,27 +163,60 @@ export class PortDisks {
   }
 
   createDisk(file: string, size: number): Promise<DiskWriter> {
-    const esxi = this.#esxi;
-    const connection = this.#connection;
-    return connection.change('ssh', (host) => {
+    return this.#connection.change('ssh', (host) => {
       if (size <= 0 || size % 512 !== 0) throw refusal(host, 'invalid-input', 'A disk has whole sectors.');
-      const link = newLink(esxi, file, size);
-      addLink(esxi, mustBeNew(host, file), link, 0, false);
-      const write = (offset: number, bytes: Buffer): void => {
-        if (offset < 0 || offset + bytes.length > size)
-          throw refusal(host, 'invalid-input', `${file} ends before that.`);
-        const store = storeFor(host, file);
-        fileOf(host, file).room += bytes.length;
-        link.write(offset, bytes);
-        use(esxi, store, bytes.length);
-        haltIfFull(esxi, store);
-      };
-      return {
-        write: (offset, bytes) =>
-          connection.change('ssh', () => write(offset, bytes), bytes.length / esxi.timing.bytesPerMs),
-        close: () => connection.read('ssh', () => void fileOf(host, file)),
-      };
+      addLink(this.#esxi, mustBeNew(host, file), newLink(this.#esxi, file, size), 0, false);
+      return this.#writer(host, file);
     });
+  }
+
+  changeDisk(file: string): Promise<ChangingDisk> {
+    return this.#connection.read('ssh', (host) => this.#writer(host, file));
+  }
+
+  growDisk(file: string, size: number): Promise<void> {
+    return this.#connection.change('ssh', (host) => {
+      const link = linkAtRest(host, file);
+      link.size = Math.max(size, link.size);
+      addLink(this.#esxi, storeFor(host, file), link, 0, false);
+    });
+  }
+
+  removeDisk(file: string): Promise<void> {
+    return this.#connection.change('ssh', (host) => {
+      for (const path of [file, file.replace(/\.vmdk$/, '-flat.vmdk')])
+        removeFile(this.#esxi, mountOf(host, file).store, path);
+    });
+  }
+
+  #writer(host: EsxiHost, file: string): ChangingDisk {
+    const [esxi, connection, link, { life }] = [this.#esxi, this.#connection, linkAtRest(host, file), host];
+    const check = (offset: number, length: number): void => {
+      if (host.life !== life) throw refusal(host, 'unreachable', `${file} is closed.`);
+      if (offset < 0 || offset + length > link.size)
+        throw refusal(host, 'invalid-input', `${file} ends before that.`);
+      fileOf(host, file);
+    };
+    const write = (offset: number, bytes: Buffer): void => {
+      check(offset, bytes.length);
+      const store = storeFor(host, file);
+      fileOf(host, file).room += bytes.length;
+      link.write(offset, bytes);
+      use(esxi, store, bytes.length);
+      haltIfFull(esxi, store);
+    };
+    const read = (offset: number, length: number): Buffer => {
+      check(offset, length);
+      return link.read(offset, length);
+    };
+    return {
+      size: link.size,
+      read: (offset, length) =>
+        connection.read('ssh', () => read(offset, length), length / esxi.timing.bytesPerMs),
+      write: (offset, bytes) =>
+        connection.change('ssh', () => write(offset, bytes), bytes.length / esxi.timing.bytesPerMs),
+      close: () => connection.read('ssh', () => check(0, 0)),
+    };
   }
 }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { shortestIntervalS, usualLossS } from '../../contract/vm/replicas.ts';
 import type { Host } from '../../host/host.ts';
 import { readPolicy, setPolicy } from '../../host/policy/policy.ts';
-import { changeReplicaSettings } from '../../host/replicas/settings.ts';
+import { changeReplicaSettings } from '../../host/replicas/changeSettings.ts';
 import { sync } from '../../host/sync/sync.ts';
 import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
 import { uuidOf } from '../description.ts';

@@ -6,7 +6,7 @@ import { fromSurveys } from '../../planner/fromSurveys.ts';
 import type { ClusterInput } from '../../planner/input.ts';
 import { eachReadiness } from '../../planner/readiness.ts';
 import { policyProblems } from '../../planner/rules/policyProblems.ts';
-import { siteHosts, vmwarePlanInput } from '../../planner/vmware/planInput.ts';
+import { boundForKvm, siteHosts, vmwarePlanInput } from '../../planner/vmware/planInput.ts';
 import type { StateToPlan } from './stateToPlan.ts';
 import { surveysOf } from './surveys.ts';
 export interface Question {
@@ -60,7 +60,7 @@ function withEsxi(own: Question, site: VmwareSection | undefined, { policy }: St
   return {
     ...own,
     inputs: [...own.inputs, vmwarePlanInput(site, policy ?? initialPolicy)],
-    toKvm: Object.keys(site.keeper?.points ?? {}),
+    toKvm: boundForKvm(guarded, Object.keys(site.keeper?.points ?? {})),
     of: new Set([...own.of, ...guarded.map(({ name }) => name)]),
   };
 }

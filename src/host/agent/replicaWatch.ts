@@ -9,7 +9,7 @@ import { notifyInBackground } from '../notify/send.ts';
 import { localDisksOf } from '../replicas/localDisks.ts';
 import { replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
-import { readSending, replicaTrouble, replicaTroublesName } from '../replicas/status.ts';
+import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } from '../replicas/status.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
 import { namesIn } from '../util/filesIfThere.ts';
@@ -20,6 +20,8 @@ import { RetryLoop } from './retryLoop.ts';
 const patienceMs = { 'vm-replica-old': 0, 'vm-replica-missing': 2 * minuteMs, 'vm-replica-copying': dayMs };
 
 interface Judged extends NamedVm {
+  /** Its ESXi host. */
+  from?: string;
   peer: string | undefined;
   trouble: Finding | undefined;
 }
@@ -59,17 +61,19 @@ export class ReplicaWatch {
     const host = this.#host;
     // The copy on this host does meanwhile.
     await fetchReplicaSettings(host).catch(() => undefined);
-    const { vms } = await replicaSettings(host);
+    const { vms, vmware = {} } = await replicaSettings(host);
     const replicated = Object.keys(vms).join();
     if (replicated !== this.#replicated) this.#onSettings();
     this.#replicated = replicated;
     const isNeeded =
-      replicated !== '' || (await namesIn(replicasFolder(host))).some((name) => /^[\da-f-]{36}\./.test(name));
+      replicated !== '' ||
+      Object.keys(vmware).length > 0 ||
+      (await namesIn(replicasFolder(host))).some((name) => /^[\da-f-]{36}\./.test(name));
     if (this.#hasEnded || !(isNeeded || this.#isSending)) return;
     if (!isNeeded) await this.#sender.stop();
     else if (!this.#isSending) this.#sender.start();
     this.#isSending = isNeeded;
-    await this.#report(vms);
+    await this.#report(vms, vmware);
   }
 
   end(): Promise<void> {
@@ -77,13 +81,14 @@ export class ReplicaWatch {
     return this.#sender.stop();
   }
 
-  async #report(wishes: ReplicaSettings['vms']): Promise<void> {
+  async #report(wishes: ReplicaSettings['vms'], ofVmware: ReplicaSettings['vms']): Promise<void> {
     const host = this.#host;
     const [self, now, before] = [await nodeNameOf(host), host.clock.elapsed(), this.#troubled];
     const { found, gone } = await this.#judge(wishes, self);
+    found.push(...(await this.#judgeOnEsxi(ofVmware)));
     const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
     this.#troubled = new Map();
-    for (const { uuid, name, trouble } of found) {
+    for (const { uuid, name, trouble, from = self } of found) {
       const { since = now, isTold = false } = before.get(uuid) ?? {};
       if (trouble === undefined && isTold) ended.push(name);
       if (trouble === undefined) continue;
@@ -92,7 +97,7 @@ export class ReplicaWatch {
         ...trouble,
         id: 'replica-at-risk',
         severity: 'error',
-        host: self,
+        host: from,
         subject: name,
         title: `${name}: ${trouble.title}`,
       };
@@ -103,17 +108,35 @@ export class ReplicaWatch {
     if (news.length > 0)
       notifyInBackground(host, {
         kind: 'vm-copies',
-        title: `If ${self} fails, ${count(news.length, 'replicated VM')} would not restart.`,
+        title: `If ${[...new Set(news.map((each) => each.host))].join(' or ')} fails, ${count(news.length, 'replicated VM')} would not restart.`,
         lines: news.map(inSentences),
       });
     if (ended.length > 0)
       notifyInBackground(host, {
         kind: 'vm-copies',
-        title: `Replicas of ${self} are up to date again.`,
+        title: `Replicas that ${self} sends are up to date again.`,
         lines: ended,
       });
     await this.#troubles.show(found.map(({ uuid, peer, trouble }) => [uuid, peer, trouble]));
     await this.#show([], [...problems, ...gone]);
+  }
+
+  /** The failover reports the VMs of a silent host. */
+  async #judgeOnEsxi(wishes: ReplicaSettings['vms']): Promise<Judged[]> {
+    const vms = await replicatedOnEsxi(this.#host);
+    const sending = vms.length === 0 ? [] : await readSending(this.#host);
+    return vms.flatMap(({ uuid, name, from, isSilent }) => {
+      const [wish, sent] = [wishes[uuid], sending.find((each) => each.uuid === uuid)];
+      return wish === undefined || isSilent
+        ? []
+        : {
+            uuid,
+            name,
+            from,
+            peer: sent?.peer,
+            trouble: replicaTrouble(wish, { ...sent, error: this.#sender.failure ?? sent?.error }),
+          };
+    });
   }
 
   /** Goes by the VMs, not by what the sender says: that may have failed at its start. */

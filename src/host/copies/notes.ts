@@ -29,6 +29,7 @@ export async function oldHostNotes(
   };
   const notes = [
     ...(off.length === 0 ? [] : await replicaNotes(host, { uuid, name }, off)),
+    ...(silentVmware.length === 0 ? [] : await esxiReplicaNotes(host, { uuid, name })),
     ...off.map(
       (other) =>
         `${other} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. ${fateOn(other)}`,
@@ -44,6 +45,19 @@ export async function oldHostNotes(
   return notes;
 }
 
+const replicaNote = (holder: string, name: string, lossS: number): string =>
+  `${holder} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`;
+
+async function esxiReplicaNotes(host: Host, { uuid, name }: NamedVm): Promise<string[]> {
+  const { answers } = await poll(host, 'members', (other) =>
+    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
+  );
+  return [...answers.values()].flatMap(({ onEsxi = {} }) => {
+    const { host: holder = '', lossS } = onEsxi[uuid] ?? {};
+    return lossS === undefined ? [] : replicaNote(holder, name, lossS);
+  });
+}
+
 async function replicaNotes(host: Host, { uuid, name }: NamedVm, off: readonly string[]): Promise<string[]> {
   if (!(await knownCopies(host)).has(uuid)) return [];
   const { answers } = await poll(host, 'members', (other) =>
@@ -52,7 +66,7 @@ async function replicaNotes(host: Host, { uuid, name }: NamedVm, off: readonly s
   return [...answers].flatMap(([other, { held }]) =>
     held.flatMap(({ lossS, ...replica }) =>
       replica.uuid === uuid && lossS !== undefined && off.includes(replica.from)
-        ? `${other} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`
+        ? replicaNote(other, name, lossS)
         : [],
     ),
   );

@@ -28,6 +28,8 @@ export interface DiskWriter {
   close(): Promise<void>;
 }
 
+export type ChangingDisk = DiskWriter & Pick<DiskReader, 'size' | 'read'>;
+
 export interface TakenSnapshot {
   id: string;
   disks: VmwareDisk[];
@@ -137,6 +139,12 @@ export interface VmwareHost {
   openFlatDisk(file: string): Promise<DiskReader>;
   /** A thin disk of zeros. `size`: whole sectors. Rejects with `conflict` if it exists. */
   createDisk(file: string, size: number): Promise<DiskWriter>;
+  /** Only for ESXi: opens a disk that `createDisk` has made. This and the next two reject with `not-permitted` outside our own folders. */
+  changeDisk(file: string): Promise<ChangingDisk>;
+  /** Does nothing if it has that size. */
+  growDisk(file: string, size: number): Promise<void>;
+  /** Also one that is half made. Does nothing if it is gone. */
+  removeDisk(file: string): Promise<void>;
 
   /** Logs out. Never rejects. */
   close(): Promise<void>;

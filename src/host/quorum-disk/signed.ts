@@ -13,7 +13,9 @@ export type SealedKind =
   | 'member'
   | 'vmware'
   | 'copies'
-  | 'disk-copy';
+  | 'disk-copy'
+  | 'replica'
+  | 'vmware-vm';
 
 export type Opened = { state: 'good'; body: unknown } | { state: 'tampered' | 'unreadable'; cause: string };
 

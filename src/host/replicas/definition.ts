@@ -1,9 +1,14 @@
 import { createHash } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
 import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import { configOf, type Host } from '../host.ts';
+import { disksIn, pathOf } from '../linux/libvirt/definitions/disk.ts';
 import { type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { type Definition, decodeDefinition, encodeDefinition } from '../quorum-disk/format.ts';
+import { seal, unseal } from '../quorum-disk/signed.ts';
+import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
 
 /** A VM as its replica is started: its snapshots stay behind. The same VM gives the same text, which is then not sent again. */
 export async function signedDefinition(
@@ -34,10 +39,66 @@ export const definitionDigest = (signed = ''): string => createHash('sha256').up
 export async function openDefinition(host: Host, uuid: string, signed = ''): Promise<Definition> {
   const verdict = decodeDefinition(Buffer.from(signed), await host.clusterKey());
   if (verdict.state === 'good' && verdict.definition.uuid === uuid) return verdict.definition;
-  throw new MinimeError({
+  throw untrusted(verdict.state === 'good' ? undefined : verdict.cause);
+}
+
+const untrusted = (cause = 'It is that of another VM.'): MinimeError =>
+  new MinimeError({
     kind: 'not-permitted',
     message: 'The definition of the replica is not trusted.',
-    cause: verdict.state === 'good' ? 'It is that of another VM.' : verdict.cause,
+    cause,
     remedy: 'Check that all hosts have the same cluster key.',
   });
+
+const vmwareSchema = z.object({
+  format: z.literal(1),
+  uuid: z.string(),
+  name: z.string(),
+  vmware: heldSchema.shape.vmware.unwrap(),
+  /** The paths count only on a Linux host. */
+  disks: z.array(z.object({ target: diskTargetSchema, path: z.string() })),
+  /** As in a restore point; gzip, base64. */
+  files: z.record(z.string(), z.string()),
+});
+export type VmwareDefinition = Omit<z.infer<typeof vmwareSchema>, 'format' | 'files'> & {
+  files: ReadonlyMap<string, Buffer>;
+};
+
+export async function signedVmwareDefinition(
+  host: Host,
+  { files, ...rest }: VmwareDefinition,
+): Promise<string> {
+  const packed = Object.fromEntries(
+    [...files].map(([path, bytes]) => [path, gzipSync(bytes).toString('base64')]),
+  );
+  return seal('vmware-vm', { format: 1, ...rest, files: packed }, await host.clusterKey());
+}
+
+export async function openVmwareDefinition(host: Host, uuid: string, signed = ''): Promise<VmwareDefinition> {
+  const opened = unseal('vmware-vm', signed, await host.clusterKey());
+  if (opened.state !== 'good') throw untrusted(opened.cause);
+  const { files, ...rest } = vmwareSchema.parse(opened.body);
+  if (rest.uuid !== uuid) throw untrusted();
+  return {
+    ...rest,
+    files: new Map(
+      Object.entries(files).map(([path, text]) => [path, gunzipSync(Buffer.from(text, 'base64'))]),
+    ),
+  };
+}
+
+/** What a receiver needs of either kind. */
+export async function definedDisks(
+  host: Host,
+  uuid: string,
+  signed = '',
+): Promise<Pick<Held, 'name' | 'vmware'> & { disks: LocalDiskFile[] }> {
+  if (signed.startsWith('{"body":')) return await openVmwareDefinition(host, uuid, signed);
+  const { name, content } = await openDefinition(host, uuid, signed);
+  return {
+    name,
+    disks: disksIn(content.xml).flatMap(({ device, target, source }) =>
+      device === 'disk' && source !== undefined ? { target, path: pathOf(source) ?? '' } : [],
+    ),
+  };
 }

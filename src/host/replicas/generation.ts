@@ -1,5 +1,5 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { type Generation } from '../../contract/vm/copies.ts';
+import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
 import { kvmCopyId } from '../copies/entry.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
@@ -37,3 +37,7 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
   }
   return (await current())?.id ?? '';
 }
+
+/** VMs on ESXi get no entry for their replica: it would make them outdated when their files are moved. */
+export const generationIn = (entry: CopyEntry | undefined): string =>
+  entry?.current?.id ?? '00000000-0000-0000-0000-000000000000';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { type HostFate } from '../../contract/host-api/survey.ts';
-import { type HeldReplica, lossInWords, shortestIntervalS } from '../../contract/vm/replicas.ts';
+import { type HeldReplica, lossInWords, shortestIntervalS, wishFor } from '../../contract/vm/replicas.ts';
 import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { knownCopies } from '../copies/store.ts';
@@ -12,6 +12,7 @@ import { onlineMembers } from '../survey/members.ts';
 import { witnessOf } from '../survey/witness.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { generationIn } from './generation.ts';
 import { type Held, heldReplicas, type Moment, momentSchema } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
@@ -71,13 +72,13 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
 
 /** `fate`: of its source. Without it, the loss is that of a power cut now. */
 export async function judgeReplica(host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> {
-  const { uuid, name, from } = held;
-  if (!held.isReady) return { uuid, name, from, obstacle: 'its replica there is not complete' };
-  if ((await knownCopies(host)).get(uuid)?.current?.id !== held.generation)
+  const { uuid, name, vmware } = held;
+  const from = vmware?.host ?? held.from;
+  const of = { uuid, name, from, ofVmware: vmware && (true as const) };
+  if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
+  if (generationIn((await knownCopies(host)).get(uuid)) !== held.generation)
     return {
-      uuid,
-      name,
-      from,
+      ...of,
       obstacle: 'its replica there is from before a restore, a failover or a return to a snapshot',
     };
   const moment = await momentOf(host, held);
@@ -90,19 +91,21 @@ export async function judgeReplica(host: Host, held: Held, fate?: HostFate): Pro
     (held.base?.isAll !== true || held.base.isBehind || lossS > 3 * shortestIntervalS)
   )
     return {
-      uuid,
-      name,
-      from,
+      ...of,
       lossS,
       obstacle: `its replica there lacks its snapshots or its last writes, and ${from} was only shut down`,
     };
-  const { mostLossS = 0 } = (await replicaSettings(host)).vms[uuid] ?? {};
+  const { mostLossS = 0 } = wishFor(await replicaSettings(host), { uuid, from: vmware?.host }) ?? {};
   const obstacle =
     lossS > mostLossS
       ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
       : undefined;
-  return { uuid, name, from, lossS, obstacle };
+  return { ...of, lossS, obstacle };
 }
+
+/** Of a VM on ESXi, in seconds. Without `fencedAt`, or if that is older than the replica, it counts until now. Pure. */
+export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>
+  Math.ceil((timeBetween(then, now, fencedAt >= then.at ? fencedAt : undefined) + stepMs) / 1000);
 
 /** Asks no other host. Never rejects: a survey must not fail for a broken system disk. */
 export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
@@ -110,6 +113,7 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   const fateOf = async (from: string): Promise<HostFate | undefined> =>
     (await onlineMembers(host.engine)).includes(from) ? undefined : await fateSeenHere(host, from);
   const judge = async (held: Held): Promise<HeldReplica> => {
+    if (held.vmware !== undefined) return await judgeReplica(host, held);
     if (!fates.has(held.from))
       fates.set(
         held.from,
@@ -120,5 +124,8 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   return await heldReplicas
     .all(host)
     .then((all) => Promise.all(all.map(judge)))
-    .catch(() => []);
+    .catch((error: unknown) => {
+      host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
+      return [];
+    });
 }

@@ -38,7 +38,7 @@ export type PassBase = z.infer<typeof passBaseSchema>;
 export const momentSchema = z.object({ at: z.number(), bootId: z.string(), bootedAt: z.number() });
 export type Moment = z.infer<typeof momentSchema>;
 
-const heldSchema = vm.extend({
+export const heldSchema = vm.extend({
   /** In the names of its files, so that no other file passes for one. */
   id: z.string().regex(/^[0-9a-f]{8}$/),
   from: z.string(),
@@ -51,6 +51,8 @@ const heldSchema = vm.extend({
   moment: momentSchema,
   /** Signed, as on a quorum disk. */
   definition: z.string().optional(),
+  /** Where the VM is, if on ESXi. `from` is the keeper then. */
+  vmware: z.object({ host: z.string(), vmx: z.string() }).optional(),
   base: passBaseSchema.optional(),
   /** `mustApply`: these bytes of the log end in a state of the VM, and the images may have a part of them. */
   log: z.object({ bytes: count, mustApply: z.boolean() }),

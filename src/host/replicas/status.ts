@@ -5,10 +5,14 @@ import {
   type ReplicaWish,
   type SentReplica,
   sentReplicaSchema,
+  type VmwareReplica,
+  wishFor,
 } from '../../contract/vm/replicas.ts';
 import { minuteMs } from '../../util/units.ts';
+import { type NamedVm } from '../copies/entry.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
 import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
@@ -26,9 +30,9 @@ export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>
 /** They age also if the sender hangs. */
 export async function readSending(host: Host): Promise<(SentReplica & SendingStatus)[]> {
   const all = (await readJsonIfExists(replicasRunPath(host, 'sending.json'), statusSchema)) ?? [];
-  const { vms } = await replicaSettings(host);
+  const settings = await replicaSettings(host);
   return all
-    .filter(({ uuid }) => uuid in vms)
+    .filter((each) => wishFor(settings, each) !== undefined)
     .map((each) => ({
       ...each,
       lossS: each.at === undefined ? undefined : Math.ceil(Math.abs(host.clock.now() - each.at) / 1000),
@@ -41,6 +45,7 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
     settings: await replicaSettings(host),
     sent: (await readSending(host)).map(({ at: _at, ...sent }) => sent),
     held: await judgeReplicas(host),
+    onEsxi: Object.fromEntries((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
     old: (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) =>
       sets.map(({ disks, until }) => ({ uuid, name, until, files: disks.map(({ file }) => file) })),
     ),
@@ -124,5 +129,26 @@ export async function replicaTroubles(
       uuid,
       { peer: sent.get(uuid)?.peer, trouble: replicaTrouble(wish, sent.get(uuid)) },
     ]),
+  );
+}
+
+/** Empty unless this host is the keeper. Also those that their host calls invalid, as after the loss of a datastore. */
+export async function replicatedOnEsxi(
+  host: Host,
+): Promise<(NamedVm & { from: string; isSilent: boolean; replica: VmwareReplica })[]> {
+  const { vmware: wishes = {} } = await replicaSettings(host);
+  const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
+  return (keeper?.hosts ?? []).flatMap(({ name: from, state, silent }) =>
+    (state?.vms ?? []).flatMap(({ uuid, lastUuid, name, replica }) =>
+      replica === undefined
+        ? []
+        : {
+            uuid: lastUuid ?? uuid,
+            name: wishes[lastUuid ?? '']?.name ?? name,
+            from,
+            isSilent: silent !== undefined,
+            replica,
+          },
+    ),
   );
 }

@@ -7,9 +7,9 @@ import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
+import { mustHaveQuorum } from '../replicas/changeSettings.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
 import { heldReplicas, oldDisks } from '../replicas/records.ts';
-import { mustHaveQuorum } from '../replicas/settings.ts';
 import { startDefined } from '../vm-start/superviseStart.ts';
 import { previewReplica, takeReplica } from '../vm-start/takeReplica.ts';
 

@@ -79,6 +79,8 @@ export async function previewReplica(
     });
   const [held, entry] = await Promise.all([heldReplicas.read(host, vm.uuid), readEntry(host, vm)]);
   if (held === undefined) throw refused('it has none');
+  if (held.vmware !== undefined)
+    throw refused('it is from ESXi, so only the host that looks after VMware starts it');
   if ((entry?.rivals.length ?? 0) > 0) throw refused('two of its copies claim to be the VM');
   const { lossS, obstacle } = await judgeReplica(
     host,

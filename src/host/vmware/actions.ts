@@ -14,6 +14,8 @@ import { mustHaveNoOrder } from '../copies/order.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
+import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
+import { getsPasses } from '../replicas/settings.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { keptVms } from './hosts/keptVms.ts';
 import { lockOf } from './hosts/ownThings.ts';
@@ -209,7 +211,10 @@ async function trackChanges(reached: Reached, vm: VmwareVm, isFree: boolean): Pr
       if (vm.power === 'on') await restart(reached, vm);
     }
   };
-  await host.exclusively(lockOf(vm.uuid), () => host.exclusively(restartLockOf(vm.uuid), edit, 5), 5);
+  const work = (): Promise<void> => host.exclusively(restartLockOf(vm.uuid), edit, 5);
+  await ((await getsPasses(host, vm.uuid))
+    ? goingFirst(host, disksLock(vm.uuid), disksInUse(vm.name), work)
+    : host.exclusively(lockOf(vm.uuid), work, 5));
 }
 
 const actions: Record<VmwareAction, (reached: Reached, vm: VmwareVm, isFree: boolean) => Promise<void>> = {

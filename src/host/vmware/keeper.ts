@@ -72,6 +72,7 @@ export class VmwareKeeper {
         watches,
         moves,
         onKvm: this.#onKvm.vms,
+        replicas: this.#failover?.outlook.replicas,
         probing,
         record,
         restarts,

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
+import { tendReplicaFolders } from '../replicas/onDatastore.ts';
 import { Consolidation } from './consolidation.ts';
 import { mustStillBeKeeper } from './hosts/keeperRole.ts';
 import {
@@ -57,7 +58,10 @@ export class Leftovers {
   /** `search`: list the datastores too, which takes SSH. */
   async remove(state: VmwareState, search: boolean): Promise<void> {
     const { host } = this.#reached;
-    if (search) this.#folders = await ownFolders(this.#reached, state);
+    if (search) {
+      this.#folders = await ownFolders(this.#reached, state);
+      await tendReplicaFolders(this.#reached, this.#folders);
+    }
     const artifacts = this.#artifactsIn(state);
     for (const what of this.#known.keys())
       if (!artifacts.some((artifact) => artifact.what === what)) this.#known.delete(what);

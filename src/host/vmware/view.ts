@@ -1,6 +1,7 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
+import { type VmwareReplica } from '../../contract/vm/replicas.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { datastoreOf } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
@@ -27,6 +28,8 @@ export interface Situation {
   /** See `OnKvm`. */
   onKvm: ReadonlyMap<string, string>;
   probing: string | undefined;
+  /** By UUID. */
+  replicas?: ReadonlyMap<string, VmwareReplica> | undefined;
   /** See `EsxiFailover.handles`. */
   isFailingOver: (host: string, vmx: string) => boolean;
   now: number;
@@ -67,6 +70,8 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
     if (move === undefined) return onKvm.get(uuid);
     return move.phase === 'moved' ? move.to : undefined;
   };
+  const replicaOf = (uuid: string, vmx: string): VmwareReplica | undefined =>
+    isOutdatedOnVmware(record, { uuid, vmx }) ? undefined : situation.replicas?.get(uuid);
   const problems: Finding[] = [];
   const hosts = watches.map((watch): VmwareHostView => {
     const { reached, state, live, silent, copiedAt } = watch;
@@ -108,6 +113,7 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
         if (needs !== undefined && watch.unlocked.get(vm.vmx) === true) needs.unlocked = true;
         // A spread would copy each of up to 2,000 VMs once more in each round.
         return Object.assign(viewOf(vm, findings, needs), {
+          replica: replicaOf(vm.uuid || (watch.uuids.get(vm.vmx) ?? ''), vm.vmx),
           outdated,
           lastUuid: vm.valid ? undefined : watch.uuids.get(vm.vmx),
         });

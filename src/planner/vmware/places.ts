@@ -1,4 +1,5 @@
 import type { VmwareHostView, VmwareNeeds, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
+import { isWithinLimit, lossInWords } from '../../contract/vm/replicas.ts';
 import { offers, provesLocks } from '../../contract/vmware/probe.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
@@ -6,13 +7,15 @@ import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmw
 /** An ESXi host as the settings and the keeper know it. */
 export type SiteHost = KnownVmwareHost & Pick<VmwareHostView, 'state' | 'silent'>;
 
-type Needing = Pick<VmwareVmView, 'networks' | 'needs'>;
+type Needing = Pick<VmwareVmView, 'networks' | 'needs' | 'replica'>;
 
 export interface Places {
   /** Why no other ESXi host starts it, however much room there is. */
   unprotected?: string;
   /** Every other host. Without `whyNot`, it has all that the VM needs. */
   hosts: { host: string; whyNot?: string }[];
+  /** Set if it starts from its replica. With `unprotected`, that is on KVM. */
+  replica?: { host: string; lossS: number };
 }
 
 /** Of a valid VM. */
@@ -42,7 +45,45 @@ export function placesOf(vm: Needing, home: SiteHost, all: readonly SiteHost[], 
     return whyNot === undefined ? { host: host.name } : { host: host.name, whyNot };
   });
   const unprotected = tieOf(vm, home, others, isOff);
-  return unprotected === undefined ? { hosts } : { unprotected, hosts };
+  if (unprotected === undefined) return { hosts };
+  const { replica, needs } = vm;
+  if (
+    replica === undefined ||
+    home.protected !== true ||
+    needs?.tie !== undefined ||
+    localStoreOf(vm, others) === undefined
+  )
+    return { unprotected, hosts };
+  if (replica.lossS === undefined)
+    return { hosts, unprotected: `${unprotected}, and no replica could start` };
+  if (!isWithinLimit(replica))
+    return {
+      hosts,
+      unprotected: `its replica on ${replica.host} would lose more than the limit of ${lossInWords(replica.mostLossS)}`,
+    };
+  return {
+    replica: { host: replica.host, lossS: replica.lossS },
+    ...(replica.onKvm && { unprotected }),
+    hosts: others.map((host) => {
+      const whyNot = host.name === replica.host ? lackToRun(vm, host) : 'it has no replica there';
+      return whyNot === undefined ? { host: host.name } : { host: host.name, whyNot };
+    }),
+  };
+}
+
+/** ID of a datastore of the VM that none of the `others` has. */
+export const localStoreOf = ({ needs }: Needing, others: readonly SiteHost[]): string | undefined =>
+  needs?.datastores.find((id) => others.every((host) => storeOn(host, id) === undefined));
+
+/** Apart from its files. */
+export function lackToRun({ needs, networks }: Needing, { state }: SiteHost): string | undefined {
+  if (state === undefined) return 'it has never answered';
+  const network = networks.find((name) => name !== '' && !state.networks.includes(name));
+  if (network !== undefined) return `it has no port group "${network}"`;
+  if (needs !== undefined && needs.hardwareVersion > state.hardwareVersion)
+    return `it runs hardware up to version ${state.hardwareVersion}, not ${needs.hardwareVersion}`;
+
+  return undefined;
 }
 
 const storeOn = ({ state }: SiteHost, id: string) => state?.datastores.find((store) => store.id === id);
@@ -62,7 +103,7 @@ function tieOf(
   if (home.protected !== true) return `failover is off for ${home.name}`;
   if (needs === undefined) return `${home.name} cannot read its .vmx`;
   if (needs.tie !== undefined) return needs.tie;
-  const local = needs.datastores.find((id) => others.every((host) => storeOn(host, id) === undefined));
+  const local = localStoreOf({ needs, networks: [] }, others);
   if (local !== undefined)
     return `only ${home.name} has the datastore ${storeOn(home, local)?.name ?? local}`;
   if (!offers(home.probe, 'failover'))
@@ -88,10 +129,8 @@ function lackOf({ needs, networks }: Needing, home: SiteHost, host: SiteHost): s
     if (!theirs.accessible) return `it cannot reach the datastore ${name}`;
     if (theirs.readOnly) return `it mounts ${name} read-only`;
   }
-  const network = networks.find((name) => name !== '' && !state.networks.includes(name));
-  if (network !== undefined) return `it has no port group "${network}"`;
-  if (needs !== undefined && needs.hardwareVersion > state.hardwareVersion)
-    return `it runs hardware up to version ${state.hardwareVersion}, not ${needs.hardwareVersion}`;
+  const lack = lackToRun({ needs, networks }, host);
+  if (lack !== undefined) return lack;
   const unproved = unprovedOn(host, needs?.datastores ?? []);
   if (unproved !== undefined) return `its probe has not proved a takeover on ${unproved}`;
   return offers(host.probe, 'failover') ? undefined : 'its probe has not proved a takeover';

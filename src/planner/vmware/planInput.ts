@@ -1,6 +1,7 @@
 import type { Policy } from '../../contract/cluster/policy.ts';
 import type { VmwareSection, VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import { isOutdated } from '../../contract/vm/copies.ts';
+import { isWithinLimit } from '../../contract/vm/replicas.ts';
 import type { ClusterInput, PlanHost, PlanVm } from '../input.ts';
 import { placesOf, type SiteHost } from './places.ts';
 
@@ -29,13 +30,14 @@ const runningOn = ({ state }: SiteHost): VmwareVmView[] =>
 
 function planVm(vm: VmwareVmView, home: SiteHost, all: readonly SiteHost[]): PlanVm {
   const { uuid, name, memory, vcpus, cpuMhz } = vm;
-  const { unprotected, hosts } = placesOf(vm, home, all);
+  const { unprotected, hosts, replica } = placesOf(vm, home, all);
   const { mhz = 0, cores = 0 } = home.state?.cpu ?? {};
   return {
     uuid,
     name,
     memory,
     vcpus,
+    replica,
     unprotected,
     host: home.name,
     cpuPercent: mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz,
@@ -65,4 +67,16 @@ function whyUnavailable(host: SiteHost): string | undefined {
   if (host.stopped !== undefined) return 'a stop of it is planned';
   if (host.silent !== undefined || host.state === undefined) return 'it does not answer';
   return host.state.maintenance ? 'it is in maintenance mode' : undefined;
+}
+
+/** UUIDs of the VMs that start on KVM if no ESXi host takes them. A restore point does not stand in for a replica that is too old. */
+export function boundForKvm(
+  hosts: readonly Pick<SiteHost, 'state'>[],
+  withPoints: readonly string[],
+): string[] {
+  const uuids = new Set(withPoints);
+  for (const { uuid, replica } of hosts.flatMap(({ state }) => state?.vms ?? []))
+    if (replica?.onKvm === true && isWithinLimit(replica)) uuids.add(uuid);
+    else if (replica?.host !== undefined) uuids.delete(uuid);
+  return [...uuids];
 }

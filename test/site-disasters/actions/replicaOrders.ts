@@ -1,8 +1,10 @@
 import { statSync, truncateSync } from 'node:fs';
+import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import { overlayBitmap } from '../../../src/embedded/world/bitmaps.ts';
 import { type Guest } from '../../../src/embedded/world/boot.ts';
 import type { Judge } from '../judge/judge.ts';
-import { lossLimitS } from '../judge/replicaLoss.ts';
+import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
+import { isEsxi } from '../judge/scene.ts';
 import { type Action, type Actions, perVm, readWarnings } from './action.ts';
 
 /** A fault of the disk of a replicated VM that runs. */
@@ -24,8 +26,15 @@ export const replicaOrders: Actions = {
     run: (judge, [name = '', to]) => {
       const wish = { name, intervalS: 10, mostLossS: lossLimitS, peer: to === 'any' ? undefined : to };
       judge.scene.disturb(name);
+      const { uuid, last } = judge.vm(name);
+      const onEsxi = { ...wish, intervalS: 300, mostLossS: esxiLossLimitS, folder: wish.peer && vmFolder };
+      if (isEsxi(last.host))
+        return judge.admin.call(judge.admin.keeper, 'replica.set', {
+          vms: {},
+          vmware: { [uuid]: to === 'never' ? null : onEsxi },
+        });
       return judge.admin.call(judge.admin.keeper, 'replica.set', {
-        vms: { [judge.vm(name).uuid]: to === 'never' ? null : wish },
+        vms: { [uuid]: to === 'never' ? null : wish },
       });
     },
   },

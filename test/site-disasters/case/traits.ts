@@ -41,19 +41,26 @@ const ofEsxi: Record<string, number> = {
 /** With `replica`, web has a local disk, and a replica of it. */
 const ofReplicas: Record<string, number> = { replica: 1, local: 1, single: 0, 'shares-nothing': 0.6 };
 
+const ofEsxiReplicas: Record<string, number> = {
+  replica: 1,
+  local: 1,
+  protected: 1,
+  boards: 0.8,
+  'replica-on-kvm': 0.35,
+};
+
 /** `kind`: of all sites, instead of drawing it. */
 export function drawTraits(dice: Dice, kind?: string): string[] {
-  const drawn = kind ?? dice.pick(['esxi', 'esxi', 'plain', 'plain', 'replica']);
-  const chances =
-    drawn === 'esxi'
-      ? { esxi: 1, ...ofAnySite, ...ofEsxi }
-      : { ...ofAnySite, ...(drawn === 'replica' && ofReplicas) };
+  const drawn = kind ?? dice.pick(['esxi', 'esxi', 'plain', 'plain', 'replica', 'esxi-replica']);
+  const chances = drawn.startsWith('esxi')
+    ? { esxi: 1, ...ofAnySite, ...ofEsxi, ...(drawn !== 'esxi' && ofEsxiReplicas) }
+    : { ...ofAnySite, ...(drawn === 'replica' && ofReplicas) };
   return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
 }
 
 export function describeSite(traits: readonly string[]): Parameters<typeof VmwareSite.run>[0] {
   const unknown = traits.find(
-    (trait) => trait !== 'esxi' && !(trait in { ...ofAnySite, ...ofEsxi, ...ofReplicas }),
+    (trait) => trait !== 'esxi' && !(trait in { ...ofAnySite, ...ofEsxi, ...ofReplicas, ...ofEsxiReplicas }),
   );
   if (unknown !== undefined) throw new Error(`No site has the trait "${unknown}".`);
   const has = (trait: string): boolean => traits.includes(trait);

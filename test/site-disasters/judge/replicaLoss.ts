@@ -1,9 +1,11 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { noteWrite } from '../../../src/embedded/world/bitmaps.ts';
 import type { Scene } from './scene.ts';
+import { isEsxi } from './scene.ts';
 import type { Verdict } from './verdict.ts';
 
 export const lossLimitS = 120;
+export const esxiLossLimitS = 480;
 
 /** Each write also leaves its number in one of three other blocks, so that a disk of two moments shows. */
 const blockOf = (state: number): number => 1 + (state % 3);
@@ -13,15 +15,13 @@ const markAt = (block: number): number => block * 65_536 + 8192;
 export class ReplicaLoss {
   /** By an admin, beyond the limit. */
   acceptedS = 0;
-  /** Its host has gone down since its last write. */
-  isCutOff = false;
+  #hasGoneDown = (): boolean => false;
   readonly #vm: { uuid: string; name: string };
   readonly #scene: Scene;
   readonly #verdict: Verdict;
   /** `at`: in Unix milliseconds. */
   readonly #losses: { host: string; at: number; lostS: number }[] = [];
   readonly #writtenAt = new Map<number, number>();
-  #forget = (): void => undefined;
 
   constructor(vm: { uuid: string; name: string }, scene: Scene, verdict: Verdict) {
     this.#vm = vm;
@@ -29,9 +29,20 @@ export class ReplicaLoss {
     this.#verdict = verdict;
   }
 
+  /** Its host has gone down since its last write. */
+  get isCutOff(): boolean {
+    return this.#hasGoneDown();
+  }
+
   /** `data`: of the disk, after a write. `before`: the state that the VM had. */
   wrote(host: string, data: readonly number[], before: number): void {
-    const { cluster } = this.#scene.site;
+    const { cluster, esxi } = this.#scene.site;
+    this.#writtenAt.set(data.at(-1) ?? 0, this.#scene.now);
+    if (isEsxi(host)) {
+      const { life } = esxi.host(host);
+      this.#hasGoneDown = () => esxi.host(host).life !== life;
+      return;
+    }
     const { boot } = cluster.host(host);
     const guest = boot?.instances.get(this.#vm.uuid)?.guest;
     if (boot === undefined || guest === undefined) return;
@@ -39,7 +50,7 @@ export class ReplicaLoss {
     const bytes = readFileSync(path);
     if ((data.at(-2) ?? 0) !== before)
       this.#verdict.fail('writes-lost', 'while it runs', `It lacks write ${before} on ${host}.`);
-    for (const block of [1, 2, 3]) {
+    for (const block of this.#scene.traits.has('esxi') ? [] : [1, 2, 3]) {
       const last = data.slice(0, -1).findLast((each) => blockOf(each) === block);
       if (last !== undefined && bytes.readUInt32BE(markAt(block)) !== last)
         this.#verdict.fail(
@@ -52,19 +63,14 @@ export class ReplicaLoss {
     writeSync(file, bytes, 0, bytes.writeUInt32BE(state), markAt(blockOf(state)));
     closeSync(file);
     noteWrite(guest, blockOf(state));
-    this.#writtenAt.set(state, this.#scene.now);
-    this.isCutOff = false;
-    this.#forget();
-    this.#forget = boot.life.onEnd(() => {
-      this.isCutOff = true;
-    });
+    this.#hasGoneDown = () => boot.life.over;
   }
 
   /** It has started without these writes, the latest first. */
   lost(host: string, writes: readonly number[]): void {
     const times = writes.map((state) => this.#writtenAt.get(state) ?? 0);
     const lostS = (Math.max(...times) - Math.min(...times)) / 1000;
-    if (lostS > Math.max(lossLimitS, this.acceptedS))
+    if (lostS > Math.max(this.#scene.traits.has('esxi') ? esxiLossLimitS : lossLimitS, this.acceptedS))
       this.#verdict.fail('writes-lost', 'beyond the limit', `It has lost ${lostS} s on ${host}.`);
     this.#losses.push({ host, lostS, at: this.#scene.site.clock.now() });
   }
@@ -88,7 +94,9 @@ export class ReplicaLoss {
           if (lostS !== undefined) said.push({ host, at, lostS });
       }
     }
-    for (const { host, at, lostS } of this.#losses.filter((each) => members.includes(each.host))) {
+    for (const { host, at, lostS } of this.#losses.filter(
+      (each) => isEsxi(each.host) || members.includes(each.host),
+    )) {
       const claim = said
         .filter((each) => each.host === host)
         .sort((one, other) => Math.abs(one.at - at) - Math.abs(other.at - at))[0];

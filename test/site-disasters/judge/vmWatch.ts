@@ -198,7 +198,10 @@ export class VmWatch {
 
   /** The writes that this copy lacks, if it may be a replica of the VM whose host has failed. */
   #lostBy(copy: Copy | Start): number[] {
-    if (this.replica?.isCutOff !== true || !copy.disk.includes(':')) return [];
+    const mayBeReplica = !isEsxi(this.last.host)
+      ? copy.disk.includes(':')
+      : copy.platform === 'esxi' || /-[\da-f]{6}-sda\.qcow2$/.test(copy.disk);
+    if (this.replica?.isCutOff !== true || !mayBeReplica) return [];
     const writes: number[] = [];
     for (let state = this.#state; state !== stateOf(copy); state = this.#writtenAfter.get(state) ?? 0) {
       if (state === 0) return [];

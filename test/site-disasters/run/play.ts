@@ -104,8 +104,9 @@ class Game {
     const target = members[1] ?? 'n1';
     if (traits.has('protected')) this.#do('protect');
     for (const { name } of vms.filter(({ replica }) => replica !== undefined)) {
-      this.#do('replicate', name, 'any');
-      await this.#wait('30s');
+      await this.#wait(traits.has('esxi') ? '10s' : '0s');
+      this.#do('replicate', name, traits.has('replica-on-kvm') ? target : 'any');
+      await this.#wait(traits.has('esxi') ? '50s' : '30s');
     }
     for (const { name, last } of vms)
       if (name === 'web' && traits.has('ready')) this.#do('prepare', name, target, 'shared');

@@ -39,6 +39,15 @@ export const vmwareShots: readonly Shot[] = [
     hash,
     act: (page) => choose(page, 'accounting', 'Failover to KVM'),
   },
+  {
+    name: 'vmware-replica',
+    scenario: 'vmwareProtected',
+    hash,
+    act: async (page) => {
+      await choose(page, 'accounting', 'Replica');
+      await page.getByLabel('Host for the replica').selectOption({ index: 2 });
+    },
+  },
   { name: 'vmware-incident', scenario: 'esxiFailed', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'vmware-found', scenario: 'esxiFound', hash: '#/hosts' },
   {

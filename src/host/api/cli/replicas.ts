@@ -9,16 +9,21 @@ import {
   type ReplicaWish,
   replicaChangeSchema,
   shortestIntervalS,
+  shortestVmwareIntervalS,
   usualLossS,
+  wishFor,
 } from '../../../contract/vm/replicas.ts';
 import { type NamedVm } from '../../copies/entry.ts';
 import { poll } from '../../copies/poll.ts';
 import { utcTime } from '../../copies/words.ts';
 import { allTold } from '../../history/note.ts';
+import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
 import { heldReplicas, oldDisks } from '../../replicas/records.ts';
-import { changeReplicaSettings, replicaSettings } from '../../replicas/settings.ts';
-import { readSending, replicaTrouble } from '../../replicas/status.ts';
+import { replicaSettings } from '../../replicas/settings.ts';
+import { readSending, replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
 import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
+import { keptVms } from '../../vmware/hosts/keptVms.ts';
+import { acceptLoss } from '../../vmware/recovery/acceptLoss.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './backup/context.ts';
 
@@ -26,6 +31,7 @@ interface AddFlags {
   every?: number;
   mayLose?: number;
   to?: string;
+  folder?: string;
 }
 
 function seconds(text: string): number {
@@ -69,8 +75,9 @@ export function addReplicaCommands(program: Command, context: HostContext): void
         host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
       );
       const hosts = [...answers.values()].sort((one, other) => one.host.localeCompare(other.host));
+      const { vms, vmware } = await replicaSettings(host);
       const lines = [
-        ...Object.entries((await replicaSettings(host)).vms).map(([uuid, wish]) => lineOf(uuid, wish, hosts)),
+        ...Object.entries({ ...vmware, ...vms }).map(([uuid, wish]) => lineOf(uuid, wish, hosts)),
         ...hosts.flatMap((each) =>
           each.old.map(
             ({ name, files, until }) =>
@@ -89,18 +96,34 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     });
   replica
     .command('add <vm>')
-    .description('replicate a VM of this host, or change how')
-    .option('--every <time>', 'the interval; 10s at first', seconds)
+    .description('replicate a VM of this host, or of an ESXi host that it looks after; or change how')
+    .option('--every <time>', 'the interval; 10s at first, or 5min on ESXi', seconds)
     .option(
       '--may-lose <time>',
       'a failover that would lose more waits for an admin; 5min or three intervals at first',
       seconds,
     )
     .option('--to <host>', 'the host for the replica; "any" lets Minime choose')
-    .action(async (given: string, { every, mayLose, to }: AddFlags) => {
-      const { uuid, name } = named(given, await host.hypervisor.vms(), 'VM');
-      const before = (await replicaSettings(host)).vms[uuid];
-      const intervalS = every ?? before?.intervalS ?? shortestIntervalS;
+    .option('--folder <path>', 'for a VM on ESXi whose replica is on a Linux host: where its disks go')
+    .action(async (given: string, { every, mayLose, to, folder }: AddFlags) => {
+      const {
+        uuid,
+        name,
+        host: from,
+      } = named<NamedVm & { host?: string }>(
+        given,
+        [...(await keptVms(host)), ...(await host.hypervisor.vms())],
+        'VM',
+      );
+      if (from === undefined && folder !== undefined)
+        throw new MinimeError({
+          kind: 'invalid-input',
+          message: `${name} is on KVM, so its replica gets the paths of its disks.`,
+          remedy: 'Leave --folder out.',
+        });
+      const before = wishFor(await replicaSettings(host), { uuid, from });
+      const intervalS =
+        every ?? before?.intervalS ?? (from === undefined ? shortestIntervalS : shortestVmwareIntervalS);
       const wish = {
         name,
         intervalS,
@@ -108,7 +131,17 @@ export function addReplicaCommands(program: Command, context: HostContext): void
         peer: to === 'any' ? undefined : (to ?? before?.peer),
       };
       await change(
-        { vms: { [uuid]: wish } },
+        from === undefined
+          ? { vms: { [uuid]: wish } }
+          : {
+              vms: {},
+              vmware: {
+                [uuid]: {
+                  ...wish,
+                  folder: folder ?? (wish.peer === before?.peer ? before?.folder : undefined),
+                },
+              },
+            },
         `${name} is being replicated. "vmcl replica list" shows how far that is.`,
       );
     });
@@ -117,7 +150,8 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .description('end the replication of a VM, and delete its replica')
     .option(...yes)
     .action(async (given: string, flags: { yes?: boolean }) => {
-      const wishes = Object.entries((await replicaSettings(host)).vms).map(([uuid, wish]) => ({
+      const { vms, vmware } = await replicaSettings(host);
+      const wishes = Object.entries({ ...vmware, ...vms }).map(([uuid, wish]) => ({
         uuid,
         name: wish.name,
       }));
@@ -127,7 +161,10 @@ export function addReplicaCommands(program: Command, context: HostContext): void
           `The replica of ${name} would be deleted, and the VM would stay down if its host fails.`,
           unchanged,
         );
-      await change({ vms: { [uuid]: null } }, `${name} is no longer replicated.`);
+      await change(
+        uuid in vms ? { vms: { [uuid]: null } } : { vms: {}, vmware: { [uuid]: null } },
+        `${name} is no longer replicated.`,
+      );
     });
   replica
     .command('limit <MiB/s>')
@@ -135,20 +172,33 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .action((rate: string) => change({ vms: {}, limit: Number(rate) }, 'The limit is set.'));
   replica
     .command('start <vm>')
-    .description('start a VM whose host is off from its replica on this host, whatever that loses')
+    .description(
+      'start a VM whose host is off from its replica on this host, whatever that loses; for one on ESXi, run it on the keeper',
+    )
     .option(...yes)
     .action(async (given: string, flags: { yes?: boolean }) => {
-      const { uuid, name } = named(given, await heldReplicas.all(host), 'replica of');
-      const { lossS, warning } = await startReplica(host, { uuid });
+      const { uuid, name } = named<NamedVm>(
+        given,
+        [...(await replicatedOnEsxi(host)), ...(await heldReplicas.all(host))],
+        'replica of',
+      );
+      const onEsxi = await acceptLoss(host, { uuid });
+      const { lossS, warning } = onEsxi ?? (await startReplica(host, { uuid }));
       if (flags.yes !== true)
         return say(
           `${name} would lose up to ${lossInWords(lossS)} of its last writes.`,
           ...(warning === undefined ? [] : [warning]),
           unchanged,
         );
-      await startReplica(host, { uuid, acceptedS: lossS, by: await adminHere(host) });
+      await (onEsxi === undefined ? startReplica : acceptLoss)(host, {
+        uuid,
+        acceptedS: lossS,
+        by: await adminHere(host),
+      });
       await allTold(host);
-      say(`${name} runs, and has lost up to ${lossInWords(lossS)}.`);
+      say(
+        `${name} ${onEsxi === undefined ? 'runs, and has lost' : 'is being started, and loses'} up to ${lossInWords(lossS)}.`,
+      );
     });
   replica
     .command('discard <vm>')
@@ -186,12 +236,15 @@ function named<T extends NamedVm>(given: string, all: readonly T[], what: string
 }
 
 function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection[]): string {
-  for (const { host, sent } of hosts) {
+  for (const { host, sent, onEsxi } of hosts) {
     const vm = sent.find((each) => each.uuid === uuid);
     if (vm === undefined) continue;
+    const found = onEsxi?.[uuid];
+    if (found?.isFenced === true)
+      return `${vm.name}: ${vm.from} is off. ${found.lossS === undefined ? 'No replica could start.' : `Its replica on ${found.host} would lose ${lossInWords(found.lossS)}.`}`;
     const trouble = replicaTrouble(wish, vm);
     return [
-      `${vm.name} on ${host}:`,
+      `${vm.name} on ${vm.from ?? host}:`,
       vm.lossS !== undefined && `Its replica on ${vm.peer} would lose ${lossInWords(vm.lossS)}.`,
       vm.copying && `Copying to ${vm.copying.to}, ${Math.floor(100 * vm.copying.share)} %.`,
       trouble === undefined ? vm.error?.message : inSentences(trouble),

@@ -33,7 +33,7 @@ import { setNotifications } from '../../notify/settings.ts';
 import { acknowledge, withdrawAcknowledgement } from '../../policy/acknowledged.ts';
 import { setPolicy } from '../../policy/policy.ts';
 import { checkTrial } from '../../protection/trials/check.ts';
-import { changeReplicaSettings } from '../../replicas/settings.ts';
+import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
 import { askToCancel } from '../../run-files/selfTest.ts';
 import { startSelfTest } from '../../self-test/calls.ts';
 import { roundTrip } from '../../sync/roundTrip.ts';
@@ -52,6 +52,7 @@ import { migrationTargets } from '../../vm-actions/targets.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
 import { orderMoves } from '../../vmware/moves/orders.ts';
+import { acceptLoss } from '../../vmware/recovery/acceptLoss.ts';
 import {
   beginEsxiDrill,
   chooseKvm,
@@ -130,7 +131,8 @@ export function consoleHandlers(
     'copies.decide': (decision) => done(decideCopy(host, decision)),
     'copies.stop': (request) => done(stopCopy(host, request)),
     'replica.set': (change) => done(changeReplicaSettings(host, change, change.by)),
-    'replica.start': (request) => startReplica(host, request),
+    'replica.start': async (request) =>
+      (await acceptLoss(host, request)) ?? (await startReplica(host, request)),
     'replica.discard': ({ uuid, by }) => done(discardOldDisks(host, uuid, by)),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
     'vm.snapshots': async ({ uuid }) => ({ snapshots: await host.hypervisor.snapshots.list(uuid) }),

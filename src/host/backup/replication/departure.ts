@@ -1,5 +1,6 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import { shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { standingOf } from '../../copies/entry.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
@@ -10,8 +11,9 @@ import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { heldReplicas, replicaSources } from '../../replicas/records.ts';
 import { hasFile, moveFile } from '../targets/replica/replicaFiles.ts';
+import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
-import { makePass, replicaXml, trackingId } from './pass.ts';
+import { makePass } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
@@ -36,19 +38,17 @@ export async function coverDisks(
   )
     throw replicaInUse();
   const { disks } = source;
-  const links = new PeerLinks(platform);
+  const links = new PeerLinks(host.clock, (name) => replication.reach(name));
+  const of = { vm, disks, run: (await replication.writeMarks()).get(vm.name)?.run };
   const order = {
-    vm,
-    disks,
-    to,
     signal,
     peer: links.to(to),
-    run: (await replication.writeMarks()).get(vm.name)?.run,
+    intervalS: shortestIntervalS,
     beforeSending: async () => undefined,
   };
   try {
     // Most failures show here, before backups lose their tracking.
-    if ((await makePass(platform, order)).base.isBehind) throw replicaInUse();
+    if ((await makePass(host, await kvmSource(platform, of, to), order)).base.isBehind) throw replicaInUse();
     const move = {
       to,
       moment: await momentNow(host),
@@ -56,7 +56,11 @@ export async function coverDisks(
     };
     await replicaSources.write(host, { ...source, move });
     await replication.cover(uuid, disks, trackingId(await nodeNameOf(host), to));
-    const { pass, base } = await makePass(platform, { ...order, coveredXml: move.xml });
+    const { pass, base } = await makePass(
+      host,
+      await kvmSource(platform, { ...of, coveredXml: move.xml }, to),
+      order,
+    );
     if (base.isBehind) throw replicaInUse();
     await replicaSources.write(host, { ...source, move: { ...move, base } });
     return pass;

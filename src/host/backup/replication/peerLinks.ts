@@ -1,28 +1,27 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { hourMs } from '../../../util/units.ts';
+import { type Clock } from '../../ports/clock.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
-import { type Replicating } from './ports.ts';
 
 /** A receiver on dead storage never answers. Only a commit, which applies the log, may take longer. */
 const answerMs = { usual: 150_000, commit: hourMs };
 
 /** One connection to each peer, opened anew after a failure. */
 export class PeerLinks {
-  readonly #platform: Replicating;
+  readonly #clock: Clock;
+  readonly #reach: (name: string) => Promise<ReplicaPeer>;
   readonly #open = new Map<string, Promise<ReplicaPeer>>();
 
-  constructor(platform: Replicating) {
-    this.#platform = platform;
+  constructor(clock: Clock, reach: (name: string) => Promise<ReplicaPeer>) {
+    this.#clock = clock;
+    this.#reach = reach;
   }
 
   /** A pass stays on its connection. `signal` ends the wait for an answer. */
   to(name: string, signal?: AbortSignal): ReplicaPeer {
-    const {
-      host: { clock },
-      replication,
-    } = this.#platform;
-    const opening = this.#open.get(name) ?? replication.reach(name);
+    const clock = this.#clock;
+    const opening = this.#open.get(name) ?? this.#reach(name);
     this.#open.set(name, opening);
     const close = (): void => {
       if (this.#open.get(name) === opening) this.#open.delete(name);
@@ -41,7 +40,8 @@ export class PeerLinks {
           { clock, message: `${name} does not answer. Its storage may hang.` },
         );
         asking.catch((error: unknown) => {
-          if (['unreachable', 'timeout'].includes(toErrorInfo(error).kind)) close();
+          if (['unreachable', 'timeout', 'auth-failed', 'host-key-changed'].includes(toErrorInfo(error).kind))
+            close();
         });
         return new Promise((resolve, reject) => {
           const giveUp = (): void => reject(signal?.reason as Error);

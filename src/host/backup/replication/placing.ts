@@ -15,6 +15,7 @@ import {
   mustBeFreePath,
   removeFile,
 } from '../targets/replica/replicaFiles.ts';
+import { localStore } from '../targets/replica/store.ts';
 import { overlayOf, type Replicating } from './ports.ts';
 
 /* A replica becomes the VM's disks. The caller holds `replicaLock`. */
@@ -22,12 +23,13 @@ import { overlayOf, type Replicating } from './ports.ts';
 export async function placeReplica(
   platform: Replicating,
   { vm: uuid, mark, isMove, resumes }: BackupWorkParams<'place-replica'>,
+  translatedXml?: string,
 ): Promise<void> {
   const { host, images, replication } = platform;
   const found = await heldReplicas.read(host, uuid);
   if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
-  const held = await withLogApplied(platform, found);
-  const { xml } = (await openDefinition(host, uuid, held.definition)).content;
+  const held = await withLogApplied(localStore(platform), found);
+  const xml = translatedXml ?? (await openDefinition(host, uuid, held.definition)).content.xml;
   for (const { path } of held.disks) await mustBeFreePath(platform, path);
   await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: false } });
   for (const disk of held.disks) {
@@ -61,14 +63,15 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   if (wasTheVm) {
     if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
     if (isMove) await replication.uncover(uuid, disks);
-    await replicaSources.write(host, {
-      format: 1,
-      uuid,
-      name,
-      copyId: copy.id,
-      disks: disks.map(({ target, path }) => ({ target, path })),
-      peer: isMove ? held.from : undefined,
-    });
+    if (held.vmware === undefined)
+      await replicaSources.write(host, {
+        format: 1,
+        uuid,
+        name,
+        copyId: copy.id,
+        disks: disks.map(({ target, path }) => ({ target, path })),
+        peer: isMove ? held.from : undefined,
+      });
     await removeFile(images, logPathOf(held));
     return await heldReplicas.remove(host, uuid);
   }

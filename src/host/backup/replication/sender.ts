@@ -1,75 +1,101 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
-import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
-import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
-import { type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
-import { isOff } from '../../../contract/vm/vm.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
+import { shortestIntervalS, wishFor } from '../../../contract/vm/replicas.ts';
 import { pause, withTimeout } from '../../../util/time.ts';
-import { MiB, minuteMs } from '../../../util/units.ts';
-import { kvmCopyId, standingOf } from '../../copies/entry.ts';
-import { knownCopies } from '../../copies/store.ts';
-import { configOf } from '../../host.ts';
-import { type VmRecord } from '../../ports/hypervisor.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { MiB } from '../../../util/units.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
-import { readSending, sendingFile, wishedPeer } from '../../replicas/status.ts';
-import { isSharedPath } from '../../util/sharedPaths.ts';
+import { readSending, type SendingStatus, sendingFile } from '../../replicas/status.ts';
 import { Limiter } from '../run/limiter.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
-import { plannedHosts, viewOfPeers } from './choosePeer.ts';
-import { offStamp } from './pass.ts';
+import { EsxiVms } from './esxiVms.ts';
+import { KvmVms } from './kvmVms.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 import { ReplicaUpkeep } from './upkeep.ts';
-import { type SenderParts, type Sighted, VmSender } from './vmSender.ts';
+import { assignedIn, type ReplicatedVms, type SenderParts, type Sighted, VmSender } from './vmSender.ts';
 
 const roundMs = shortestIntervalS * 1000;
 /** A peer that is slower delays no other. */
 const answerMs = 2000;
-const askPeersEveryMs = 10 * minuteMs;
 
-/** Sends the passes of all replicated VMs of this host, and tidies up, until `signal` is aborted. */
+/** Sends the passes of all replicated VMs that this host has or looks after, and tidies up, until `signal` is aborted. */
 export async function replicate(platform: Replicating, signal: AbortSignal): Promise<void> {
   const { host } = platform;
   setMaxListeners(0, signal);
   await host.exclusively('backup-replication', async () => {
-    const [sender, upkeep] = [new Sender(platform, signal), new ReplicaUpkeep(platform, signal)];
+    const [display, upkeep, earlier] = [
+      sendingFile(host),
+      new ReplicaUpkeep(platform, signal),
+      await readSending(host),
+    ];
+    let limit: { mib: number; limiter: Limiter } | undefined;
+    const shared: Shared = {
+      platform,
+      signal,
+      pace: async (bytes, stop) => await limit?.limiter.take(bytes, stop),
+      onChange: () => void display.show(senders.flatMap((sender) => sender.statuses)),
+    };
+    // Each has its own rounds and lanes, so that neither ages for the other.
+    const senders: Sender[] = [
+      new Sender(
+        shared,
+        new KvmVms(platform),
+        earlier.filter(({ from }) => from === undefined),
+      ),
+      new Sender(
+        shared,
+        new EsxiVms(platform),
+        earlier.filter(({ from }) => from !== undefined),
+      ),
+    ];
+    const repeat = async (work: () => Promise<void>): Promise<void> => {
+      while (!signal.aborted) await Promise.all([pause(host.clock, roundMs, { signal }), work()]);
+    };
+    const tend = async (): Promise<void> => {
+      upkeep.look();
+      const { limit: mib } = await replicaSettings(host);
+      if (mib !== limit?.mib) limit = { mib, limiter: new Limiter(mib * MiB, host.clock) };
+    };
     // With it, definitions are read only when they have changed.
     const watch = host.hypervisor.watch(() => undefined);
     try {
-      while (!signal.aborted) {
-        const next = pause(host.clock, roundMs, { signal });
-        upkeep.look();
-        await sender.round().catch((error: unknown) => sender.failed(error));
-        await next;
-      }
+      await Promise.all([
+        repeat(tend),
+        ...senders.map((sender) =>
+          repeat(() => sender.round().catch((error: unknown) => sender.failed(error))),
+        ),
+      ]);
     } finally {
       watch.stop();
-      await sender.end();
+      await Promise.all(senders.map((sender) => sender.end()));
     }
   });
 }
 
+type Shared = Pick<SenderParts, 'platform' | 'signal' | 'pace' | 'onChange'>;
+
 class Sender {
   readonly #parts: SenderParts;
+  readonly #kind: ReplicatedVms;
   readonly #vms = new Map<string, VmSender>();
-  #limit = { mib: -1, limiter: undefined as Limiter | undefined };
-  #askedAt: number;
-  #judged = '';
+  /** What the last sender has shown, until the first round. */
+  #earlier: SendingStatus[];
 
-  constructor(platform: Replicating, signal: AbortSignal) {
-    const display = sendingFile(platform.host);
-    this.#askedAt = platform.host.clock.elapsed();
+  constructor(shared: Shared, kind: ReplicatedVms, earlier: SendingStatus[]) {
+    this.#kind = kind;
+    this.#earlier = earlier;
     this.#parts = {
-      platform,
-      signal,
-      links: new PeerLinks(platform),
+      ...shared,
+      links: new PeerLinks(shared.platform.host.clock, (name) => kind.reach(name)),
       lanes: { short: pLimit(3), long: pLimit(1), choosing: pLimit(1) },
-      pace: async (bytes, stop) => await this.#limit.limiter?.take(bytes, stop),
-      assigned: () => new Map([...this.#vms].map(([uuid, { peers }]) => [uuid, peers.at(-1)])),
-      onChange: () => void display.show([...this.#vms.values()].map(({ status }) => status)),
+      assigned: () => assignedIn(this.#vms),
     };
+  }
+
+  get statuses(): SendingStatus[] {
+    return [...this.#earlier, ...[...this.#vms.values()].map(({ status }) => status)];
   }
 
   async round(): Promise<void> {
@@ -102,6 +128,7 @@ class Sender {
       const pass = sender.look(seen);
       if (pass !== undefined) peer?.idle.push({ uuid: seen.vm.uuid, pass });
     }
+    this.#earlier = [];
     for (const { link, idle: vms } of [...looked.values()].filter(({ idle }) => idle.length > 0)) {
       const answer = await withTimeout(link.ask('unchanged', { vms }), answerMs, { clock }).catch(
         () => undefined,
@@ -124,95 +151,37 @@ class Sender {
   }
 
   async #sight(): Promise<[VmSender, Sighted][]> {
-    const { host, images, replication } = this.#parts.platform;
-    const [settings, record, { nodeName, sharedFolders = [], dispatch }, mounts] = await Promise.all([
-      replicaSettings(host),
-      knownCopies(host),
-      configOf(host),
-      host.machine.mounts(),
-    ]);
-    if (settings.limit !== this.#limit.mib)
-      this.#limit = { mib: settings.limit, limiter: new Limiter(settings.limit * MiB, host.clock) };
-    const all = await host.hypervisor.vms();
-    const own = all.filter(
-      (vm) =>
-        vm.uuid in settings.vms &&
-        vm.persistent &&
-        standingOf(record.get(vm.uuid), kvmCopyId(vm.spec.copyMark)) === 'current',
-    );
+    const settings = await replicaSettings(this.#parts.platform.host);
+    const all = await this.#kind.sight(settings, this.#vms);
     for (const [uuid, sender] of this.#vms) {
-      if (sender.working !== undefined || own.some((vm) => vm.uuid === uuid)) continue;
+      if (
+        sender.working !== undefined ||
+        all.some(({ vm, from }) => vm.uuid === uuid && from === sender.status.from)
+      )
+        continue;
       this.#vms.delete(uuid);
-      for (const vm of all.filter((each) => each.uuid === uuid && !(uuid in settings.vms)))
-        await sender.endTracking(vm);
+      if (wishFor(settings, sender.status) === undefined) await sender.endTracking();
     }
-    if (own.length === 0) return [];
-    this.#judgePeers().catch((error: unknown) =>
-      host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
+    return await Promise.all(
+      all.map(async (seen) => [this.#vms.get(seen.vm.uuid) ?? (await this.#add(seen)), seen]),
     );
-    const marks = await replication.writeMarks();
-    const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<[VmSender, Sighted]> => {
-      const sender = this.#vms.get(vm.uuid) ?? (await this.#add(vm));
-      const local = localDisksOf(vm.spec, (path) => isSharedPath(path, { mounts, sharedFolders }));
-      const { run, writes = await offStamp(images, local.disks).catch(() => '') } = marks.get(vm.name) ?? {};
-      const generation = record.get(vm.uuid)?.current?.id;
-      sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
-      return [
-        sender,
-        {
-          ...local,
-          vm,
-          wish,
-          run,
-          generation,
-          obstacle: local.obstacle ?? whyNotNow(vm, run),
-          mark: [generation, vm.definitionHash, run, writes].join(),
-          wanted: [await wishedPeer(host, vm.uuid), wish.peer].find(
-            (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
-          ),
-        },
-      ];
-    };
-    return await Promise.all(own.map((vm) => sight(vm, settings.vms[vm.uuid] as ReplicaWish)));
-  }
-
-  /** Finds the VMs that their peers could not run. No round waits for that. */
-  async #judgePeers(): Promise<void> {
-    const { host } = this.#parts.platform;
-    const assigned = this.#parts.assigned();
-    const isNew = [...assigned].join() !== this.#judged;
-    if (host.clock.elapsed() - this.#askedAt < (isNew ? minuteMs : askPeersEveryMs)) return;
-    [this.#askedAt, this.#judged] = [host.clock.elapsed(), [...assigned].join()];
-    const view = await viewOfPeers(host);
-    const planned = plannedHosts(view, assigned);
-    for (const [uuid, sender] of this.#vms) {
-      const peer = view.surveys.find((each) => each.host === sender.status.peer);
-      sender.isPeerUnfit =
-        peer !== undefined &&
-        (planned.get(uuid) === null ||
-          peer.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined);
-    }
   }
 
   /** Goes on from what an earlier sender has shown. */
-  async #add({ uuid, name }: VmRecord): Promise<VmSender> {
+  async #add({ vm: { uuid, name }, from }: Sighted): Promise<VmSender> {
     const { host } = this.#parts.platform;
-    const { peer } = (await replicaSources.read(host, uuid)) ?? {};
-    const { at } = (await readSending(host)).find((each) => each.uuid === uuid && each.peer === peer) ?? {};
-    const sender = new VmSender(this.#parts, { uuid, name, peer, at, sent: 0 });
+    const shown = this.#earlier.find((each) => each.uuid === uuid && each.from === from);
+    this.#earlier = this.#earlier.filter((each) => each !== shown);
+    const { peer } = (from === undefined ? await replicaSources.read(host, uuid) : shown) ?? {};
+    const sender = new VmSender(this.#parts, {
+      uuid,
+      name,
+      from,
+      peer,
+      at: shown?.peer === peer ? shown?.at : undefined,
+      sent: 0,
+    });
     this.#vms.set(uuid, sender);
     return sender;
   }
-}
-
-function whyNotNow(
-  { spec, state, pause: paused, unreadable }: VmRecord,
-  run: string | undefined,
-): ErrorInfo | undefined {
-  if (unreadable !== undefined) return { kind: 'storage', message: unreadable };
-  if (disksFromPoints(spec.disks).length > 0)
-    return { kind: 'busy', message: 'It still runs from its restore point.' };
-  return paused?.reason === 'busy' || isOff(state) !== (run === undefined)
-    ? { kind: 'busy', message: 'It is being started, stopped or saved.' }
-    : undefined;
 }

@@ -1,21 +1,18 @@
-import { toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
-import { dayMs, minuteMs } from '../../../util/units.ts';
+import { wishFor } from '../../../contract/vm/replicas.ts';
 import { standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
+import { nodeNameOf } from '../../host.ts';
 import { disksLock, givingWay, replicaInUse, replicaLock } from '../../replicas/locks.ts';
-import { momentOf } from '../../replicas/loss.ts';
 import { type Held, heldReplicas, oldDisks, replicaSources } from '../../replicas/records.ts';
 import { isGivenUp, replicaSettings } from '../../replicas/settings.ts';
+import { isReplaced, logTrouble, unusedMs } from '../../replicas/unneeded.ts';
+import { removeOldLogs } from '../targets/replica/datastoreStore.ts';
 import { deleteReplica } from '../targets/replica/replicaFiles.ts';
 import { settleDeparture } from './departure.ts';
 import { retireCopy, tendOldDisks } from './oldCopies.ts';
 import { settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
-
-/** A replica that gets passes is never that old. */
-const unusedMs = 10 * minuteMs;
 
 /** Finishes what failovers and moves have left, and deletes the replicas that nobody needs. */
 export class ReplicaUpkeep {
@@ -37,46 +34,37 @@ export class ReplicaUpkeep {
     const locked = (uuid: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
       givingWay(host, replicaLock(uuid), { occupied: replicaInUse(), signal: this.#signal }, work);
     this.#once('own VMs', () => retireCopies(platform));
+    this.#once('logs', () => removeOldLogs(platform));
     this.#once('old disks', async () => {
       for (const { uuid, sets } of await oldDisks.all(host))
         if (sets.some(({ isSeed, until }) => isSeed || host.clock.now() > until))
           await locked(uuid, (signal) => tendOldDisks(platform, uuid, signal)).catch(logTrouble(host));
     });
     this.#once('replicas', async () => {
-      const { vms } = await replicaSettings(host);
+      const settings = await replicaSettings(host);
       for (const held of await heldReplicas.all(host)) {
-        const { uuid } = held;
+        const { uuid, vmware } = held;
         const remove = async (): Promise<void> => {
           if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
         };
         if (held.taken !== undefined)
           this.#once(uuid, () => locked(uuid, () => settleReplica(platform, uuid)));
-        else if (await (uuid in vms ? this.#isReplaced(held) : isGivenUp(host, uuid)))
+        else if (
+          await (wishFor(settings, { uuid, from: vmware?.host }) === undefined
+            ? isGivenUp(host, uuid, vmware !== undefined)
+            : this.#isReplaced(held))
+        )
           this.#once(uuid, () => locked(uuid, remove));
       }
     });
   }
 
-  /** True if the VM has a newer replica on another host. A seed waits a week for the VM to come home. */
   async #isReplaced(held: Held): Promise<boolean> {
     const { host } = this.#platform;
     if (host.clock.elapsed() - (this.#askedAt.get(held.uuid) ?? Number.NEGATIVE_INFINITY) < unusedMs)
       return false;
     this.#askedAt.set(held.uuid, host.clock.elapsed());
-    const ageMs = host.clock.now() - (await momentOf(host, held)).at;
-    const holder = (await knownCopies(host)).get(held.uuid)?.current?.copy.host;
-    if (holder === undefined || ageMs < (held.generation === '' ? 7 * dayMs : unusedMs)) return false;
-    const self = await nodeNameOf(host);
-    const { sent = [] } =
-      (await host.peers.call(holder, 'replica.list', {}, { timeoutMs: 10_000 }).catch(() => undefined)) ?? {};
-    return sent.some(
-      ({ uuid, peer, lossS, copying, error }) =>
-        uuid === held.uuid &&
-        peer !== self &&
-        (copying ?? error) === undefined &&
-        lossS !== undefined &&
-        lossS * 1000 < ageMs,
-    );
+    return await isReplaced(host, held, await nodeNameOf(host));
   }
 
   #once(key: string, work: () => Promise<void>): void {
@@ -87,13 +75,6 @@ export class ReplicaUpkeep {
       .finally(() => this.#running.delete(key));
   }
 }
-
-const logTrouble =
-  (host: Host) =>
-  (error: unknown): void => {
-    if (!['busy', 'cancelled'].includes(toErrorInfo(error).kind))
-      host.log.warn({ error }, 'cannot tidy up after a replica; retrying');
-  };
 
 /** Looks after the disks of replicated VMs that have left this host, or were about to. */
 export async function retireCopies(platform: Replicating): Promise<void> {

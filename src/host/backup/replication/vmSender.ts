@@ -1,20 +1,17 @@
 import { setMaxListeners } from 'node:events';
 import type { LimitFunction } from 'p-limit';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import { isSameJson } from '../../../contract/stored/unknownFields.ts';
-import { type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
+import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { hourMs, minuteMs } from '../../../util/units.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
+import { type NamedVm } from '../../copies/entry.ts';
 import { explained } from '../../linux/libvirt/explained.ts';
-import { type VmRecord } from '../../ports/hypervisor.ts';
-import { type LocalDisks } from '../../replicas/localDisks.ts';
 import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
-import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { type SendingStatus } from '../../replicas/status.ts';
+import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { type Assigned, choosePeer } from './choosePeer.ts';
-import { makePass, type PassResult } from './pass.ts';
+import { makePass, type PassResult, type PassSource } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
-import { overlayOf, type Replicating } from './ports.ts';
+import { type Replicating } from './ports.ts';
 
 /** A peer that only reboots keeps its replicas. */
 const replacedAfterMs = 10 * minuteMs;
@@ -34,8 +31,11 @@ export interface SenderParts {
 }
 
 /** A VM as a round has found it. */
-export interface Sighted extends LocalDisks {
-  vm: VmRecord;
+export interface Sighted {
+  vm: NamedVm;
+  /** Its ESXi host. */
+  from?: string;
+  obstacle: ErrorInfo | undefined;
   wish: ReplicaWish;
   run: string | undefined;
   generation: string | undefined;
@@ -43,7 +43,24 @@ export interface Sighted extends LocalDisks {
   mark: string;
   /** Where a move or an admin wants the replica. */
   wanted: string | undefined;
+  /** The least time from one snapshot to the next, also after a failure. */
+  restMs: number;
+  choosePeer(links: PeerLinks, among: { assigned: Assigned; except: string | undefined }): Promise<string>;
+  source(to: string): Promise<PassSource>;
+  /** Called before and after each pass, with the host that has its replica. */
+  record?(peer: string | undefined): Promise<void>;
+  endTracking?(checkpoint: string): Promise<void>;
 }
+
+/** Those of one platform. */
+export interface ReplicatedVms {
+  reach(peer: string): Promise<ReplicaPeer>;
+  /** `senders`: by UUID. */
+  sight(settings: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<Sighted[]>;
+}
+
+export const assignedIn = (senders: ReadonlyMap<string, VmSender>): Assigned =>
+  new Map([...senders].map(([uuid, { peers }]) => [uuid, peers.at(-1)]));
 
 /** Keeps the replica of one VM up to date. While another peer gets a new one, the old one is renewed too. */
 export class VmSender {
@@ -58,6 +75,7 @@ export class VmSender {
   #next: string | undefined;
   #failingSince: number | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
+  #restUntil = 0;
 
   constructor(parts: SenderParts, status: SendingStatus) {
     this.#parts = parts;
@@ -78,6 +96,7 @@ export class VmSender {
     const isSameRun = this.seen?.run === seen.run;
     this.seen = seen;
     this.status.name = seen.vm.name;
+    if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
     const last = this.#last.get(peer);
     if (
       last?.mark !== undefined &&
@@ -108,19 +127,20 @@ export class VmSender {
     if (at === undefined) return;
     Object.assign(this.status, { at, error: undefined });
     this.#renewedAt = this.#parts.platform.host.clock.elapsed();
+    this.#restUntil = this.#renewedAt + (this.seen?.restMs ?? 0);
   }
 
   /** Never rejects: a bitmap that stays costs only some memory. */
-  async endTracking(vm: VmRecord, peers = [...this.#last.keys()]): Promise<void> {
-    const { host, replication } = this.#parts.platform;
+  async endTracking(peers = [...this.#last.keys()]): Promise<void> {
+    const { host } = this.#parts.platform;
     for (const peer of peers) {
       const checkpoint = this.#last.get(peer)?.base.checkpoint;
       this.#last.delete(peer);
       if (typeof checkpoint === 'string')
-        await replication
-          .endTracking(vm, checkpoint)
+        await this.seen
+          ?.endTracking?.(checkpoint)
           .catch((error: unknown) =>
-            host.log.warn({ error, vm: vm.name }, 'cannot remove the bitmap of a replica'),
+            host.log.warn({ error, vm: this.status.name }, 'cannot remove the bitmap of a replica'),
           );
     }
   }
@@ -140,6 +160,8 @@ export class VmSender {
       for (const to of this.peers) await this.#pass(seen, to).catch(note);
     }
     const error = errors.at(-1);
+    if (error !== undefined && seen.obstacle === undefined)
+      this.#restUntil = Math.max(this.#restUntil, host.clock.elapsed() + seen.restMs / 10);
     if (signal.aborted) return;
     if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
       host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
@@ -161,7 +183,7 @@ export class VmSender {
       await lanes.choosing(async () => {
         this.#failingSince = undefined;
         this.#next = undefined;
-        const best = await choosePeer(platform, links, seen, {
+        const best = await seen.choosePeer(links, {
           assigned: assigned(),
           except:
             hasFailed && !isPeerUnfit && this.#last.get(peer ?? '')?.mark === undefined ? peer : undefined,
@@ -171,20 +193,25 @@ export class VmSender {
     if (this.#next === undefined && this.status.copying?.to !== peer) this.status.copying = undefined;
   }
 
-  #pass({ vm, disks, run, mark }: Sighted, to: string): Promise<void> {
+  #pass(seen: Sighted, to: string): Promise<void> {
+    const {
+      vm,
+      mark,
+      wish: { intervalS },
+    } = seen;
     const { platform, links, lanes, pace, signal: end } = this.#parts;
     const { host } = platform;
     const last = this.#last.get(to);
     if (last !== undefined) last.mark = undefined;
     const work = async (signal: AbortSignal): Promise<void> => {
       setMaxListeners(0, signal);
-      await this.#record(vm, disks);
+      await seen.record?.(this.status.peer);
       const [at, began] = [host.clock.now(), host.clock.elapsed()];
-      const made = await makePass(platform, {
-        vm,
-        disks,
-        run,
-        to,
+      const made = await makePass(host, await seen.source(to), {
+        intervalS,
+        onShare: (share) => {
+          this.status.copying = { to, share };
+        },
         signal,
         peer: links.to(to, signal),
         beforeSending: (bytes) => {
@@ -192,11 +219,16 @@ export class VmSender {
           return pace(bytes, signal);
         },
         onBegun: (ageMs) => {
+          this.#restUntil = began + seen.restMs;
+          // An earlier keeper has made it.
+          if (this.status.peer === undefined && ageMs !== undefined)
+            [this.status.peer, this.#next] = [to, undefined];
           if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
         },
       });
       this.#last.set(to, { ...made, at: began, mark: made.base.cursor === undefined ? mark : undefined });
       if (made.base.isBehind) {
+        this.#restUntil = 0;
         this.status.copying = { to, share: made.share };
         if (to === this.status.peer && !made.isReady) this.status.at = undefined;
         return;
@@ -208,32 +240,12 @@ export class VmSender {
         copying: this.#next === undefined ? undefined : this.status.copying,
       });
       this.#renewedAt = began;
-      await this.#record(vm, disks);
-      await this.endTracking(
-        vm,
-        [...this.#last.keys()].filter((name) => !this.peers.includes(name)),
-      );
+      await seen.record?.(this.status.peer);
+      await this.endTracking([...this.#last.keys()].filter((name) => !this.peers.includes(name)));
     };
     const isLong = last?.base.isBehind ?? to === this.#next;
     return (isLong ? lanes.long : lanes.short)(() =>
       givingWay(host, disksLock(vm.uuid), { occupied: disksInUse(vm.name), signal: end }, work),
     );
-  }
-
-  /** Before any replica exists, so that this host knows its old copy after a failover. */
-  async #record({ uuid, name, spec }: VmRecord, disks: LocalDiskFile[]): Promise<void> {
-    const { host } = this.#parts.platform;
-    const before = await replicaSources.read(host, uuid);
-    if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
-      throw disksInUse(name);
-    const now: ReplicaSource = {
-      format: 1,
-      uuid,
-      name,
-      copyId: kvmCopyId(spec.copyMark),
-      disks,
-      peer: this.status.peer,
-    };
-    if (!isSameJson(before, now)) await replicaSources.write(host, now);
   }
 }

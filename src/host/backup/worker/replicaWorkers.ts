@@ -4,6 +4,7 @@ import { coverDisks } from '../replication/departure.ts';
 import { placeReplica, settleReplica } from '../replication/placing.ts';
 import { type Replicating } from '../replication/ports.ts';
 import { replicate } from '../replication/sender.ts';
+import { takeFromEsxi } from '../replication/takeFromEsxi.ts';
 import { retireCopies } from '../replication/upkeep.ts';
 import { done } from '../targets/remote/serveCalls.ts';
 
@@ -19,5 +20,6 @@ export const replicaWorkers = (platform: Replicating): ReplicaWorkers => ({
   'place-replica': (params) => done(placeReplica(platform, params)),
   'settle-replica': ({ vm }) => done(settleReplica(platform, vm)),
   'cover-disks': async (params, { signal }) => ({ pass: await coverDisks(platform, params, signal) }),
+  'take-vmware-replica': (params) => done(takeFromEsxi(platform, params)),
   'retire-copies': () => done(retireCopies(platform)),
 });

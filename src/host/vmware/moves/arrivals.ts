@@ -1,5 +1,6 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { type ReplicaLeave } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
 import { handOnAutostart } from '../../copies/gate.ts';
@@ -74,6 +75,7 @@ export class Arrivals {
       claimed: true,
       recordsCopy: move.claimed === true ? move.recordsCopy : true,
     });
+    if (move.replica !== undefined) return await this.#fromReplica(move, move.replica, signal);
     try {
       const to = { kind: 'in-place', folder: move.folder, start: isRunning ? 'at-once' : 'no' } as const;
       const params = {
@@ -91,6 +93,26 @@ export class Arrivals {
       if (!hasRun) return await this.#failed(move, error, vm !== undefined);
     }
     await this.#arrived(move, {});
+  }
+
+  /** Once the replica is the VM there is no other to try, so it stays here even if it does not start. The next round starts it. */
+  async #fromReplica(move: KvmMove, leave: ReplicaLeave, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#host.backupWork.do(
+        'take-vmware-replica',
+        { ...leave, vm: move.uuid, vmx: move.vmx, on: this.#self },
+        { signal },
+      );
+    } catch (error) {
+      signal.throwIfAborted();
+      if ((await currentCopyHere(this.#host, move)) === undefined)
+        await advance(this.#host, move, {
+          phase: 'failed',
+          claimed: undefined,
+          stuck: undefined,
+          error: toErrorInfo(error),
+        });
+    }
   }
 
   /** An earlier agent may have started it, and a failover taken it to another host. */

@@ -2,6 +2,7 @@ import type { Why } from '../../../contract/cluster/failover.ts';
 import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
+import { isWithinLimit } from '../../../contract/vm/replicas.ts';
 import type { PlanVm } from '../../../planner/input.ts';
 import { plan as makePlan } from '../../../planner/plan.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
@@ -10,12 +11,13 @@ import { siteHosts, vmwarePlanInput } from '../../../planner/vmware/planInput.ts
 import { minuteMs } from '../../../util/units.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { lastOpenTier, type TierMember } from '../../recovery/tiers.ts';
+import { kvmTargetOf, replicaFor } from './fromReplica.ts';
 import { asksIfMoved, entryIn, hasStorage, isMoving, type Observation, runsWell } from './observation.ts';
 import { entryOf, type FailoverState, type HostEntry, type PendingVm, recordEntryOf } from './state.ts';
 
 /** `fence`: it can start once these hosts are off. */
 export type Verdict =
-  | { kind: 'start'; host: string }
+  | { kind: 'start'; host: string; takesReplica?: true }
   | { kind: 'kvm' }
   | { kind: 'fence'; hosts: string[]; why: Why; forKvm: boolean }
   | { kind: 'down'; why: Why; reasons?: string[] };
@@ -55,7 +57,12 @@ export function decide(
       const home = all.find((each) => each.name === vm.from);
       if (host !== undefined || home === undefined)
         return { uuid, name, memory, vcpus, host: host ?? null, starting: true };
-      const { unprotected, hosts } = placesOf(vm, home, all, entryOf(failover, vm.from)?.off !== undefined);
+      const { unprotected, hosts, replica } = placesOf(
+        { ...vm, replica: replicaFor(observation, vm) },
+        home,
+        all,
+        entryOf(failover, vm.from)?.off !== undefined,
+      );
       const excludedHosts = [
         ...hosts.flatMap(({ host: other, whyNot }) =>
           whyNot === undefined ? [] : { host: other, reason: whyNot },
@@ -66,7 +73,7 @@ export function decide(
       const cpuMhz = entryIn(statuses.get(vm.from)?.state, vm.vmx)?.cpuMhz ?? 0;
       const { mhz = 0, cores = 0 } = home.state?.cpu ?? {};
       const cpuPercent = cpuMhz * mhz === 0 ? undefined : (100 * cpuMhz * cores) / mhz;
-      return { uuid, name, memory, vcpus, cpuPercent, host: null, unprotected, excludedHosts };
+      return { uuid, name, memory, vcpus, cpuPercent, host: null, unprotected, excludedHosts, replica };
     });
   const plan = makePlan({
     hosts: input.hosts.map((host) =>
@@ -89,6 +96,8 @@ export function decide(
     if (twin !== undefined) return twin;
     if (host === undefined) return lastResort(failover, observation, vm, planned as PlannedStaysDown);
     if (isOutdatedOnVmware(observation.copies, vm)) return { kind: 'down', why: replacedOnKvm };
+    if (planned?.outcome === 'start' && planned.losesS !== undefined)
+      return requireFencing(failover, observation, vm, host) ?? { kind: 'start', host, takesReplica: true };
     return (
       (vm.needs?.unlocked === true ? requireFencing(failover, observation, vm, host) : undefined) ?? {
         kind: 'start',
@@ -157,7 +166,7 @@ function lastResort(
   vm: PendingVm,
   planned: PlannedStaysDown,
 ): Verdict {
-  const { settings, statuses, now } = observation;
+  const { statuses, now } = observation;
   const reasons = [staysDownText(planned), ...planned.refused.map(refusalText)];
   const stays = {
     kind: 'down',
@@ -169,8 +178,17 @@ function lastResort(
     },
     reasons,
   } as const;
+  const replica = replicaFor(observation, vm);
+  if (replica?.host !== undefined && !isWithinLimit(replica))
+    return {
+      ...stays,
+      why: {
+        ...stays.why,
+        remedy: `Bring ${vm.from} back. Or, once it is confirmed to be off, start the VM from its replica ("vmcl replica start"), which shows what that loses.`,
+      },
+    };
   if (
-    settings.toKvm?.[vm.uuid] === undefined ||
+    kvmTargetOf(observation, vm.uuid) === undefined ||
     planned.cause === 'rule' ||
     statuses.get(vm.from)?.live !== undefined
   )

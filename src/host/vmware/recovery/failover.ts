@@ -27,6 +27,7 @@ import { lostStateMessage } from './lostState.ts';
 import { entryIn, hostsRunning, type Observation } from './observation.ts';
 import { observe } from './observe.ts';
 import { failoverOrders, obey } from './orders.ts';
+import { ReplicaOutlook } from './replicaOutlook.ts';
 import { Reports } from './reports.ts';
 import { StaleEntries } from './staleEntries.ts';
 import { Starter } from './starter.ts';
@@ -38,6 +39,7 @@ const isFailedTry = ({ failover, phase }: KvmMove): boolean => failover === true
 /** Restarts the VMs of ESXi hosts that have failed. Each round decides anew, from the state and what the hosts show. */
 export class EsxiFailover {
   readonly kvm: KvmOutlook;
+  readonly outlook: ReplicaOutlook;
   readonly #host: Host;
   readonly #journal: Journal;
   readonly #detector: FailureDetector;
@@ -58,6 +60,7 @@ export class EsxiFailover {
     this.#journal = journal;
     this.#ownUuid = ownUuid;
     this.kvm = new KvmOutlook(host);
+    this.outlook = new ReplicaOutlook(host);
     this.#detector = new FailureDetector(host, wake);
     this.#steps = new Steps(host, wake);
     this.#starter = new Starter(host, journal, this.#steps);
@@ -95,6 +98,7 @@ export class EsxiFailover {
     const journal = this.#journal;
     const { failover } = journal;
     const [copies, { vms: held }] = await Promise.all([knownCopies(host), heldAutostarts.read(host.engine)]);
+    await this.outlook.read(failover, watches, copies);
     this.#autostarts.adopt(held);
     this.#hasLostState ??= journal.isNew && settings.hosts.some((known) => known.protected);
     const isIdle = [failover.hosts, failover.stale, failover.autostart, failover.incidents, moves].every(
@@ -121,6 +125,7 @@ export class EsxiFailover {
       moves,
       statuses,
       restarts,
+      replicas: this.outlook.replicas,
       copies,
       log: host.log,
       busy: this.#steps.busy,
@@ -134,6 +139,8 @@ export class EsxiFailover {
     const hasHeard = watches.every(({ isAsked }) => isAsked) || host.clock.elapsed() - this.#began > 15_000;
     const { plan, verdicts = new Map() } =
       hasHeard && failover.down.length > 0 ? decide(failover, observation, views()) : {};
+    // It must neither be reported as down, nor go to an older restore point.
+    for (const vm of failover.down) if (this.outlook.isSought(vm.uuid)) verdicts.delete(vm);
     this.#starter.reconcile(observation, verdicts, byName);
     const runsOn = [...statuses].find(([, { state }]) =>
       state?.vms.some(({ uuid, power }) => uuid === this.#ownUuid && power === 'on'),

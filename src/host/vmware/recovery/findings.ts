@@ -2,6 +2,7 @@ import { causeText } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
 import { vmxOfCopy } from '../../copies/entry.ts';
+import { kvmTargetOf } from './fromReplica.ts';
 import type { KvmOutlook } from './kvmOutlook.ts';
 import { hostsRunning, type Observation } from './observation.ts';
 import { type Facts, type FailoverState, recordEntryOf } from './state.ts';
@@ -56,7 +57,7 @@ export function failoverFindings(
           name,
         );
     for (const { uuid, name } of wanted)
-      if (settings.toKvm?.[uuid] !== undefined && noRoom.has(uuid))
+      if (kvmTargetOf(observation, uuid) !== undefined && noRoom.has(uuid))
         found.push({
           id: 'vmware-no-room',
           severity: 'warning',
@@ -64,7 +65,8 @@ export function failoverFindings(
           subject: name,
           title: `${name} cannot fail over to KVM: no Linux host can take it.`,
           cause: noRoom.get(uuid),
-          remedy: 'Make room on a Linux host that can read its repository, or lower the memory threshold.',
+          remedy:
+            'Make room on a Linux host that has its replica or can read its repository, or lower the memory threshold.',
         });
     found.push(...unseenVms(observation, host, wanted));
     const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));

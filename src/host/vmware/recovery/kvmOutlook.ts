@@ -1,6 +1,7 @@
 import { minuteMs } from '../../../util/units.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import type { Host } from '../../host.ts';
+import { kvmTargetOf } from './fromReplica.ts';
 import { placeOnKvm, surveyLinux } from './kvmRoom.ts';
 import type { Observation } from './observation.ts';
 import type { FailoverState } from './state.ts';
@@ -24,7 +25,9 @@ export class KvmOutlook {
   reconcile(failover: FailoverState, observation: Observation): void {
     const host = this.#host;
     const { toKvm = {} } = observation.settings;
-    const groups = failover.hosts.map(({ wanted }) => wanted.filter(({ uuid }) => toKvm[uuid] !== undefined));
+    const groups = failover.hosts.map(({ wanted }) =>
+      wanted.filter(({ uuid }) => kvmTargetOf(observation, uuid) !== undefined),
+    );
     const vms = groups
       .flat()
       .map(({ uuid, memory }) => `${uuid} ${memory}`)

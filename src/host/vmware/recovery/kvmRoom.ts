@@ -4,6 +4,7 @@ import { fromSurveys } from '../../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../../planner/input.ts';
 import { plan } from '../../../planner/plan.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { kvmTargetOf } from './fromReplica.ts';
 import type { Observation } from './observation.ts';
 import type { Facts, PendingVm } from './state.ts';
 
@@ -48,7 +49,7 @@ export async function surveyLinux(host: Host): Promise<LinuxHost[]> {
  */
 export function placeOnKvm(
   linux: readonly LinuxHost[],
-  { policy, settings, now }: Pick<Observation, 'policy' | 'settings' | 'now'>,
+  { policy, now, ...known }: Pick<Observation, 'policy' | 'settings' | 'replicas' | 'now'>,
   vms: readonly (Facts & Partial<Pick<PendingVm, 'failedOn'>>)[],
   arriving: readonly Arriving[] = [],
 ): Map<string, { host: string } | { whyNot: string }> {
@@ -71,8 +72,11 @@ export function placeOnKvm(
     if (!all.has(vm.uuid) && isLinux(vm.to))
       all.set(vm.uuid, { ...figures(vm), host: vm.to, starting: true });
   for (const vm of vms) {
-    const { to = '', repository = '' } = settings.toKvm?.[vm.uuid] ?? {};
+    const { to = '', repository = '', isReplica } = kvmTargetOf(known, vm.uuid) ?? {};
     const excludedHosts = [
+      ...linux.flatMap(({ name }) =>
+        isReplica && name !== to ? { host: name, reason: 'it has no replica there' } : [],
+      ),
       ...(vm.failedOn ?? []).filter(({ until }) => until > now),
       ...linux.flatMap(({ name, lacks }) =>
         lacks.includes(repository)

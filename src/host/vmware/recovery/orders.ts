@@ -1,15 +1,22 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { drillSchema } from '../../../contract/cluster/drill.ts';
+import { needsOf } from '../../../planner/vmware/places.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import type { Host } from '../../host.ts';
 import { SharedDocument } from '../../util/sharedDocument.ts';
+import { openIncident } from './incident.ts';
 import type { Observation } from './observation.ts';
 import { close, setPhase } from './phase.ts';
 import { entryOf, type FailoverState, type PendingVm } from './state.ts';
 
 const wishSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.enum(['try-again', 'leave-off']), uuids: z.array(z.string()) }),
+  z.object({
+    kind: z.enum(['try-again', 'leave-off']),
+    uuids: z.array(z.string()),
+    acceptedS: z.number().optional(),
+  }),
   z.object({ kind: z.literal('off'), host: z.string() }),
   z.object({ kind: z.literal('drill'), host: z.string(), drill: drillSchema.optional() }),
 ]);
@@ -43,6 +50,7 @@ export function obey(failover: FailoverState, observation: Observation, orders: 
 function isDone(failover: FailoverState, observation: Observation, { at, wish }: Order): boolean {
   const { now, statuses, moves } = observation;
   if ('uuids' in wish) {
+    if (wish.acceptedS !== undefined) wantFromReplicas(failover, observation, wish.uuids);
     const hasArrived = (vm: PendingVm): boolean =>
       moves.some(({ uuid, phase }) => uuid === vm.uuid && phase === 'moved');
     const down = failover.down.filter(
@@ -56,6 +64,7 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
           setPhase(observation, vm, 'to-plan', 'an admin wants it to start');
         }
         vm.failedOn = [];
+        vm.acceptedS = wish.acceptedS ?? vm.acceptedS;
         vm.nextTry &&= now;
       }
       failover.crashes = failover.crashes.filter(({ vmx }) => !down.some((vm) => vm.vmx === vmx));
@@ -73,4 +82,25 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
   else if (status.isQuiet) entry.off ??= { at: now, how: 'confirmed by hand' };
   else return status.live !== undefined || status.showsLife;
   return true;
+}
+
+/** Enters those VMs of fenced hosts that were off, or were left off. */
+function wantFromReplicas(failover: FailoverState, observation: Observation, uuids: readonly string[]): void {
+  for (const entry of failover.hosts) {
+    const state = entry.off && observation.statuses.get(entry.name)?.state;
+    if (state === undefined) continue;
+    const vms = state.vms.filter(
+      (vm) =>
+        uuids.includes(vm.uuid) &&
+        !isOutdatedOnVmware(observation.copies, vm) &&
+        !failover.down.some(({ uuid }) => uuid === vm.uuid),
+    );
+    openIncident(
+      failover,
+      observation,
+      entry,
+      'failover',
+      vms.map((vm) => ({ ...vm, needs: needsOf(state, vm), ignoresMark: true })),
+    );
+  }
 }

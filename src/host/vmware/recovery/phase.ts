@@ -49,7 +49,7 @@ export function setPhase(
   target?: string,
 ): void {
   changePhase(transitions, log, vm, to, why);
-  Object.assign(vm, { target, held: to === 'held' ? why : undefined });
+  Object.assign(vm, { target, takesReplica: undefined, held: to === 'held' ? why : undefined });
   if (to !== 'held') vm.unread = undefined;
 }
 

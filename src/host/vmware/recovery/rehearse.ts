@@ -6,6 +6,7 @@ import { utcTime } from '../../copies/words.ts';
 import { type Host, type Log, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { rehearsedByPlan } from '../../recovery/rehearse.ts';
+import { replicatedOnEsxi } from '../../replicas/status.ts';
 import { pendingRestarts } from '../hosts/restarts.ts';
 import { kvmMoves, vmwareSettings } from '../hosts/settings.ts';
 import { actingDisk, readKeeperState } from '../keeperState.ts';
@@ -38,9 +39,13 @@ export async function rehearseLoss(
     const staysDown = (reasons: string[]): RehearsedVm => ({ uuid, name, outcome: 'stays-down', reasons });
     if (verdict.kind === 'start') return { ...byPlan, outcome: 'starts', host: verdict.host };
     if (verdict.kind === 'down') return staysDown(verdict.reasons ?? [verdict.why.cause]);
-    if (verdict.kind === 'fence' && !verdict.forKvm) return staysDown([verdict.why.cause]);
+    const { lossS } = observation.replicas.get(vm.uuid) ?? {};
+    if (verdict.kind === 'fence' && !verdict.forKvm)
+      return lossS === undefined
+        ? staysDown([verdict.why.cause])
+        : { ...byPlan, reasons: [...byPlan.reasons, `That waits until you confirm that ${target} is off.`] };
     const place = places?.get(vm.uuid) ?? { whyNot: '' };
-    const pointAt = keeper.points?.[vm.uuid];
+    const pointAt = lossS === undefined ? keeper.points?.[vm.uuid] : observation.now - 1000 * lossS;
     if (pointAt === undefined)
       return staysDown([...byPlan.reasons, 'It has no whole restore point to start on KVM.']);
     if ('whyNot' in place)
@@ -96,6 +101,7 @@ async function afterLoss(
     copies,
     statuses: new Map(statuses),
     busy: new Set(),
+    replicas: new Map((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
     runningOnKvm: new Map(),
     newId: randomUUID,
     log: noLog,

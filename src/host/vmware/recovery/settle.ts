@@ -1,7 +1,8 @@
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Generation } from '../../../contract/vm/copies.ts';
-import { isOutdatedOnVmware } from '../../copies/entry.ts';
+import { isOutdatedOnVmware, vmxOfCopy } from '../../copies/entry.ts';
 import { generationText } from '../../copies/words.ts';
+import { continueAs, noteLoss } from './fromReplica.ts';
 import { entryIn, hostsRunning, isMoving, kvmTurn, type Observation } from './observation.ts';
 import { close, reportDown, setPhase } from './phase.ts';
 import {
@@ -36,7 +37,10 @@ function settleReplaced(
 ): void {
   const host = observation.runningOnKvm.get(vm.uuid);
   const reasons = [`${generationText(current)} The old copy stays off.`];
-  if (current.cause !== 'failover') close(failover, observation, vm, 'not-wanted', { reasons });
+  const vmx = vmxOfCopy(current.copy.id);
+  if (vmx !== undefined && current.lostS !== undefined) {
+    if (!observation.busy.has(vm.vmx)) continueAs(failover, observation, vm, current, vmx);
+  } else if (current.cause !== 'failover') close(failover, observation, vm, 'not-wanted', { reasons });
   else if (host !== undefined) close(failover, observation, vm, 'elsewhere', { host, reasons });
 }
 
@@ -95,6 +99,8 @@ function settleOnKvm(
   const reason = `${error?.message ?? ''} ${error?.cause ?? ''}`.trim();
   if (phase === 'moved') {
     markStale(failover, vm.from, vm, true);
+    const current = observation.copies.get(vm.uuid)?.current;
+    if (current?.lostS !== undefined) noteLoss(failover, vm, current);
     const host = error === undefined ? to : runningOnKvm.get(vm.uuid);
     if (host !== undefined) close(failover, observation, vm, 'running', { host, reasons: notes });
     else

@@ -1,4 +1,5 @@
-import { toErrorInfo } from '../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { type ReplicaLeave } from '../../../contract/vm/replicas.ts';
 import { minuteMs } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
 import { withinStartLimit } from '../../recovery/tiers.ts';
@@ -6,6 +7,7 @@ import { type OnKvm, vmsOnKvm } from '../hosts/onKvm.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { attempt, lockLapseMs } from './attempt.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
+import { kvmTargetOf, leaveFor } from './fromReplica.ts';
 import type { Journal } from './journal.ts';
 import { kvmTurn, type Observation } from './observation.ts';
 import { type Moment, reportDown, retryAt, setPhase } from './phase.ts';
@@ -52,7 +54,7 @@ export class Starter {
       this.#reportIfLate(observation, vm, verdict.kind === 'kvm' ? 'KVM' : verdict.host);
       if (observation.busy.has(vm.vmx) || (vm.nextTry ?? 0) > observation.now) continue;
       if (verdict.kind === 'kvm') this.#toKvm(observation, vm);
-      else this.#begin(observation, vm, watches.get(verdict.host));
+      else this.#begin(observation, vm, watches.get(verdict.host), verdict.takesReplica);
     }
     this.#giveTurns(observation, [...verdicts.keys()]);
   }
@@ -89,7 +91,7 @@ export class Starter {
       });
   }
 
-  #begin(observation: Observation, vm: PendingVm, watch: HostWatch | undefined): void {
+  #begin(observation: Observation, vm: PendingVm, watch: HostWatch | undefined, takesReplica?: true): void {
     if (watch === undefined) return;
     const { failover } = this.#journal;
     const host = watch.reached.known.name;
@@ -100,9 +102,12 @@ export class Starter {
       recorded.planned ??= { host, position: failover.down.indexOf(vm) + 1 };
       failover.stale = failover.stale.filter((each) => each.host !== host || each.vm.vmx !== vm.vmx);
       setPhase(observation, vm, 'starting', `on ${host}`, host);
+      vm.takesReplica = takesReplica;
     }
     this.#steps.run({ key: vm.vmx, what: `start ${vm.name} on ${host}` }, () =>
-      this.#start(watch, vm, isFirst),
+      vm.takesReplica === true
+        ? this.#takeReplica(watch, vm, leaveFor(failover, observation, vm))
+        : this.#start(watch, vm, isFirst),
     );
   }
 
@@ -146,6 +151,36 @@ export class Starter {
       noteResult(failover, this.#moment(), vm, { known: watch.reached.known, state: watch.state }, result);
   }
 
+  /** The record of copies then shows the new copy, which starts like any VM. */
+  async #takeReplica(
+    { reached: { known }, state }: HostWatch,
+    vm: PendingVm,
+    leave: ReplicaLeave | undefined,
+  ): Promise<void> {
+    const on = known.name;
+    try {
+      const isSaved = await this.#journal.save();
+      if (leave === undefined)
+        throw new MinimeError({ kind: 'conflict', message: `${vm.from} is no longer confirmed to be off.` });
+      await this.#steps.check(() => isSaved && vm.target === on);
+      await this.#host.backupWork.do(
+        'take-vmware-replica',
+        { ...leave, vm: vm.uuid, vmx: vm.vmx, on },
+        { signal: this.#steps.signal },
+      );
+    } catch (error) {
+      const { message, cause = '' } = toErrorInfo(error);
+      if (vm.target === on)
+        noteResult(
+          this.#journal.failover,
+          this.#moment(),
+          vm,
+          { known, state },
+          { kind: 'failed', reason: `${message} ${cause}`.trim() },
+        );
+    }
+  }
+
   async #linuxHostRunning(uuid: string): Promise<string | undefined> {
     const now = this.#host.clock.elapsed();
     if (this.#kvm === undefined || now - this.#kvm.at > 5000)
@@ -155,11 +190,13 @@ export class Starter {
   }
 
   #toKvm(observation: Observation, vm: PendingVm): void {
-    const { settings, moves, now } = observation;
+    const { moves, now } = observation;
     const { failover } = this.#journal;
-    const target = settings.toKvm?.[vm.uuid];
+    const found = kvmTargetOf(observation, vm.uuid);
     // The entry of its last try must be gone, or that would count as the failure of this one.
-    if (target === undefined || moves.some((move) => move.uuid === vm.uuid && move.failover)) return;
+    if (found === undefined || moves.some((move) => move.uuid === vm.uuid && move.failover)) return;
+    const { isReplica, ...place } = found;
+    const target = { ...place, replica: isReplica && leaveFor(failover, observation, vm) };
     // One at a time, so that they are listed in restart order.
     this.#steps.run({ key: kvmTurn, what: `start ${vm.name} on KVM` }, async () => {
       try {

@@ -48,6 +48,10 @@ const pendingSchema = factsSchema.extend({
   target: z.string().optional(),
   /** Set once it is in the list of moves to KVM, or about to be. */
   toKvm: z.literal(true).optional(),
+  /** Set while the replica on `target` is becoming the VM. */
+  takesReplica: z.literal(true).optional(),
+  /** The seconds that an admin lets its replica lose. */
+  acceptedS: z.number().optional(),
   /** Set if `cleanShutdown` in its `.vmx` is not the admin's will. */
   ignoresMark: z.literal(true).optional(),
   /** Set if a start has failed, and whether that set `cleanShutdown` could not be read. */

@@ -2,6 +2,7 @@ import type { PointSummary } from '../../../contract/backups/backupStatus.ts';
 import type { PointView } from '../../../contract/backups/backupWork.ts';
 import { isGap } from '../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { type KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { isPointOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
@@ -55,7 +56,11 @@ export async function handToKvm(
     target,
     observation,
     arriving,
-  }: { target: KvmFallback; observation: Observation; arriving: readonly Arriving[] },
+  }: {
+    target: KvmFallback & Pick<KvmMove, 'replica'>;
+    observation: Observation;
+    arriving: readonly Arriving[];
+  },
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
   const { uuid, name, from, vmx } = vm;
@@ -77,7 +82,7 @@ export async function handToKvm(
       message: `${holder.name} has this VM already.`,
       remedy: 'Start it there.',
     });
-  if (point === undefined)
+  if (point === undefined && target.replica === undefined)
     throw new MinimeError({
       kind: 'not-found',
       message: `${target.repository} has no whole restore point of its present copy to start on KVM.`,
@@ -91,7 +96,7 @@ export async function handToKvm(
       remedy: `Remove that cause, or bring ${from} back.`,
     });
   const to = place.host;
-  const loss = `It starts on KVM from its restore point of ${utcTime(point.at)}. What it wrote later is only on its old disks.`;
+  const loss = `It starts on KVM from its ${point === undefined ? 'replica' : `restore point of ${utcTime(point.at)}`}. What it wrote later is only on its old disks.`;
   const move = {
     ...target,
     to,
@@ -99,7 +104,7 @@ export async function handToKvm(
     name,
     from,
     vmx,
-    point: point.name,
+    point: point?.name,
     notes: [loss],
     offAt: vm.since,
     since: host.clock.now(),

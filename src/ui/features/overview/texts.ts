@@ -132,7 +132,7 @@ const readiness = {
   noVms: 'no running VMs',
   nothing: 'nothing would be restarted',
   nothingOnEsxi: 'nothing would restart on VMware',
-  onKvm: (names: string) => `${names} would start on KVM, from a restore point`,
+  onKvm: (names: string) => `${names} would start on KVM, without the last writes`,
   silent: 'it does not answer',
   stopPlanned: 'a stop is planned, so nothing would be restarted',
   restarted: (vms: number) => `${count(vms, 'VM')} would restart`,

@@ -2,6 +2,7 @@ import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
+import { boundForKvm } from '../../../planner/vmware/planInput.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { PriorityList } from './list/PriorityList.tsx';
 import { placeText } from './list/placeText.ts';
@@ -49,7 +50,8 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   // As text, so that new load figures do not ask for a new forecast.
   const failing = failedHosts(state.failed, mayFail, running).join('\n');
   const failed = useMemo(() => (failing === '' ? [] : failing.split('\n')), [failing]);
-  const toKvm = useConsole((now) => selectVmware(now)[cluster.key]?.settings.toKvm);
+  const ofVmware = useConsole((now) => selectVmware(now)[cluster.key]);
+  const toKvm = boundForKvm(ofVmware?.hosts ?? [], Object.keys(ofVmware?.settings.toKvm ?? {}));
   const carriedTo = carry?.change ?? null;
   const preview = useMemo(() => {
     if (carriedTo === null) return policy;

@@ -1,16 +1,17 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { type HeldReplica } from '../../../contract/vm/replicas.ts';
+import { selectVmware } from '../../../health/site/vmware.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useAnswer } from '../../components/useAnswer.ts';
-import { useCall } from '../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 import { useReplicas } from './useReplicas.ts';
 
 const words = texts.start;
-type Offered = HeldReplica & { node: string };
+type Offered = HeldReplica & { node: string; on?: string | undefined };
 
 /** A button for each of these VMs whose host is out of touch, and of which another has a replica. */
 export function StartFromReplica({
@@ -24,14 +25,30 @@ export function StartFromReplica({
 }) {
   const sections = useReplicas(clusterKey);
   const [chosen, setChosen] = useState<Offered | null>(null);
+  const vmware = useConsole((state) => selectVmware(state)[clusterKey]);
+  const onEsxi = (vmware?.vms ?? []).flatMap(({ uuid, lastUuid, name, host, replica }) =>
+    replica?.lossS === undefined || host.live
+      ? []
+      : {
+          uuid: lastUuid ?? uuid,
+          name,
+          from: host.name,
+          ofVmware: true as const,
+          on: replica.host,
+          node: vmware?.keeper?.name ?? '',
+        },
+  );
   const all = sections
     .flatMap(({ host, held }) => held.map((each) => ({ ...each, node: host })))
-    .filter(({ lossS, from }) => lossS !== undefined && !sections.some(({ host }) => host === from))
+    .filter(
+      ({ lossS, from, ofVmware }) =>
+        !ofVmware && lossS !== undefined && !sections.some(({ host }) => host === from),
+    )
     .toSorted((one, other) => (one.lossS ?? 0) - (other.lossS ?? 0));
   return (
     <>
       {uuids
-        .flatMap((uuid) => all.find((each) => each.uuid === uuid) ?? [])
+        .flatMap((uuid) => [...all, ...onEsxi].find((each) => each.uuid === uuid) ?? [])
         .map((replica) => (
           <Button key={replica.uuid} variant="secondary" size="sm" onClick={() => setChosen(replica)}>
             {words.button(replica.name)}
@@ -46,7 +63,7 @@ export function StartFromReplica({
 
 function StartDialog({
   clusterId,
-  replica: { uuid, name, node, from },
+  replica: { uuid, name, node, from, on = node, ofVmware },
   close,
 }: {
   clusterId: string;
@@ -58,7 +75,7 @@ function StartDialog({
   const { answer, error } = useAnswer(() => start(), uuid);
   return (
     <ActionDialog
-      title={words.title(name, node)}
+      title={words.title(name, on)}
       action={words.action}
       isDanger
       isDisabled={answer === null}
@@ -71,7 +88,7 @@ function StartDialog({
         <ErrorNotice error={error} />
       )}
       {answer?.warning === undefined ? (
-        <p>{words.otherwise(from)}</p>
+        <p>{words.otherwise(from, ofVmware === true)}</p>
       ) : (
         <Status tone="warning">{answer.warning}</Status>
       )}

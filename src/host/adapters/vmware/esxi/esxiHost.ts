@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { ownPrefix, type VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
+import { ownFile, ownPrefix, type VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { DiskReader, VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
 import { accountOf, privateKeyOf, publicKeyOf } from '../ssh/credentials.ts';
@@ -204,6 +204,9 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     cloneDisk: (file, to, progress) => cloneDisk(host, file, to, progress),
     openFlatDisk: (file) => flatDisks.open(file),
     createDisk: (file, size) => flatDisks.create(file, size),
+    changeDisk: async (file) => await flatDisks.change(ownFile(file, host.ownPrefix)),
+    growDisk: async (file, size) => await flatDisks.grow(ownFile(file, host.ownPrefix), size),
+    removeDisk: async (file) => await flatDisks.remove(ownFile(file, host.ownPrefix)),
     close: () => host.close(),
   };
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareHost, VmwareHosts, VmwareLogin } from '../../../ports/vmware.ts';
 import { publicKeyOf } from '../ssh/credentials.ts';
-import { callOn, forwarding, plainCalls } from '../wire/forwarding.ts';
+import { callOn, forwarding, plainCalls, replicaDiskCalls } from '../wire/forwarding.ts';
 import { hostsCommand } from './calls.ts';
 import type { Esxi, EsxiOptions } from './esxiHost.ts';
 import { HostsProcess } from './hostsProcess.ts';
@@ -20,7 +20,7 @@ function inThisProcess(address: VmwareAddress, login: VmwareLogin, options: Esxi
   let host: Promise<Esxi> | undefined;
   return {
     ...forwarding(
-      [...plainCalls, 'cloneDisk', 'openDisk', 'openFlatDisk', 'createDisk'],
+      [...plainCalls, 'cloneDisk', 'openDisk', 'openFlatDisk', 'createDisk', ...replicaDiskCalls],
       async (name, given) => {
         host ??= import('./esxiHost.ts').then(({ esxiHost }) => esxiHost(address, login, options));
         return await callOn(await host, name, given);

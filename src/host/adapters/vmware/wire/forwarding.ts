@@ -25,6 +25,7 @@ export const plainCalls = [
   'removeSnapshot',
   'changedAreas',
 ] satisfies (keyof VmwareHost)[];
+export const replicaDiskCalls = ['changeDisk', 'growDisk', 'removeDisk'] satisfies (keyof VmwareHost)[];
 export type PlainCall = (typeof plainCalls)[number];
 
 /** An object with these methods, which all go to `call`. */

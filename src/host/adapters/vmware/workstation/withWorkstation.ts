@@ -1,5 +1,6 @@
+import { MinimeError } from '../../../../contract/errors.ts';
 import type { VmwareHosts } from '../../../ports/vmware.ts';
-import { callOn, forwarding, plainCalls } from '../wire/forwarding.ts';
+import { callOn, forwarding, plainCalls, replicaDiskCalls } from '../wire/forwarding.ts';
 import type { WorkstationHost } from './workstationHost.ts';
 
 /** Adds the hosts with Workstation. Their adapter is loaded when it is first used. `folder`: in memory, for SSH. */
@@ -18,6 +19,9 @@ export const withWorkstation = (esxi: VmwareHosts, folder: string): VmwareHosts 
           );
           return await callOn(await host, name, given);
         },
+      ),
+      ...forwarding(replicaDiskCalls, () =>
+        Promise.reject(new MinimeError({ kind: 'unsupported', message: 'Workstation keeps no replicas.' })),
       ),
       signsOfLife: () => other.signsOfLife(),
       close: async () => {

@@ -28,7 +28,9 @@ import {
   vmOf,
 } from './vms.ts';
 
-export type WorkstationHost = Required<Omit<VmwareHost, 'signsOfLife'>>;
+export type WorkstationHost = Required<
+  Omit<VmwareHost, 'signsOfLife' | 'changeDisk' | 'growDisk' | 'removeDisk'>
+>;
 
 async function removeKey({ readFile, writeFile }: Files, login: VmwareLogin): Promise<void> {
   const [, key = ''] = publicKeyOf(login).split(' ');

@@ -3,11 +3,14 @@ import { attribute, change, child, writeXml, type XmlElement } from '../../../..
 import { domainOf, targetsOf } from '../../../../vmware/domain.ts';
 import { type Machine, machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
+import { type NamedVm } from '../../../copies/entry.ts';
 import type { Host } from '../../../host.ts';
 import { type FitOptions } from '../../../linux/libvirt/fit/fit.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { networksOf } from '../../../vmware/hosts/settings.ts';
+import { type Image } from '../../images/image.ts';
+import { type Images } from '../../images/images.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { type Point, readPointFile, storedDisk } from '../../targets/repository/points/points.ts';
 import type { Patches } from '../patches.ts';
@@ -28,10 +31,16 @@ const vmxOf = ({ manifest }: Point) => manifest.files.find(({ path }) => path ==
 
 export const isOfVmware = (point: Point): boolean => vmxOf(point) !== undefined;
 
-async function loadersOf({ points, point }: Omit<Source, 'signal'>, { firmware, name }: Machine) {
+interface ReadableDisk {
+  target: string;
+  size: number;
+  open(): Promise<Pick<Image, 'read' | 'close'>>;
+}
+
+async function loadersOf(disks: readonly ReadableDisk[], { firmware, name }: Machine) {
   const loaders = [];
-  for (const disk of firmware === 'efi' ? point.manifest.disks : []) {
-    const reader = await point.repository.openDisk(storedDisk(points, point, disk));
+  for (const disk of firmware === 'efi' ? disks : []) {
+    const reader = await disk.open();
     try {
       const loader = await fallbackLoader(
         { size: disk.size, read: (at, length) => reader.read(at, length) },
@@ -72,12 +81,27 @@ async function contentForKvm(
   source: Omit<Source, 'signal'>,
   isTest: boolean,
 ): Promise<ContentHere> {
-  const { point, images } = source;
+  const { point, points, images } = source;
   const stored = await contentOf(point);
   const file = vmxOf(point);
   if (file === undefined) return { content: stored, patches: new Map(), notes: [] };
-  const { vm, disks } = point.manifest;
-  const machine = { ...machineOf(parseVmx(await readPointFile(point, file.path, file.sha256))), ...vm };
+  const disks = point.manifest.disks.map((disk) => ({
+    ...disk,
+    open: () => point.repository.openDisk(storedDisk(points, point, disk)),
+  }));
+  return await translatedVmx({ host, images }, await readPointFile(point, file.path, file.sha256), {
+    vm: point.manifest.vm,
+    disks,
+    isTest,
+  });
+}
+
+export async function translatedVmx(
+  { host, images }: { host: Host; images: Images },
+  vmx: Buffer,
+  { vm, disks, isTest }: { vm: NamedVm; disks: readonly ReadableDisk[]; isTest: boolean },
+): Promise<ContentHere> {
+  const machine = { ...machineOf(parseVmx(vmx)), ...vm };
   const targets = targetsOf(machine);
   const { xml, findings } = domainOf(machine, {
     networks: isTest ? {} : await networksOf(host),
@@ -92,7 +116,7 @@ async function contentForKvm(
       ? one
       : undefined;
   const domain = change(storedDomain(xml), { devices: (devices) => change(devices, { disk }) });
-  const loaders = await loadersOf(source, machine);
+  const loaders = await loadersOf(disks, machine);
   return {
     content: { xml: writeXml(domain), tpm: [] },
     patches: new Map(loaders.map(({ target, patches }) => [target, patches])),

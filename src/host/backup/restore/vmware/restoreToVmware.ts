@@ -6,7 +6,6 @@ import type {
 } from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import type { Copy } from '../../../../contract/vm/copies.ts';
 import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import type { DiskIdentity } from '../../../../vmware/diskIdentity.ts';
 import { targetsOf } from '../../../../vmware/domain.ts';
@@ -32,6 +31,7 @@ import { filesOfVm } from '../../targets/repository/points/siteFiles.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { summaryOf } from '../../targets/repository/survey.ts';
 import { dataBytes, restoreConflict } from '../diskFiles.ts';
+import { fileStemOf, freeFolder } from './folderName.ts';
 import { identityNotes, restoredIdentity, writeIdentity } from './restoredIdentity.ts';
 import { restoredVmx } from './restoredVmx.ts';
 
@@ -85,7 +85,7 @@ export async function restoreToVmware(
     for (const disk of manifest.disks)
       needed += await dataBytes(point.repository, storedDisk(points, point, disk));
     mustHaveRoom(datastore, needed, `${vm.name} is not restored`);
-    const base = vm.name.replace(/[^\w.-]+/g, '_').replace(/^(minime-|[.-])/, '_$1');
+    const base = fileStemOf(vm.name);
     const folder = await freeFolder(reached, datastore, base, others?.copies ?? []);
     const fileOf = ({ target }: ManifestDisk): string => `${base}-${target}.vmdk`;
     for (const network of new Set(machine.cards.map((card) => card.network)))
@@ -221,21 +221,6 @@ function progressOf(total: number, onProgress: Options['onProgress']): (bytes: n
     read += bytes;
     onProgress({ share: Math.min(1, read / total), read });
   };
-}
-
-/** A copy goes by its path, and a silent Workstation machine may have one at the same path on its own disk. */
-async function freeFolder(
-  { vmware }: Reached,
-  { path }: Datastore,
-  base: string,
-  others: readonly Copy[],
-): Promise<string> {
-  const taken = new Set(await vmware.list(path));
-  const isOfOther = (name: string): boolean =>
-    others.some(({ id }) => id.startsWith(vmwareCopyId(`${path}/${name}/`)));
-  let name = base;
-  for (let number = 2; taken.has(name) || isOfOther(name); number++) name = `${base}-${number}`;
-  return `${path}/${name}`;
 }
 
 function datastoreNamed(state: VmwareState, { host, datastore }: Target): Datastore {

@@ -1,37 +1,37 @@
 import { randomUUID } from 'node:crypto';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { aborted, pause } from '../../../../util/time.ts';
-import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { openDefinition } from '../../../replicas/definition.ts';
-import { type Held, heldReplicas } from '../../../replicas/records.ts';
+import { definedDisks } from '../../../replicas/definition.ts';
+import { type Held } from '../../../replicas/records.ts';
 import { garbled } from '../remote/jobBytes.ts';
 import { fitReplica } from './fitReplica.ts';
 import { OpenReplica } from './openReplica.ts';
 import { type ReplicaParams } from './replicaCalls.ts';
-import { deleteReplica, mustBeFreePath, newReplica, type ReplicaStorage } from './replicaFiles.ts';
+import { newReplica } from './replicaFiles.ts';
+import { type ReplicaStore } from './store.ts';
 
 /** A sender ends a pass that stalls for two minutes. */
 const silenceMs = 150_000;
 
 /** One pass at its receiver, while that holds the lock of the replica. */
 export class IncomingPass {
-  readonly #storage: ReplicaStorage;
+  readonly #store: ReplicaStore;
   readonly #of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>;
   readonly #steps = new Set<Promise<unknown>>();
   readonly #over = new AbortController();
-  #open: { replica: OpenReplica; next: Pick<Held, 'name' | 'disks' | 'definition'> } | undefined;
+  #open: { replica: OpenReplica; next: Pick<Held, 'name' | 'disks' | 'definition' | 'vmware'> } | undefined;
   #heardAt: number;
   #isAlone = false;
 
-  constructor(storage: ReplicaStorage, of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>) {
-    this.#storage = storage;
+  constructor(store: ReplicaStore, of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>) {
+    this.#store = store;
     this.#of = of;
-    this.#heardAt = storage.host.clock.elapsed();
+    this.#heardAt = store.host.clock.elapsed();
   }
 
   /** Resolves once it has ended, and its files are closed. */
   async last(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#storage.host;
+    const { clock } = this.#store.host;
     void aborted(signal).then(() => this.end(signal.reason));
     while (!this.#over.signal.aborted && clock.elapsed() - this.#heardAt < silenceMs)
       await pause(clock, silenceMs, { signal: this.#over.signal });
@@ -40,47 +40,52 @@ export class IncomingPass {
     await this.#open?.replica.close();
   }
 
+  heard(): void {
+    this.#heardAt = this.#store.host.clock.elapsed();
+  }
+
   end(reason: unknown = noPass()): void {
     this.#over.abort(reason);
   }
 
   open({ definition: sent, disks: sizes }: ReplicaParams<'open'>): Promise<{ keepsBase: boolean }> {
     return this.#step(true, async () => {
-      const { host } = this.#storage;
+      const { host } = this.#store;
       const { uuid, from, generation, moment } = this.#of;
-      const before = await heldReplicas.read(host, uuid);
+      const before = await this.#store.read(uuid);
       const definition = sent ?? before?.definition;
-      const { name, content } = await openDefinition(host, uuid, definition);
-      const disks = disksIn(content.xml)
-        .filter(({ device, source }) => device === 'disk' && source !== undefined)
-        .map(({ target, source }) => ({
-          target,
-          path: pathOf(source) ?? '',
-          size: sizes.find((disk) => disk.target === target)?.size ?? 0,
-        }));
+      const { name, vmware, disks: defined } = await definedDisks(host, uuid, definition);
+      const disks = defined.map((disk) => ({
+        ...disk,
+        size: sizes.find(({ target }) => target === disk.target)?.size ?? 0,
+      }));
       if (
         this.#open !== undefined ||
         disks.some(({ size }) => size === 0) ||
         new Set(disks.flatMap(({ path, target }) => [path, target])).size !== 2 * sizes.length
       )
         throw garbled();
-      for (const { path } of disks) await mustBeFreePath(this.#storage, path);
-      const held = await fitReplica(this.#storage, before ?? newReplica({ uuid, name }, moment), {
-        disks,
-        from,
-        generation,
-      });
-      const replica = await OpenReplica.open(this.#storage, held).catch(async (error: unknown) => {
+      for (const { path } of disks) await this.#store.mustBeFree(path);
+      const held = await fitReplica(
+        this.#store,
+        before ?? { ...newReplica({ uuid, name }, moment), vmware },
+        {
+          disks,
+          from,
+          generation,
+        },
+      );
+      const replica = await OpenReplica.open(this.#store, held).catch(async (error: unknown) => {
         if (
           /^(The image .* is damaged|QEMU cannot open)/.test(toErrorInfo(error).message) &&
           toErrorInfo(error).kind === 'storage'
         )
-          await deleteReplica(this.#storage, held);
+          await this.#store.delete(held);
         throw error;
       });
       // The log lies beside the first disk.
       const inOrder = held.disks.flatMap((disk) => disks.filter(({ target }) => target === disk.target));
-      this.#open = { replica, next: { name, definition, disks: inOrder } };
+      this.#open = { replica, next: { name, definition, vmware, disks: inOrder } };
       return { keepsBase: held.base !== undefined };
     });
   }
@@ -114,7 +119,7 @@ export class IncomingPass {
     if (this.#steps.size > (isAlone || this.#isAlone ? 0 : mostSteps)) this.end(garbled());
     this.#over.signal.throwIfAborted();
     this.#isAlone = isAlone;
-    this.#heardAt = this.#storage.host.clock.elapsed();
+    this.heard();
     const step = work();
     this.#steps.add(step);
     try {

@@ -10,6 +10,7 @@ import { garbled } from '../remote/jobBytes.ts';
 import { fitReplica } from './fitReplica.ts';
 import { OpenReplica, withLogApplied } from './openReplica.ts';
 import { imagePathOf, logPathOf, mustBeFreePath, newReplica } from './replicaFiles.ts';
+import { localStore } from './store.ts';
 
 const uuid = '4b5e57f6-eb2f-42b9-839b-3d1e13929295';
 const disks = ['vda', 'vdb'].map((target) => ({ target, path: `/vms/${target}`, size: 2 * blockBytes }));
@@ -25,7 +26,7 @@ const clearing = (target, block = 0) => ({
 
 /** The first byte of each disk, as a failover would find it. */
 async function state() {
-  const held = await withLogApplied(storage, await stored());
+  const held = await withLogApplied(localStore(storage), await stored());
   return await Promise.all(disks.map(async (disk) => (await readFile(folder + imagePathOf(held, disk)))[0]));
 }
 
@@ -36,7 +37,10 @@ async function dyingPass() {
       await storage.images.open(file, mode),
       file.path.endsWith('vdb') && { write: () => Promise.reject(new Error('no power')) },
     );
-  const replica = await OpenReplica.open({ ...storage, images: { ...storage.images, open } }, await stored());
+  const replica = await OpenReplica.open(
+    localStore({ ...storage, images: { ...storage.images, open } }),
+    await stored(),
+  );
   for (const { target } of disks) await replica.take(clearing(target));
   await expect(replica.commit(replica.held, true)).rejects.toThrow('no power');
   await replica.close();
@@ -52,7 +56,7 @@ beforeEach(async () => {
   };
   storage = { host, images: plainImages((path) => folder + path) };
   const held = await fitReplica(
-    storage,
+    localStore(storage),
     newReplica({ uuid, name: 'web' }, { at: 0, bootId: '', bootedAt: 0 }),
     { disks, from: 'n1', generation: uuid },
   );
@@ -62,7 +66,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 it('a pass that is not committed changes nothing', async () => {
-  const replica = await OpenReplica.open(storage, await stored());
+  const replica = await OpenReplica.open(localStore(storage), await stored());
   await replica.take(clearing('vda'));
   await replica.close();
   expect(await state()).toEqual([1, 1]);
@@ -89,7 +93,7 @@ it.each([
 it.each([clearing('vdc'), clearing('vda', 2), { ...clearing('vda'), bytes: Buffer.alloc(9) }])(
   'refuses the job %j',
   async (job) => {
-    const replica = await OpenReplica.open(storage, await stored());
+    const replica = await OpenReplica.open(localStore(storage), await stored());
     await expect(replica.take(job)).rejects.toThrow(garbled().message);
     await replica.close();
   },

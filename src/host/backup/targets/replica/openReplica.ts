@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { allSucceed } from '../../../../util/queue.ts';
 import { MiB } from '../../../../util/units.ts';
-import { type Host, nodeNameOf } from '../../../host.ts';
-import { type Held, heldReplicas } from '../../../replicas/records.ts';
+import { type Held } from '../../../replicas/records.ts';
 import type { Range } from '../../images/blocks.ts';
 import { blockBytes, blockCount, hashBytes, union, wantedBlocks } from '../../images/blocks.ts';
 import type { Image } from '../../images/image.ts';
@@ -13,16 +12,9 @@ import { readBlocks } from '../../images/jobs/transfer.ts';
 import { decodeJob, garbled } from '../remote/jobBytes.ts';
 import { BlockSet } from './blockSet.ts';
 import { windowBlocks } from './replicaCalls.ts';
-import {
-  emptyLog,
-  imageAt,
-  imagePathOf,
-  logPathOf,
-  noRoomForReplica,
-  type ReplicaStorage,
-  roomBeside,
-} from './replicaFiles.ts';
+import { emptyLog, noRoomForReplica } from './replicaFiles.ts';
 import { damagedLog, type LoggedJob, ReplicaLog } from './replicaLog.ts';
+import { type ReplicaStore } from './store.ts';
 
 interface OpenDisk {
   image: Image;
@@ -36,31 +28,27 @@ const seed = randomBytes(seedBytes);
 /** The images and the log of a replica. The caller holds its lock. */
 export class OpenReplica {
   held: Held;
-  readonly #host: Host;
+  readonly #store: ReplicaStore;
   readonly #log: ReplicaLog;
   readonly #disks = new Map<string, OpenDisk>();
   /** Bytes that may be written before the free room is looked at again. */
   #allowed = 0;
   #keptBytes: number;
 
-  private constructor(host: Host, held: Held, log: ReplicaLog) {
+  private constructor(store: ReplicaStore, held: Held, log: ReplicaLog) {
     this.held = held;
-    this.#host = host;
+    this.#store = store;
     this.#log = log;
     this.#keptBytes = log.bytes;
   }
 
   /** First finishes a log whose applying was cut off. */
-  static async open({ host, images }: ReplicaStorage, held: Held): Promise<OpenReplica> {
-    const replica = new OpenReplica(
-      host,
-      held,
-      await ReplicaLog.open(images.at(logPathOf(held)), held.log.bytes),
-    );
+  static async open(store: ReplicaStore, held: Held): Promise<OpenReplica> {
+    const replica = new OpenReplica(store, held, await ReplicaLog.open(store.logOf(held), held.log.bytes));
     try {
       for (const disk of held.disks)
         replica.#disks.set(disk.target, {
-          image: await images.open(imageAt(images, imagePathOf(held, disk)), 'r+'),
+          image: await store.open(store.fileOf(held, disk)),
           logged: new BlockSet(),
         });
       if (held.log.mustApply) await replica.#apply();
@@ -110,8 +98,8 @@ export class OpenReplica {
     this.#allowed -= job.blocks.length * blockBytes;
     if (this.#allowed < 0) {
       // The log needs its size once more to be applied.
-      if ((await roomBeside(this.#host, this.held.disks)) < this.#log.bytes)
-        throw noRoomForReplica(await nodeNameOf(this.#host));
+      if ((await this.#store.room(this.held.uuid, this.held.disks)) < this.#log.bytes)
+        throw noRoomForReplica(await this.#store.name());
       this.#allowed = 128 * MiB;
     }
     if (!this.held.isReady) return await this.#write(job);
@@ -127,7 +115,7 @@ export class OpenReplica {
     await (this.held.isReady ? this.#log.flush() : this.#flush());
     // A write that fails may have taken effect.
     this.#keptBytes = bytes;
-    this.held = await heldReplicas.write(this.#host, {
+    this.held = await this.#store.write({
       ...next,
       log: { bytes, mustApply: mustApply && bytes > 0 },
     });
@@ -144,7 +132,7 @@ export class OpenReplica {
   async #apply(): Promise<void> {
     await this.#eachLogged('all', (job) => this.#write(job));
     await this.#flush();
-    this.held = await heldReplicas.write(this.#host, { ...this.held, log: emptyLog });
+    this.held = await this.#store.write({ ...this.held, log: emptyLog });
     this.#log.bytes = 0;
     this.#keptBytes = 0;
   }
@@ -154,7 +142,7 @@ export class OpenReplica {
       for await (const job of this.#log.read(what)) await work(job);
     } catch (error) {
       if (error === damagedLog)
-        await heldReplicas.write(this.#host, {
+        await this.#store.write({
           ...this.held,
           isReady: this.held.isReady && what === 'heads',
           base: undefined,
@@ -194,9 +182,9 @@ export class OpenReplica {
 }
 
 /** Brings the images to the last committed state. */
-export async function withLogApplied(storage: ReplicaStorage, held: Held): Promise<Held> {
+export async function withLogApplied(store: ReplicaStore, held: Held): Promise<Held> {
   if (!held.log.mustApply) return held;
-  const replica = await OpenReplica.open(storage, held);
+  const replica = await OpenReplica.open(store, held);
   await replica.close();
   return replica.held;
 }

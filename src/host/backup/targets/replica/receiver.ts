@@ -1,38 +1,27 @@
 import { setMaxListeners } from 'node:events';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { type CopyEntry } from '../../../../contract/vm/copies.ts';
+import { vmxOfCopy } from '../../../copies/entry.ts';
 import { readEntry } from '../../../copies/majority.ts';
 import { knownCopies } from '../../../copies/store.ts';
 import { nodeNameOf } from '../../../host.ts';
 import { definitionDigest } from '../../../replicas/definition.ts';
+import { generationIn } from '../../../replicas/generation.ts';
 import { givingWay, replicaInUse, replicaLock } from '../../../replicas/locks.ts';
 import { momentNow, momentOf, readRenewals, timeBetween, writeRenewals } from '../../../replicas/loss.ts';
-import {
-  type Held,
-  heldReplicas,
-  type Moment,
-  oldDisks,
-  type PassBase,
-  replicaSources,
-} from '../../../replicas/records.ts';
-import { isReplicated } from '../../../replicas/settings.ts';
+import { type Held, type Moment, type PassBase } from '../../../replicas/records.ts';
+import { getsPasses, replicaSettings } from '../../../replicas/settings.ts';
 import { encodeKnown } from '../remote/jobBytes.ts';
 import { done, type Handlers, serveCalls } from '../remote/serveCalls.ts';
 import { giveBack } from '../remote/spareMemory.ts';
 import { IncomingPass, noPass } from './incomingPass.ts';
-import { type ReplicaParams, replicaCalls } from './replicaCalls.ts';
-import {
-  hasFile,
-  hasRoomForSeed,
-  imagePathOf,
-  mustBeFreePath,
-  type ReplicaStorage,
-  roomBeside,
-} from './replicaFiles.ts';
+import { type ReplicaParams, type ReplicaPeer, replicaCalls } from './replicaCalls.ts';
+import { type ReplicaStorage } from './replicaFiles.ts';
+import { localStore, type ReplicaStore } from './store.ts';
 
 /** Keeps the replicas of one other host. `from`: its name, which its SSH key has proved. */
 export class ReplicaReceiver {
-  readonly #storage: ReplicaStorage;
+  readonly #store: ReplicaStore;
   readonly #from: string;
   readonly #passes = new Map<string, { pass: IncomingPass; ended: Promise<void> }>();
   readonly #gone = new AbortController();
@@ -41,19 +30,19 @@ export class ReplicaReceiver {
 
   readonly handlers: Handlers<typeof replicaCalls> = {
     room: async ({ uuid, paths }) => {
-      const { host } = this.#storage;
-      await this.#mustHaveNoOldCopy(uuid);
-      for (const path of paths) await mustBeFreePath(this.#storage, path);
+      const store = this.#store;
+      await store.mustHaveNoOldCopy(uuid);
+      for (const path of paths) await store.mustBeFree(path);
       return {
-        free: await roomBeside(
-          host,
+        has: (await store.read(uuid)) !== undefined,
+        free: await store.room(
+          uuid,
           paths.map((path) => ({ path })),
         ),
-        has: (await heldReplicas.read(host, uuid)) !== undefined,
       };
     },
     look: async () => {
-      this.#looked = await momentNow(this.#storage.host);
+      this.#looked = await momentNow(this.#store.host);
       return {};
     },
     unchanged: ({ vms }) => this.#renew(vms),
@@ -80,11 +69,15 @@ export class ReplicaReceiver {
         await this.#end(params.uuid);
       }
     },
+    goOn: async (at) => {
+      this.#pass(at).heard();
+      return {};
+    },
     end: ({ uuid }) => done(this.#end(uuid)),
   };
 
-  constructor(storage: ReplicaStorage, from: string) {
-    this.#storage = storage;
+  constructor(store: ReplicaStore, from: string) {
+    this.#store = store;
     this.#from = from;
     setMaxListeners(0, this.#gone.signal);
   }
@@ -99,15 +92,15 @@ export class ReplicaReceiver {
     digest: string;
     ageMs: number | undefined;
   }> {
-    const { host } = this.#storage;
+    const { host } = this.#store;
     await this.#end(uuid);
-    if (!(await isReplicated(host, uuid)))
+    if (!(await getsPasses(host, uuid)))
       throw new MinimeError({
         kind: 'busy',
         message: `${await nodeNameOf(host)} does not know yet that the VM is replicated.`,
       });
     const moment = await momentNow(host);
-    const pass = new IncomingPass(this.#storage, { uuid, generation, moment, from: this.#from });
+    const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
     const held = await new Promise<Held | undefined>((resolve, reject) => {
       const ended = givingWay(
         host,
@@ -115,8 +108,8 @@ export class ReplicaReceiver {
         { occupied: replicaInUse(), signal: this.#gone.signal },
         async (signal) => {
           await this.#mustBeSource(uuid, generation);
-          await this.#mustHaveNoOldCopy(uuid);
-          const found = await heldReplicas.read(host, uuid);
+          await this.#store.mustHaveNoOldCopy(uuid);
+          const found = await this.#store.read(uuid);
           if (found?.taken !== undefined) throw replicaInUse();
           this.#passes.set(uuid, { pass, ended });
           resolve(found);
@@ -133,11 +126,17 @@ export class ReplicaReceiver {
   }
 
   async #mustBeSource(uuid: string, generation: string): Promise<void> {
-    const { host } = this.#storage;
-    const isSource = (entry: CopyEntry | undefined): boolean =>
-      entry?.current?.id === generation &&
-      entry.current.copy.host === this.#from &&
-      entry.rivals.length === 0;
+    const { host } = this.#store;
+    // Any Linux host may be the keeper of a VM on ESXi.
+    const ofVmware = (await replicaSettings(host)).vmware?.[uuid] !== undefined;
+    const isSource = (entry: CopyEntry | undefined): boolean => {
+      const copy = entry?.current?.copy;
+      return (
+        generationIn(entry) === generation &&
+        (entry?.rivals.length ?? 0) === 0 &&
+        (copy === undefined || vmxOfCopy(copy.id) !== undefined ? ofVmware : copy.host === this.#from)
+      );
+    };
     if (
       isSource((await knownCopies(host)).get(uuid)) ||
       isSource(await readEntry(host, { uuid, name: 'the VM' }))
@@ -150,36 +149,14 @@ export class ReplicaReceiver {
     });
   }
 
-  /** It is about to become the replica, so that only differences travel. */
-  async #mustHaveNoOldCopy(uuid: string): Promise<void> {
-    const { host } = this.#storage;
-    const self = await nodeNameOf(host);
-    const source = await replicaSources.read(host, uuid);
-    if (source?.move !== undefined) throw replicaInUse();
-    if (source !== undefined)
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `${self} still has its old copy.`,
-        remedy: 'If this lasts, decide about that copy on the Overview.',
-      });
-    const seed = (await oldDisks.read(host, uuid))?.sets.at(-1);
-    if (seed?.isSeed !== true) return;
-    if (await hasRoomForSeed(this.#storage, seed)) throw replicaInUse();
-    throw new MinimeError({
-      kind: 'storage',
-      message: `${self} has no room for a replica beside the disks from before the failover.`,
-      remedy:
-        'Make room there. Or give up the writes that only these disks have: "vmcl replica discard" on that host.',
-    });
-  }
-
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
-    const { host, images } = this.#storage;
+    const store = this.#store;
+    const { host } = store;
     const moment = this.#looked;
     const renewals = await readRenewals(host, this.#from);
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
-      const held = await heldReplicas.read(host, uuid);
+      const held = await this.#store.read(uuid);
       const isThere =
         held?.pass === pass &&
         held.isReady &&
@@ -188,7 +165,11 @@ export class ReplicaReceiver {
           await Promise.all(
             held.disks.map(
               async (disk) =>
-                (await hasFile(images, imagePathOf(held, disk))) && !(await hasFile(images, disk.path)),
+                (await store.has(store.fileOf(held, disk))) &&
+                (await store.mustBeFree(disk.path).then(
+                  () => true,
+                  () => false,
+                )),
             ),
           )
         ).every(Boolean);
@@ -219,6 +200,21 @@ export function serveReplicas(
   from: string,
   streams: Parameters<typeof serveCalls>[2],
 ): Promise<void> {
-  const receiver = new ReplicaReceiver(storage, from);
+  const receiver = new ReplicaReceiver(localStore(storage), from);
   return serveCalls(replicaCalls, receiver.handlers, streams, () => receiver.close());
+}
+
+/** A receiver in the sender's own process. */
+export function receiverHere(store: ReplicaStore, from: string, onClosed: () => Promise<void>): ReplicaPeer {
+  const receiver = new ReplicaReceiver(store, from);
+  return {
+    close: () => void receiver.close().finally(onClosed),
+    ask: async (name, params) => {
+      const given = replicaCalls[name].params.parse(params);
+      // Each side gives its own memory back.
+      return (await (receiver.handlers[name] as unknown as (given: never) => Promise<unknown>)(
+        ('bytes' in given ? { ...given, bytes: Buffer.from(given.bytes) } : given) as never,
+      )) as never;
+    },
+  };
 }

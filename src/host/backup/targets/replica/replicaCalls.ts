@@ -60,6 +60,8 @@ export const replicaCalls = {
     params: vm.extend({ base: passBaseSchema, isMixed: z.boolean() }),
     result: z.object({ pass: z.uuid(), isReady: z.boolean() }),
   },
+  /** The sender still waits for its source. */
+  goOn: { params: vm, result: nothing },
   end: { params: vm, result: nothing },
 } as const;
 

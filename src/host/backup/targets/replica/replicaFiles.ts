@@ -126,7 +126,7 @@ export const noRoomForReplica = (peer: string): MinimeError =>
   new MinimeError({
     kind: 'storage',
     message: `${peer} has no room for its replica.`,
-    cause: '1 GiB must stay free for the VMs there.',
+    cause: 'A reserve must stay free for the VMs there.',
     remedy: 'Make room there, or choose another host.',
   });
 

@@ -21,7 +21,7 @@ const summary = {
   before: (time: string) => `Detection, fencing and mounting take about ${time} before the first start.`,
   beforeEsxi: (time: string) => `Detection and VMware’s locks take about ${time} before the first start.`,
   onKvm: (vms: readonly string[]) =>
-    `Would start on KVM from a restore point, once the host is confirmed to be off: ${firstOf(vms, 8)}.`,
+    `Would start on KVM without the last writes, once the host is confirmed to be off: ${firstOf(vms, 8)}.`,
   lease: (time: string) =>
     `No VM starts before the storage releases the host’s locks, after ${time}. ${shorterLease}`,
 };

@@ -16,8 +16,8 @@ interface WhatIfPanelProps {
   whatIf: WhatIf;
   policy: Policy;
   hosts: PolicyHost[];
-  /** By UUID: the VMs of ESXi hosts that may fail over to KVM. */
-  toKvm: Record<string, unknown> | undefined;
+  /** UUIDs of the VMs of ESXi hosts that may fail over to KVM. */
+  toKvm: readonly string[];
   running: ReadonlyMap<string, number>;
   failed: string[];
   setFailed: (hosts: string[]) => void;
@@ -41,7 +41,9 @@ export function WhatIfPanel(props: WhatIfPanelProps) {
     setFailed(failed.includes(name) ? others : [...others, name]);
   };
   const onKvm = all.flatMap(({ planned }) =>
-    planned.outcome === 'stays-down' && planned.cause !== 'rule' && toKvm?.[planned.uuid] ? planned.name : [],
+    planned.outcome === 'stays-down' && planned.cause !== 'rule' && toKvm.includes(planned.uuid)
+      ? planned.name
+      : [],
   );
   return (
     <Panel

@@ -2,17 +2,22 @@ import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../../health/
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { places as words } from '../texts/failover.ts';
+import { ReplicaCell } from './ReplicaCell.tsx';
 import { vmPlaces } from './vmPlaces.ts';
 
 /** Where a VM starts if its host fails. */
 export function FailoverCell({
   vm,
   vmware: { hosts: all, settings, points },
+  ...ofCluster
 }: {
+  clusterId: string;
+  clusterKey: string;
   vm: EsxiVm;
   vmware: ClusterVmware;
 }) {
   if (vm.host.known.protected !== true) return <Status tone="off">{words.off}</Status>;
+  if (vm.replica !== undefined) return <ReplicaCell vm={vm} {...ofCluster} />;
   const { hosts, reasons } = vmPlaces(vm, all.map(siteHostOf));
   const [kvm, at] = [settings.toKvm?.[vm.uuid], points[vm.uuid]];
   const isReady = all.some(

@@ -1,3 +1,4 @@
+import { lossInWords } from '../../../../contract/vm/replicas.ts';
 import { count, firstOf } from '../../../../util/words.ts';
 
 export const protect = {
@@ -99,4 +100,17 @@ export const toKvm = {
   folderHelp: 'An existing folder of that host.',
   noRepository: 'It needs restore points. Set up backups first.',
   save: 'Save',
+};
+
+export const replica = {
+  open: 'Replica…',
+  anyPeer: 'An ESXi host with room',
+  keep: 'Keep a replica',
+  meaning: (host: string, hasBoard: boolean) =>
+    `It starts only once ${hasBoard ? `${host} is fenced` : `you confirm that ${host} is off`}.`,
+  untracked: 'Changed block tracking is off, so each pass reads both copies whole.',
+  onKvm: 'An existing folder of that host. It starts on KVM there: try that with a test boot of a backup.',
+  none: 'No replica could start',
+  loss: (seconds: number, isWithin: boolean) =>
+    `Its replica would lose ${lossInWords(seconds)}${isWithin ? '' : ', so a failover waits for you'}.`,
 };

@@ -17,7 +17,7 @@ import { useCopyItems } from '../../copies/CopyActions.tsx';
 import { copyStatus } from '../../copies/copyStatus.ts';
 import { CopyAge } from '../../copies/OtherCopies.tsx';
 import { texts as copyWords } from '../../copies/texts.ts';
-import { toKvm as kvmWords } from '../texts/failover.ts';
+import { toKvm as kvmWords, replica as replicaWords } from '../texts/failover.ts';
 import { screen } from '../texts/hosts.ts';
 import { vms as words } from '../texts/vms.ts';
 import { restartsForTracking } from './ConfirmActionDialog.tsx';
@@ -37,10 +37,13 @@ interface EsxiVmRowProps {
   /** Null while no host is protected. */
   failover: ReactNode;
   toKvm: () => void;
+  /** Undefined if it can have no replica, or needs none. */
+  replicate: (() => void) | undefined;
 }
 
 export function EsxiVmRow(props: EsxiVmRowProps) {
-  const { clusterKey, vm, copy, backup, working, whyNotMovable, act, move, failover, toKvm } = props;
+  const { clusterKey, vm, copy, backup, working, whyNotMovable, act, move, failover, toKvm, replicate } =
+    props;
   const { name, host, valid, vcpus, memory, size, findings } = vm;
   const { tone, word } = copy === undefined ? powerOf(vm, working) : copyStatus(copy, copy.isOn && host.live);
   const ofCopy = useCopyItems(copy);
@@ -55,6 +58,7 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
   });
   // Also while its host is down, when it is needed most.
   const ofFailover = host.known.protected ? [item(kvmWords.open, toKvm)] : [];
+  if (replicate !== undefined) ofFailover.push(item(replicaWords.open, replicate));
   const ofVm = host.live ? [...items, item(screen.move, move, whyNotMovable), ...ofFailover] : ofFailover;
   return (
     <Tr className={host.live ? '' : 'mm-stale'}>

@@ -11,7 +11,9 @@ import { otherCopyOf } from '../../../store/selectors/copies.ts';
 import { matches } from '../../../store/useClusterVms.ts';
 import { CopyActions } from '../../copies/CopyActions.tsx';
 import { FailoverCell } from '../failover/FailoverCell.tsx';
+import { ReplicaDialog } from '../failover/ReplicaDialog.tsx';
 import { ToKvmDialog } from '../failover/ToKvmDialog.tsx';
+import { mayHaveReplica } from '../failover/vmPlaces.ts';
 import { listed, whyNotMovable } from '../moves/movable.ts';
 import { vms as words } from '../texts/vms.ts';
 import { ConfirmActionDialog, type Confirmed } from './ConfirmActionDialog.tsx';
@@ -33,6 +35,7 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
   const { vms, moves } = vmware;
   const hasFailover = vmware.hosts.some(({ known }) => known.protected);
   const [toKvm, setToKvm] = useState<EsxiVm | null>(null);
+  const [replicated, setReplicated] = useState<EsxiVm | null>(null);
   const backups = useConsole(selectLastBackups);
   const actions = useEsxiActions(clusterId);
   const [filter, setFilter] = useState('');
@@ -109,8 +112,13 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
                   whyNotMovable={whyNotMovable(vm, moves)}
                   act={(action) => (action === 'start' ? actions.run(vm, action) : setAsked({ vm, action }))}
                   move={() => move(vm.uuid)}
-                  failover={hasFailover ? <FailoverCell vm={vm} vmware={vmware} /> : null}
+                  failover={
+                    hasFailover ? (
+                      <FailoverCell {...{ vm, vmware, clusterId }} clusterKey={cluster.key} />
+                    ) : null
+                  }
                   toKvm={() => setToKvm(vm)}
+                  replicate={mayHaveReplica(vm, vmware) ? () => setReplicated(vm) : undefined}
                 />
               ))}
             </Tbody>
@@ -119,6 +127,13 @@ export function EsxiVmsPanel({ cluster, clusterId, vmware, move }: EsxiVmsPanelP
       )}
       {toKvm === null ? null : (
         <ToKvmDialog {...{ cluster, clusterId, vmware }} vm={toKvm} close={() => setToKvm(null)} />
+      )}
+      {replicated && (
+        <ReplicaDialog
+          {...{ cluster, clusterId, vmware }}
+          vm={replicated}
+          close={() => setReplicated(null)}
+        />
       )}
       {asked === null ? null : (
         <ConfirmActionDialog

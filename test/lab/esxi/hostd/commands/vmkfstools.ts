@@ -1,5 +1,6 @@
+import { truncateSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { counts, hashOf, switches } from '../host.ts';
+import { at, counts, hashOf, switches } from '../host.ts';
 import { canonical, datastoreOf, requireSpace, spaceOf } from '../storage/datastores.ts';
 import { newCid, readChain, readDescriptor, sector, writeDescriptor } from '../storage/descriptor.ts';
 import { createDisk, fileLocked, inPieces, openForReading, removeLink } from '../storage/disk.ts';
@@ -8,7 +9,13 @@ import { holderOf } from '../storage/locks.ts';
 import { Fault } from '../values.ts';
 import { type Call, Failure, parseOptions, unknown } from './command.ts';
 
-const known = { createvirtualdisk: 'c:', clonevirtualdisk: 'i:', diskformat: 'd:', adaptertype: 'a:' };
+const known = {
+  createvirtualdisk: 'c:',
+  clonevirtualdisk: 'i:',
+  extendvirtualdisk: 'X:',
+  diskformat: 'd:',
+  adaptertype: 'a:',
+};
 const simple = { deletevirtualdisk: 'U', chainConsistent: 'e', dumpmetadata: 'D' };
 
 const reasons: Record<string, string> = {
@@ -70,6 +77,15 @@ async function clone(source: string, target: string, thin: boolean, call: Call):
   }
 }
 
+function extend(path: string, size: number): void {
+  const link = readDescriptor(path);
+  if (holderOf(link.extent) !== undefined) throw fileLocked(path);
+  if (size <= link.size)
+    throw new Failure('Failed to extend disk : One of the parameters supplied is invalid (1).', 255);
+  truncateSync(at(link.extent), size);
+  writeDescriptor({ ...link, size });
+}
+
 function lockReport(path: string): string {
   const holder = holderOf(path);
   const mode = holder === undefined ? 0 : ['frozen', 'readable'].includes(holder.kind) ? 2 : 1;
@@ -105,7 +121,8 @@ export async function vmkfstools(args: string[], call: Call): Promise<void> {
       requireSpace(path, format === 'thin' ? 1 : size);
       createDisk(path, size, format === 'thin' && switches.offsetWritesStayThin);
       call.print('\rCreate: 100% done.\n');
-    } else if (action === 'deletevirtualdisk') {
+    } else if (action === 'extendvirtualdisk') extend(path, sizeOf(options.get(action) ?? ''));
+    else if (action === 'deletevirtualdisk') {
       const link = readDescriptor(path);
       if (holderOf(link.extent) !== undefined) throw fileLocked(path);
       removeLink(link);

@@ -5,12 +5,13 @@ import { oneAtATime } from '../../../../../util/queue.ts';
 import { settle } from '../../../../../util/time.ts';
 import { parseDescriptor } from '../../../../../vmware/descriptor.ts';
 import type { DiskReader, DiskWriter } from '../../../../ports/vmware.ts';
+import { type ChangingDisk } from '../../../../ports/vmware.ts';
 import type { Shell } from '../../ssh/shell.ts';
 import { mustLieWithin } from '../../wire/areas.ts';
 import { closed, failure } from '../../wire/failures.ts';
 import { queuedReads } from '../../wire/queuedReads.ts';
 import { must, mustBeNew, pathWord, readFile } from './files.ts';
-import { type RemoteFile, Sftp } from './sftp.ts';
+import { type FileUse, type RemoteFile, Sftp } from './sftp.ts';
 
 const createMs = 300_000;
 const closeMs = 5000;
@@ -61,7 +62,32 @@ export class FlatDisks {
     await must(this.#shell, `create ${descriptor}`, script, { timeoutMs: createMs });
     const extent = await this.#extentOf(descriptor);
     mustLieWithin(extent.size, 0, size);
-    const file = await this.#open(extent.path, 'write');
+    return await this.#writer(descriptor, { path: extent.path, size }, 'write');
+  }
+
+  async change(descriptor: string): Promise<ChangingDisk> {
+    return await this.#writer(descriptor, await this.#extentOf(descriptor), 'change');
+  }
+
+  async grow(descriptor: string, size: number): Promise<void> {
+    if ((await this.#extentOf(descriptor)).size < size)
+      await must(this.#shell, `extend ${descriptor}`, `vmkfstools -X ${size} ${pathWord(descriptor)} >&2`, {
+        timeoutMs: createMs,
+      });
+  }
+
+  /** `vmkfstools -U` needs a whole descriptor. */
+  async remove(descriptor: string): Promise<void> {
+    const files = [descriptor, descriptor.replace(/\.vmdk$/, '-flat.vmdk')].map(pathWord);
+    await must(this.#shell, `remove ${descriptor}`, `rm -f ${files.join(' ')}`, { timeoutMs: createMs });
+  }
+
+  async #writer(
+    descriptor: string,
+    { path, size }: { path: string; size: number },
+    use: FileUse,
+  ): Promise<ChangingDisk> {
+    const file = await this.#open(path, use);
     // Of all writes so far, so that `close` fails if any has.
     let writes: Promise<PromiseRejectedResult | undefined> = Promise.resolve(undefined);
     let closing: Promise<void> | undefined;
@@ -71,6 +97,13 @@ export class FlatDisks {
       if (failed !== undefined) throw failed.reason as Error;
     };
     return {
+      size,
+      read: async (offset, length) => {
+        mustLieWithin(size, offset, length);
+        const bytes = Buffer.allocUnsafe(length);
+        await file.read(bytes, offset);
+        return bytes;
+      },
       write: async (offset, bytes) => {
         if (closing !== undefined) throw closed(descriptor);
         mustLieWithin(size, offset, bytes.length);
@@ -101,7 +134,7 @@ export class FlatDisks {
     );
   }
 
-  async #open(path: string, use: 'read' | 'write'): Promise<RemoteFile> {
+  async #open(path: string, use: FileUse): Promise<RemoteFile> {
     this.#users++;
     const leave = (): void => {
       if (--this.#users === 0) this.#sftp?.close();

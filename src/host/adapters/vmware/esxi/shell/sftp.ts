@@ -22,7 +22,7 @@ const types = {
   data: 103,
 } as const;
 const statuses = { ok: 0, noSuchFile: 2, failure: 4 } as const;
-const openFlags = { read: 1, write: 2 } as const;
+const openFlags = { read: 1, write: 2, change: 3 } as const;
 /** Older servers send no more at once. */
 const partSize = 2 ** 16;
 const partsInFlight = 64;
@@ -42,6 +42,8 @@ interface Answer {
   first: number;
   body: Buffer;
 }
+
+export type FileUse = keyof typeof openFlags;
 
 export interface RemoteFile {
   /** Fills `target`. */
@@ -93,7 +95,7 @@ export class Sftp {
   }
 
   /** Never creates or shortens the file. */
-  async open(path: string, use: 'read' | 'write'): Promise<RemoteFile> {
+  async open(path: string, use: FileUse): Promise<RemoteFile> {
     const opened = await this.#ask(types.open, [...counted(Buffer.from(path)), u32(openFlags[use]), u32(0)]);
     if (opened.type !== types.handle) throw this.#refusal(`open ${path}`, opened, 'busy');
     const handle = counted(opened.body.subarray(0, opened.first));
@@ -122,7 +124,7 @@ export class Sftp {
         inParts(bytes, partSize, (part, at) => this.#inFlight(writePart, part, offset + at)),
       close: async () => {
         const flush = [...counted(Buffer.from('fsync@openssh.com')), ...handle];
-        const flushed = use === 'write' ? await this.#ask(types.extended, flush) : undefined;
+        const flushed = use !== 'read' ? await this.#ask(types.extended, flush) : undefined;
         mustBeOk(await this.#ask(types.close, handle));
         // A host that does not know the request says so with another status.
         if (flushed?.first === statuses.failure) mustBeOk(flushed);

@@ -1,0 +1,90 @@
+import { randomUUID } from 'node:crypto';
+import { MinimeError } from '../../../contract/errors.ts';
+import { shortestVmwareIntervalS } from '../../../contract/vm/replicas.ts';
+import { hasPassed } from '../../../contract/vmware/probe.ts';
+import { domainName } from '../../../vmware/domain.ts';
+import { vmwareCopyId } from '../../copies/entry.ts';
+import { mustBeTheVm } from '../../copies/gate.ts';
+import { type Host } from '../../host.ts';
+import { signedVmwareDefinition } from '../../replicas/definition.ts';
+import { generationIn } from '../../replicas/generation.ts';
+import { type PassBase } from '../../replicas/records.ts';
+import { type KeptVm } from '../../vmware/hosts/keptVms.ts';
+import { reach } from '../../vmware/hosts/reach.ts';
+import { snapshotOf } from '../sources/vmware/snapshot.ts';
+import { type FrozenVm, type PassSource } from './pass.ts';
+
+/** A VM on ESXi, for one pass. `folder`: for its disks on a Linux host. */
+export async function esxiSource(
+  host: Host,
+  vm: KeptVm,
+  folder: string | undefined,
+  isForKvm: boolean,
+): Promise<PassSource> {
+  const { uuid, name, vmx } = vm;
+  if (isForKvm && folder === undefined)
+    throw new MinimeError({ kind: 'busy', message: 'Its replica is moving to an ESXi host.' });
+  const twin = vm.findings.find(({ id }) => id === 'vmware-same-uuid');
+  if (twin !== undefined)
+    throw new MinimeError({ kind: 'conflict', message: twin.title, remedy: twin.remedy });
+  const entry = await mustBeTheVm(host, vm, { id: vmwareCopyId(vmx), host: vm.host }, 'replicated');
+  const generation = generationIn(entry);
+  // The disks of an earlier stay on KVM are still there.
+  const stem = `${domainName(name)}-${(entry?.current?.id ?? uuid).slice(-6)}`;
+  const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
+    const reached = await reach(host, vm.host);
+    const tracked = new Map(Object.entries(base?.tracked ?? {}));
+    const { snapshot, definition } = await snapshotOf(reached, vm, {
+      repositoryId: '',
+      last: null,
+      tracked,
+      freeze: false,
+      excluded: [],
+    }).catch(async (error: unknown) => {
+      await reached.vmware.close();
+      throw error;
+    });
+    const targets = snapshot.disks.map(({ target }) => target);
+    const describe: FrozenVm['describe'] = async () => {
+      const gap = definition.disks.find((target) => !targets.includes(target)) ?? snapshot.leftOut[0]?.target;
+      if (gap !== undefined)
+        throw new MinimeError({
+          kind: 'unsupported',
+          message: `Its replica would lack the disk ${gap}.`,
+          remedy: 'Make that an ordinary, dependent disk.',
+        });
+      const disks = targets.map((target) => ({
+        target,
+        path: isForKvm ? `${folder}/${stem}-${target}.qcow2` : `${target}.vmdk`,
+      }));
+      const files = new Map(definition.files.map(({ path, bytes }) => [path, bytes]));
+      // With a new `run`, each pass compares a sample.
+      return {
+        definition: await signedVmwareDefinition(host, {
+          uuid,
+          name,
+          vmware: { host: vm.host, vmx },
+          disks,
+          files,
+        }),
+        run: randomUUID(),
+        tracked: Object.fromEntries(snapshot.tracked),
+        mayBeReverted: false,
+      };
+    };
+    // Without tracking, the next pass could not go on where this one stops.
+    const canGoOn =
+      hasPassed(reached.known.probe, 'tracking') &&
+      hasPassed(reached.known.probe, 'nfc') &&
+      targets.every((target) =>
+        (base?.isBehind === true ? snapshot.incremental : snapshot.tracked).has(target),
+      );
+    return {
+      snapshot,
+      targets,
+      describe,
+      sliceMs: canGoOn ? 1000 * shortestVmwareIntervalS : Number.POSITIVE_INFINITY,
+    };
+  };
+  return { vm, generation, freeze };
+}

@@ -1,0 +1,133 @@
+import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
+import {
+  type ReplicaSettings,
+  shortestIntervalS,
+  shortestVmwareIntervalS,
+} from '../../../contract/vm/replicas.ts';
+import { type SiteHost } from '../../../planner/vmware/places.ts';
+import { planHost, siteHosts } from '../../../planner/vmware/planInput.ts';
+import { whyNoPeer, whyNoReplica } from '../../../planner/vmware/replicaPeers.ts';
+import { knownCopies } from '../../copies/store.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { policyForFailover } from '../../policy/policyInForce.ts';
+import { generationIn } from '../../replicas/generation.ts';
+import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
+import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
+import { reach } from '../../vmware/hosts/reach.ts';
+import { readVmwareSettings } from '../../vmware/hosts/settings.ts';
+import { DatastoreStore } from '../targets/replica/datastoreStore.ts';
+import { receiverHere } from '../targets/replica/receiver.ts';
+import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
+import { noRoomForReplica } from '../targets/replica/replicaFiles.ts';
+import { localStore } from '../targets/replica/store.ts';
+import { esxiSource } from './esxiSource.ts';
+import { PeerLinks } from './peerLinks.ts';
+import { type Replicating } from './ports.ts';
+import { type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
+
+/** The last keeper has ended its passes by then. */
+const graceMs = 10_000;
+
+/** The replicated VMs of the ESXi hosts, while this host looks after them. */
+export class EsxiVms implements ReplicatedVms {
+  readonly #platform: Replicating;
+  #keeperSince: number | undefined;
+
+  constructor(platform: Replicating) {
+    this.#platform = platform;
+  }
+
+  async reach(peer: string): Promise<ReplicaPeer> {
+    const { host, replication } = this.#platform;
+    const self = await nodeNameOf(host);
+    if (peer === self) return receiverHere(localStore(this.#platform), self, async () => undefined);
+    if (!(await readVmwareSettings(host)).hosts.some(({ name }) => name === peer))
+      return await replication.reach(peer);
+    const reached = await reach(host, peer);
+    return receiverHere(new DatastoreStore(reached, this.#platform.images), self, () =>
+      reached.vmware.close(),
+    );
+  }
+
+  async sight(
+    { vmware: wishes = {} }: ReplicaSettings,
+    senders: ReadonlyMap<string, VmSender>,
+  ): Promise<Sighted[]> {
+    const { host } = this.#platform;
+    const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
+    this.#keeperSince = keeper && (this.#keeperSince ?? host.clock.elapsed());
+    if (this.#keeperSince === undefined) return [];
+    const isNew = host.clock.elapsed() - this.#keeperSince < graceMs;
+    const [kept, settings, copies, cluster] = await Promise.all([
+      keptVms(host),
+      readVmwareSettings(host),
+      knownCopies(host),
+      clusterHosts(host),
+    ]);
+    const [all, linux] = [siteHosts({ settings, keeper }), cluster?.hosts ?? []];
+    return kept.flatMap((vm): Sighted | [] => {
+      const [wish, sender] = [wishes[vm.uuid], senders.get(vm.uuid)];
+      if (wish === undefined) return [];
+      const fit = all.filter((peer) => peer.name !== vm.host && whyNoPeer(vm, peer, all) === undefined);
+      const wanted = wish.peer === vm.host ? undefined : wish.peer;
+      if (sender?.status.peer !== undefined && wanted === undefined)
+        sender.isPeerUnfit = !fit.some(({ name }) => name === sender.status.peer);
+      const generation = generationIn(copies.get(vm.uuid));
+      const waits: ErrorInfo | undefined =
+        isNew || vm.isSwitching
+          ? { kind: 'busy', message: isNew ? 'Its replication is starting.' : 'It is being moved to KVM.' }
+          : undefined;
+      return {
+        vm,
+        from: vm.host,
+        wish,
+        generation,
+        wanted,
+        restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
+        obstacle:
+          waits ??
+          all.find(({ name }) => name === vm.host)?.silent?.error ??
+          whyNoReplica(vm, wish, { all, linux, networks: settings.networks }),
+        run: [vm.power, vm.vmx, generation, wanted, wish.folder].join(),
+        // ESXi has no counters, and a VM that is off may have run between two looks.
+        mark: String(host.clock.elapsed()),
+        choosePeer: (links, { except }) =>
+          chooseEsxi(
+            host,
+            links,
+            vm,
+            fit.filter(({ name, silent }) => name !== except && silent === undefined),
+          ),
+        source: async (to) => await esxiSource(host, vm, wish.folder, linux.includes(to)),
+      };
+    });
+  }
+}
+
+/** In this order: it has the VM's data, room for its disks at their full size, and the most free memory. */
+async function chooseEsxi(
+  host: Host,
+  links: PeerLinks,
+  vm: KeptVm,
+  peers: readonly SiteHost[],
+): Promise<string> {
+  const { allowedHosts } = (await policyForFailover(host)).policy.rules.vms[vm.uuid] ?? {};
+  const ranked = [];
+  let refusal: unknown = new MinimeError({
+    kind: 'unreachable',
+    message: 'No other ESXi host that may run it answers.',
+    remedy: 'Bring one back, or choose a Linux host.',
+  });
+  for (const peer of peers.filter(({ name }) => allowedHosts?.includes(name) !== false)) {
+    try {
+      const { free, has } = await links.to(peer.name).ask('room', { uuid: vm.uuid, paths: [vm.vmx] });
+      if (free < 0 && !has) throw noRoomForReplica(peer.name);
+      ranked.push({ ...planHost(peer), rank: 2 * Number(has) + Number(free > vm.size) });
+    } catch (error) {
+      refusal = error;
+    }
+  }
+  const [best] = ranked.sort((one, other) => other.rank - one.rank || other.memoryFree - one.memoryFree);
+  if (best === undefined) throw refusal;
+  return best.name;
+}

@@ -1,0 +1,125 @@
+import { isDeepStrictEqual } from 'node:util';
+import { MinimeError } from '../../../contract/errors.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
+import { definitionDigest, signedDefinition } from '../../replicas/definition.ts';
+import { generationToSend } from '../../replicas/generation.ts';
+import { mustBeReplicable } from '../../replicas/localDisks.ts';
+import { type LocalDiskFile, type PassBase } from '../../replicas/records.ts';
+import { stat } from '../../util/files.ts';
+import { type Images } from '../images/images.ts';
+import { changeDefinition } from '../restore/kvm/definition.ts';
+import { stampPrefix } from '../sources/diskStamp.ts';
+import { type DiskSnapshot } from '../sources/source.ts';
+import { type FrozenVm, type PassSource } from './pass.ts';
+import { overlayOf, type Replicating } from './ports.ts';
+
+interface KvmVm {
+  vm: VmRecord;
+  disks: readonly LocalDiskFile[];
+  /** From before the pass. Undefined if the VM is off. */
+  run: string | undefined;
+  /** Set while its disks have the overlays of a move: its definition without them. */
+  coveredXml?: string;
+}
+
+/** Names the tracking between two hosts. It is the same in both directions, so it lasts through a move. */
+export const trackingId = (one: string, other: string): string =>
+  `replica${definitionDigest([one, other].sort().join()).slice(0, 8)}`;
+
+/** Changes when anything writes to the disks of a VM that is off. */
+export async function offStamp(images: Images, disks: readonly LocalDiskFile[]): Promise<string> {
+  const all = await Promise.all(disks.map(({ path }) => stat(images.at(path))));
+  return stampPrefix + definitionDigest(all.map(({ size, mtimeMs }) => `${size} ${mtimeMs}`).join());
+}
+
+/** With plain files as its disks. The guest gets a new generation ID, since it may have lost writes. */
+export const replicaXml = (
+  xml: string,
+  { spec }: VmRecord,
+  disks: readonly LocalDiskFile[],
+  format: string,
+): string =>
+  changeDefinition(xml, {
+    disks: new Map(disks.map(({ target, path }) => [target, { path, format }])),
+    nvramPath: spec.nvramPath ?? '',
+  });
+
+/** A VM of this host, for one pass to the host `to`. */
+export async function kvmSource(
+  { host, source, images }: Replicating,
+  of: KvmVm,
+  to: string,
+): Promise<PassSource> {
+  const { vm, disks, coveredXml } = of;
+  const content = await host.hypervisor.content(vm.uuid);
+  mustBeReplicable(content.xml, disks, images.vmFormat);
+  const definition = await signedDefinition(host, vm, {
+    ...content,
+    xml: coveredXml ?? replicaXml(content.xml, vm, disks, images.vmFormat),
+  });
+  const hasSnapshots = content.snapshots?.some(({ kind }) => kind === 'snapshot') === true;
+  const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
+    const snapshot = await source.snapshot(
+      { ...vm, copyId: kvmCopyId(vm.spec.copyMark), isBeingRestored: false },
+      {
+        repositoryId: trackingId(await nodeNameOf(host), to),
+        last: base?.checkpoint ?? null,
+        tracked: new Map(
+          coveredXml === undefined
+            ? Object.entries(base?.tracked ?? {})
+            : disks.map(({ target, path }) => [target, overlayOf(path)]),
+        ),
+        freeze: false,
+        excluded: [],
+        alwaysTracks: true,
+      },
+    );
+    const describe: FrozenVm['describe'] = async () => {
+      await mustBeOneMoment(host, of, content, snapshot);
+      const run = of.run ?? (await offStamp(images, disks));
+      return {
+        definition,
+        run,
+        tracked: Object.fromEntries(
+          coveredXml === undefined ? snapshot.tracked : disks.map(({ target, path }) => [target, path]),
+        ),
+        isAll: of.run === undefined && !hasSnapshots,
+        // No bitmap shows a return to a snapshot, or a file that was copied over the image.
+        mayBeReverted:
+          base?.run !== run &&
+          (hasSnapshots || (run.startsWith(stampPrefix) && base?.run.startsWith(stampPrefix) === true)),
+      };
+    };
+    return { snapshot, describe, targets: disks.map(({ target }) => target), sliceMs: 10_000 };
+  };
+  return { vm, freeze, generation: await generationToSend(host, vm) };
+}
+
+/** The definition, the UEFI variables and the TPM state must be those of the disks. */
+async function mustBeOneMoment(
+  host: Host,
+  { vm, disks }: KvmVm,
+  content: VmContent,
+  snapshot: DiskSnapshot,
+): Promise<void> {
+  const stateOf = ({ xml, nvram, tpm }: VmContent): unknown => [xml, nvram, tpm];
+  if (!isDeepStrictEqual(stateOf(content), stateOf(await host.hypervisor.content(vm.uuid))))
+    throw new MinimeError({
+      kind: 'busy',
+      message: 'Its definition, UEFI variables or TPM state keep changing.',
+    });
+  const { disks: attached, tracked, doubt, leftOut } = snapshot;
+  const odd = [...disks, ...attached].find(
+    ({ target }) => !tracked.has(target) || !disks.some((disk) => disk.target === target),
+  );
+  if (odd === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `Disk ${odd.target} is not both defined and attached, or its changes cannot be tracked.`,
+    cause: leftOut.find(({ target }) => target === odd.target)?.why ?? doubt,
+    remedy:
+      'Attach disks with --persistent, or shut the VM down and start it. An old image needs "qemu-img amend -o compat=1.1".',
+  });
+}

@@ -1,0 +1,137 @@
+import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
+import { type ErrorInfo } from '../../../contract/errors.ts';
+import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import { type ReplicaSettings, type ReplicaWish } from '../../../contract/vm/replicas.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
+import { configOf, type Host } from '../../host.ts';
+import { type VmRecord } from '../../ports/hypervisor.ts';
+import { localDisksOf } from '../../replicas/localDisks.ts';
+import { disksInUse } from '../../replicas/locks.ts';
+import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
+import { wishedPeer } from '../../replicas/status.ts';
+import { isSharedPath } from '../../util/sharedPaths.ts';
+import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
+import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
+import { kvmSource, offStamp } from './kvmSource.ts';
+import { overlayOf, type Replicating } from './ports.ts';
+import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
+
+const askPeersEveryMs = 10 * minuteMs;
+
+/** The replicated VMs of this host. */
+export class KvmVms implements ReplicatedVms {
+  readonly #platform: Replicating;
+  #askedAt: number;
+  #judged = '';
+
+  constructor(platform: Replicating) {
+    this.#platform = platform;
+    this.#askedAt = platform.host.clock.elapsed();
+  }
+
+  reach(peer: string): Promise<ReplicaPeer> {
+    return this.#platform.replication.reach(peer);
+  }
+
+  async sight({ vms: wishes }: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<Sighted[]> {
+    if (Object.keys(wishes).length === 0) return [];
+    const platform = this.#platform;
+    const { host, images, replication } = platform;
+    const [copies, { nodeName, sharedFolders = [], dispatch }, mounts] = await Promise.all([
+      knownCopies(host),
+      configOf(host),
+      host.machine.mounts(),
+    ]);
+    const own = (await host.hypervisor.vms()).filter(
+      (vm) =>
+        vm.uuid in wishes &&
+        vm.persistent &&
+        standingOf(copies.get(vm.uuid), kvmCopyId(vm.spec.copyMark)) === 'current',
+    );
+    if (own.length === 0) return [];
+    this.#judgePeers(senders).catch((error: unknown) =>
+      host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
+    );
+    for (const sender of senders.values())
+      sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
+    const marks = await replication.writeMarks();
+    const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
+      const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
+        isSharedPath(path, { mounts, sharedFolders }),
+      );
+      const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
+      const generation = copies.get(vm.uuid)?.current?.id;
+      return {
+        vm,
+        wish,
+        run,
+        generation,
+        obstacle: obstacle ?? whyNotNow(vm, run),
+        mark: [generation, vm.definitionHash, run, writes].join(),
+        wanted: [await wishedPeer(host, vm.uuid), wish.peer].find(
+          (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
+        ),
+        restMs: 0,
+        choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
+        source: (to) => kvmSource(platform, { vm, disks, run }, to),
+        record: (peer) => record(host, vm, disks, peer),
+        endTracking: (checkpoint) => replication.endTracking(vm, checkpoint),
+      };
+    };
+    return await Promise.all(own.map((vm) => sight(vm, wishes[vm.uuid] as ReplicaWish)));
+  }
+
+  /** Finds the VMs that their peers could not run. No round waits for that. */
+  async #judgePeers(senders: ReadonlyMap<string, VmSender>): Promise<void> {
+    const { host } = this.#platform;
+    const assigned = assignedIn(senders);
+    const isNew = [...assigned].join() !== this.#judged;
+    if (host.clock.elapsed() - this.#askedAt < (isNew ? minuteMs : askPeersEveryMs)) return;
+    [this.#askedAt, this.#judged] = [host.clock.elapsed(), [...assigned].join()];
+    const view = await viewOfPeers(host);
+    const planned = plannedHosts(view, assigned);
+    for (const [uuid, sender] of senders) {
+      const peer = view.surveys.find((each) => each.host === sender.status.peer);
+      sender.isPeerUnfit =
+        peer !== undefined &&
+        (planned.get(uuid) === null ||
+          peer.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined);
+    }
+  }
+}
+
+function whyNotNow(
+  { spec, state, pause: paused, unreadable }: VmRecord,
+  run: string | undefined,
+): ErrorInfo | undefined {
+  if (unreadable !== undefined) return { kind: 'storage', message: unreadable };
+  if (disksFromPoints(spec.disks).length > 0)
+    return { kind: 'busy', message: 'It still runs from its restore point.' };
+  return paused?.reason === 'busy' || isOff(state) !== (run === undefined)
+    ? { kind: 'busy', message: 'It is being started, stopped or saved.' }
+    : undefined;
+}
+
+/** Before any replica exists, so that this host knows its old copy after a failover. */
+async function record(
+  host: Host,
+  { uuid, name, spec }: VmRecord,
+  disks: LocalDiskFile[],
+  peer: string | undefined,
+): Promise<void> {
+  const before = await replicaSources.read(host, uuid);
+  if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
+    throw disksInUse(name);
+  const now: ReplicaSource = {
+    format: 1,
+    uuid,
+    name,
+    copyId: kvmCopyId(spec.copyMark),
+    disks,
+    peer,
+  };
+  if (!isSameJson(before, now)) await replicaSources.write(host, now);
+}

@@ -1,0 +1,174 @@
+import { posix } from 'node:path';
+import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { lossInWords } from '../../../contract/vm/replicas.ts';
+import { targetsOf } from '../../../vmware/domain.ts';
+import { machineOf } from '../../../vmware/machine.ts';
+import { editVmx, parseVmx } from '../../../vmware/vmx.ts';
+import { kvmCopyId, vmwareCopyId } from '../../copies/entry.ts';
+import { readEntry } from '../../copies/majority.ts';
+import { withOrder } from '../../copies/order.ts';
+import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
+import { noteEvent } from '../../history/note.ts';
+import { nodeNameOf } from '../../host.ts';
+import { withCopyMark } from '../../linux/libvirt/definitions/copyMark.ts';
+import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import { openVmwareDefinition, type VmwareDefinition } from '../../replicas/definition.ts';
+import { generationIn } from '../../replicas/generation.ts';
+import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
+import { lossUntil, momentNow } from '../../replicas/loss.ts';
+import { settleOnDatastore } from '../../replicas/onDatastore.ts';
+import { type Held, heldReplicas } from '../../replicas/records.ts';
+import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
+import { changeDefinition } from '../restore/kvm/definition.ts';
+import { translatedVmx } from '../restore/kvm/vmwareContent.ts';
+import { writePatches } from '../restore/patches.ts';
+import { fileStemOf, freeFolder } from '../restore/vmware/folderName.ts';
+import { restoredIdentity, writeIdentity } from '../restore/vmware/restoredIdentity.ts';
+import { restoredVmx } from '../restore/vmware/restoredVmx.ts';
+import { vmwareFiles } from '../sources/vmware/vmFiles.ts';
+import { DatastoreStore } from '../targets/replica/datastoreStore.ts';
+import { withLogApplied } from '../targets/replica/openReplica.ts';
+import { emptyLog, imageAt, imagePathOf } from '../targets/replica/replicaFiles.ts';
+import { localStore, type ReplicaStore } from '../targets/replica/store.ts';
+import { placeReplica, settleReplica } from './placing.ts';
+import { type Replicating } from './ports.ts';
+
+type Taking = BackupWorkParams<'take-vmware-replica'>;
+
+/** What becomes of the replica under the mark of the order: the ID of the copy, and the last step that makes it. */
+type Prepare = (
+  held: Held,
+  definition: VmwareDefinition,
+  mark: string,
+) => Promise<{ id: string; make?: () => Promise<void> }>;
+
+/** Makes the replica of a VM on ESXi the VM, registered or defined, and off. Can be repeated from any point. */
+export function takeFromEsxi(platform: Replicating, taking: Taking): Promise<void> {
+  const { host } = platform;
+  const { vm: uuid, on } = taking;
+  return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    if (on === (await nodeNameOf(host)))
+      return await take(localStore(platform), taking, forKvm(platform), () => settleReplica(platform, uuid));
+    await withHost(host, on, async (reached) => {
+      const store = new DatastoreStore(reached, platform.images);
+      await take(store, taking, forEsxi(reached, store), async () => {
+        const held = await store.read(uuid);
+        if (held?.taken !== undefined) await settleOnDatastore(reached, store.folderOf(held), held);
+      });
+    });
+  });
+}
+
+async function take(
+  store: ReplicaStore,
+  { vm: uuid, on, vmx, fencedAt, allowedS }: Taking,
+  prepare: Prepare,
+  settle: () => Promise<void>,
+): Promise<void> {
+  const { host } = store;
+  await settle();
+  const found = await store.read(uuid);
+  const vm = { uuid, name: found?.name ?? 'the VM' };
+  const entry = await readEntry(host, vm);
+  if (entry?.current?.lostS !== undefined && entry.current.copy.host === on) return;
+  const refused = (message: string): MinimeError =>
+    new MinimeError({
+      kind: 'conflict',
+      message,
+      remedy: 'Bring its host back, or restore it from a backup.',
+    });
+  if (
+    found?.isReady !== true ||
+    found.vmware?.vmx !== vmx ||
+    found.generation !== generationIn(entry) ||
+    (entry?.rivals.length ?? 0) > 0
+  )
+    throw refused(`${on} has no complete replica of its present copy.`);
+  const lostS = lossUntil(found.moment, await momentNow(host), fencedAt);
+  if (lostS > allowedS)
+    throw refused(`Its replica would lose up to ${lossInWords(lostS)}, which no admin has accepted.`);
+  const { host: from } = found.vmware;
+  const [held, definition] = [
+    await withLogApplied(store, found),
+    await openVmwareDefinition(host, uuid, found.definition),
+  ];
+  await withOrder(
+    host,
+    { ...vm, generation: entry?.current?.id ?? '' },
+    'failover',
+    async ({ mark, switchTo }) => {
+      const copy = await prepare(held, definition, mark);
+      const make = async (): Promise<void> => {
+        const { ssh, ping } = await withHost(host, from, ({ vmware }) => vmware.signsOfLife());
+        if (ssh || ping) throw refused(`${from} answers again, and has newer data.`);
+        await copy.make?.();
+      };
+      await switchTo({ to: { id: copy.id, host: on }, lostS, make });
+    },
+  );
+  await noteEvent(host, {
+    kind: 'vm-power',
+    severity: 'warning',
+    host: on,
+    text: `${vm.name} continues from its replica on ${on}, and has lost up to ${lossInWords(lostS)}.`,
+  });
+  await settle();
+}
+
+/** The folder gets its name only once the record of copies has it, so that a switch that fails leaves a replica. */
+const forEsxi =
+  (reached: Reached, store: DatastoreStore): Prepare =>
+  async (held, { files }, mark) => {
+    const { vmware } = reached;
+    const [folder, base] = [store.folderOf(held), fileStemOf(held.name)];
+    const [vmx = Buffer.alloc(0), nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
+    const disks = new Map(
+      [...targetsOf(machineOf(parseVmx(vmx)))].map(([slot, target]) => [slot, `${target}.vmdk`]),
+    );
+    for (const disk of held.disks)
+      await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
+    if (nvram !== undefined) await vmware.writeFile(`${folder}/${base}.nvram`, nvram);
+    // A new generation ID tells a domain controller that it has lost writes.
+    const changed = editVmx(restoredVmx(vmx, { base, disks, copy: undefined }), {
+      'vm.genid': undefined,
+      'vm.genidX': undefined,
+    });
+    await vmware.writeFile(`${folder}/${base}.vmx`, Buffer.from(changed));
+    await store.write({ ...held, taken: { mark, isMove: false, isPlaced: false } });
+    return {
+      id: vmwareCopyId(`${await freeFolder(reached, { path: posix.dirname(folder) }, base, [])}/${base}.vmx`),
+    };
+  };
+
+const forKvm =
+  (platform: Replicating): Prepare =>
+  async (held, { files }, mark) => {
+    const { host, images } = platform;
+    const { uuid, name } = held;
+    const disks = held.disks.map((disk) => ({
+      ...disk,
+      open: () => images.open(imageAt(images, imagePathOf(held, disk)), 'r'),
+    }));
+    const { content: plain, patches } = await translatedVmx(
+      platform,
+      files.get(vmwareFiles.vmx) ?? Buffer.alloc(0),
+      { vm: { uuid, name }, disks, isTest: false },
+    );
+    const { content = plain } = (await images.forVms?.fit(plain, {})) ?? {};
+    const paths = new Map(disks.map(({ target, path }) => [target, { path, format: images.vmFormat }]));
+    const xml = withCopyMark(
+      changeDefinition(content.xml, { disks: paths, nvramPath: parseDomain(content.xml).nvramPath ?? '' }),
+      mark,
+    );
+    const make = async (): Promise<void> => {
+      // If this is undone, the next pass must find the patches.
+      if (patches.size > 0) await heldReplicas.write(host, { ...held, base: undefined, log: emptyLog });
+      await placeReplica(platform, { vm: uuid, mark, isMove: false }, xml);
+      for (const { target, path } of disks)
+        await writePatches(images, imageAt(images, path), patches.get(target));
+      await saveOutdatedHere(host, await readEntry(host, held));
+      await host.hypervisor.define(uuid, { ...content, xml }, { isRestore: true });
+    };
+    return { id: kvmCopyId(mark), make };
+  };

@@ -1,0 +1,151 @@
+import { dirname, posix } from 'node:path';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { hostPaths } from '../../../../contract/hostPaths.ts';
+import { datastoreOf, type VmwareState } from '../../../../contract/vmware/vmwareState.ts';
+import { minuteMs } from '../../../../util/units.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
+import {
+  datastoresForReplicas,
+  findOnDatastores,
+  replicaFolderName,
+  writeOnDatastore,
+} from '../../../replicas/onDatastore.ts';
+import { type Held, type LocalDiskFile } from '../../../replicas/records.ts';
+import { isGivenUp, replicaSettings } from '../../../replicas/settings.ts';
+import { mkdir } from '../../../util/files.ts';
+import { namesIn } from '../../../util/filesIfThere.ts';
+import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
+import { type Reached, withHost } from '../../../vmware/hosts/reach.ts';
+import { reserveOf } from '../../../vmware/hosts/room.ts';
+import { type Image } from '../../images/image.ts';
+import { type Images } from '../../images/images.ts';
+import { FlatImage } from './flatImage.ts';
+import { noRoomForReplica, type ReplicaStorage, removeFile, roomBeside } from './replicaFiles.ts';
+import { type ReplicaStore } from './store.ts';
+
+const logsFolder = `${hostPaths.state}/replicas`;
+
+/** Removes the logs of replicas that were given up. */
+export async function removeOldLogs({ host, images }: ReplicaStorage): Promise<void> {
+  const { vmware = {} } = await replicaSettings(host);
+  for (const name of await namesIn(images.at(logsFolder))) {
+    const uuid = name.slice(0, 36);
+    if (name.endsWith('.log') && !(uuid in vmware) && (await isGivenUp(host, uuid, true)))
+      await removeFile(images, `${logsFolder}/${name}`);
+  }
+}
+
+/** Replicas on an ESXi host. Their logs are on the keeper. */
+export class DatastoreStore implements ReplicaStore {
+  readonly host: Host;
+  readonly #reached: Reached;
+  readonly #images: Images;
+  /** By UUID. */
+  readonly #folders = new Map<string, { path: string; isNew: boolean }>();
+  #measured: { at: number; state: Promise<VmwareState>; written: number } | undefined;
+
+  constructor(reached: Reached, images: Images) {
+    this.#images = images;
+    this.host = reached.host;
+    this.#reached = reached;
+  }
+
+  async name(): Promise<string> {
+    return this.#reached.known.name;
+  }
+
+  async read(uuid: string): Promise<Held | undefined> {
+    const reached = this.#reached;
+    await mustStillBeKeeper(this.host);
+    const [emptiest] = (await datastoresForReplicas(reached)).sort((one, other) => other.free - one.free);
+    if (emptiest === undefined) throw noRoomForReplica(reached.known.name);
+    const { folder = `${emptiest.path}/${replicaFolderName(reached.prefix, uuid)}`, held } =
+      (await findOnDatastores(reached, uuid)) ?? {};
+    this.#folders.set(uuid, { path: folder, isNew: held === undefined });
+    await mkdir(dirname(this.logOf({ uuid })), { recursive: true, mode: 0o700 });
+    return held;
+  }
+
+  async write(held: Held): Promise<Held> {
+    const path = this.folderOf(held);
+    if (this.#folders.get(held.uuid)?.isNew === true) {
+      // It may hold disks whose record is damaged.
+      await this.delete(held);
+      await this.#reached.vmware.makeFolder(path);
+      this.#folders.set(held.uuid, { path, isNew: false });
+    }
+    return await writeOnDatastore(this.#reached, path, held);
+  }
+
+  async delete(held: Held): Promise<void> {
+    await mustStillBeKeeper(this.host);
+    await this.#reached.vmware.removeOwnFolder(this.folderOf(held));
+  }
+
+  folderOf({ uuid }: { uuid: string }): string {
+    return this.#folders.get(uuid)?.path ?? '';
+  }
+
+  fileOf(held: Held, { target }: LocalDiskFile): string {
+    return `${this.folderOf(held)}/${target}.vmdk`;
+  }
+
+  logOf({ uuid }: { uuid: string }): string {
+    return this.#images.at(`${logsFolder}/${uuid}.${encodeURIComponent(this.#reached.known.name)}.log`);
+  }
+
+  async has(file: string): Promise<boolean> {
+    const names = await this.#reached.vmware.list(posix.dirname(file));
+    return ['.vmdk', '-flat.vmdk'].every((end) => names.includes(posix.basename(file, '.vmdk') + end));
+  }
+
+  create(file: string, size: number): Promise<void> {
+    return FlatImage.create(this.#reached.vmware, file, size);
+  }
+
+  grow(file: string, size: number): Promise<void> {
+    return this.#reached.vmware.growDisk(file, size);
+  }
+
+  remove(file: string): Promise<void> {
+    return this.#reached.vmware.removeDisk(file);
+  }
+
+  open(file: string): Promise<Image> {
+    const { clock } = this.host;
+    let checkedAt = Number.NEGATIVE_INFINITY;
+    return FlatImage.open(this.#reached.vmware, file, async (bytes) => {
+      if (this.#measured !== undefined) this.#measured.written += bytes;
+      if (clock.elapsed() - checkedAt < 1000) return;
+      await mustStillBeKeeper(this.host);
+      checkedAt = clock.elapsed();
+    });
+  }
+
+  /** Leaves twice the reserve: below that, the VMs there get no snapshots for their own backups. */
+  async room(uuid: string): Promise<number> {
+    const { host, known } = this.#reached;
+    if ((await roomBeside(host, [{ path: logsFolder }])) < 0)
+      throw new MinimeError({
+        kind: 'storage',
+        message: `${await nodeNameOf(host)} has no room for the log of its replica.`,
+        remedy: `Make room in ${hostPaths.state} there.`,
+      });
+    const at = host.clock.elapsed();
+    // A new login has the datastores measured.
+    if (this.#measured === undefined || at - this.#measured.at > minuteMs)
+      this.#measured = { at, written: 0, state: withHost(host, known, ({ vmware }) => vmware.state()) };
+    const { state, written } = this.#measured;
+    const datastore = datastoreOf(await state, this.folderOf({ uuid }));
+    return datastore === undefined ? -1 : datastore.free - written - 2 * reserveOf(datastore);
+  }
+
+  /** It gets a new folder. */
+  mustBeFree(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  mustHaveNoOldCopy(): Promise<void> {
+    return Promise.resolve();
+  }
+}

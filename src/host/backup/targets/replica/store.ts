@@ -1,0 +1,98 @@
+import { dirname } from 'node:path';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
+import { replicaInUse } from '../../../replicas/locks.ts';
+import {
+  type Held,
+  heldReplicas,
+  type LocalDiskFile,
+  oldDisks,
+  replicaSources,
+} from '../../../replicas/records.ts';
+import { diskSteps } from '../../../util/atomicFile.ts';
+import { type Image } from '../../images/image.ts';
+import {
+  deleteReplica,
+  hasFile,
+  hasRoomForSeed,
+  imageAt,
+  imagePathOf,
+  logPathOf,
+  makeFolderFor,
+  mustBeFreePath,
+  type ReplicaStorage,
+  removeFile,
+  roomBeside,
+} from './replicaFiles.ts';
+
+/** Where a receiver keeps replicas: on its own disks, or on the datastores of an ESXi host. */
+export interface ReplicaStore {
+  host: Host;
+  /** Of the host that would start them. */
+  name(): Promise<string>;
+  /** Comes before all else that is done for a VM. */
+  read(uuid: string): Promise<Held | undefined>;
+  write(held: Held): Promise<Held>;
+  delete(held: Held): Promise<void>;
+  fileOf(held: Held, disk: LocalDiskFile): string;
+  /** A real path on this host. */
+  logOf(held: Held): string;
+  has(file: string): Promise<boolean>;
+  create(file: string, size: number): Promise<void>;
+  grow(file: string, size: number): Promise<void>;
+  remove(file: string): Promise<void>;
+  open(file: string): Promise<Image>;
+  /** Bytes that the replica may still take. */
+  room(uuid: string, disks: readonly { path: string }[]): Promise<number>;
+  /** Rejects unless a replica could get this path when it starts. */
+  mustBeFree(path: string): Promise<void>;
+  /** Rejects while an old copy is about to become the replica, so that only differences travel. */
+  mustHaveNoOldCopy(uuid: string): Promise<void>;
+}
+
+export function localStore(storage: ReplicaStorage): ReplicaStore {
+  const { host, images } = storage;
+  return {
+    host,
+    name: () => nodeNameOf(host),
+    read: (uuid) => heldReplicas.read(host, uuid),
+    write: (held) => heldReplicas.write(host, held),
+    delete: (held) => deleteReplica(storage, held),
+    fileOf: imagePathOf,
+    logOf: (held) => images.at(logPathOf(held)),
+    has: (file) => hasFile(images, file),
+    create: async (file, size) => {
+      await makeFolderFor(images, file);
+      await images.create(imageAt(images, file), size);
+      await diskSteps.flushFolder(dirname(images.at(file)));
+    },
+    grow: (file, size) => images.grow(imageAt(images, file), size),
+    remove: (file) => removeFile(images, file),
+    open: (file) => images.open(imageAt(images, file), 'r+'),
+    room: (_, disks) => roomBeside(host, disks),
+    mustBeFree: (path) => mustBeFreePath(storage, path),
+    mustHaveNoOldCopy: (uuid) => mustHaveNoOldCopy(storage, uuid),
+  };
+}
+
+async function mustHaveNoOldCopy(storage: ReplicaStorage, uuid: string): Promise<void> {
+  const { host } = storage;
+  const self = await nodeNameOf(host);
+  const source = await replicaSources.read(host, uuid);
+  if (source?.move !== undefined) throw replicaInUse();
+  if (source !== undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${self} still has its old copy.`,
+      remedy: 'If this lasts, decide about that copy on the Overview.',
+    });
+  const seed = (await oldDisks.read(host, uuid))?.sets.at(-1);
+  if (seed?.isSeed !== true) return;
+  if (await hasRoomForSeed(storage, seed)) throw replicaInUse();
+  throw new MinimeError({
+    kind: 'storage',
+    message: `${self} has no room for a replica beside the disks from before the failover.`,
+    remedy:
+      'Make room there. Or give up the writes that only these disks have: "vmcl replica discard" on that host.',
+  });
+}

@@ -1,0 +1,134 @@
+import { MinimeError } from '../../contract/errors.ts';
+import {
+  leastLossS,
+  lossInWords,
+  type ReplicaChange,
+  type ReplicaWish,
+  type VmwareWish,
+} from '../../contract/vm/replicas.ts';
+import { siteHosts } from '../../planner/vmware/planInput.ts';
+import { whyNoReplica } from '../../planner/vmware/replicaPeers.ts';
+import { poll } from '../copies/poll.ts';
+import { knownCopies } from '../copies/store.ts';
+import { noteEvent } from '../history/note.ts';
+import { clusterHosts, type Host } from '../host.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { onlineMembers } from '../survey/members.ts';
+import { keptVms } from '../vmware/hosts/keptVms.ts';
+import { mustKeepVmware, readVmwareSettings } from '../vmware/hosts/settings.ts';
+import { fetchReplicaSettings, replicaDocument } from './settings.ts';
+
+export async function changeReplicaSettings(
+  host: Host,
+  { vms, vmware = {}, limit }: ReplicaChange,
+  by: string | undefined,
+): Promise<void> {
+  const wishes = Object.values(vms).filter((wish) => wish !== null);
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  for (const wish of wishes) mustBePossible(wish, hosts);
+  for (const [uuid, wish] of Object.entries(vmware)) await mustSuitVmware(host, uuid, wish, hosts);
+  const all = [...wishes, ...Object.values(vmware).filter((wish) => wish !== null)];
+  for (const wish of all) mustAllowLoss(wish);
+  await mustHaveQuorum(host);
+  if (all.length > 0) await mustAllKnowReplicas(host, hosts);
+  const before = await replicaDocument.read(host.engine);
+  const [record, online] = await Promise.all([knownCopies(host), onlineMembers(host.engine)]);
+  for (const uuid of Object.keys(vms).filter((each) => vms[each] === null)) {
+    const holder = record.get(uuid)?.current?.copy.host ?? '';
+    if (hosts.includes(holder) && !online.includes(holder))
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${holder} is not online, so the replica may be all that is left of ${before.vms[uuid]?.name ?? uuid}.`,
+        remedy:
+          'First start the VM from its replica, bring that host back, or remove that host from the cluster.',
+      });
+  }
+  await replicaDocument.change(host.engine, (now) => ({
+    limit: limit ?? now.limit,
+    vms: withoutNulls({ ...now.vms, ...vms }),
+    vmware: withoutNulls({ ...now.vmware, ...vmware }),
+  }));
+  await fetchReplicaSettings(host);
+  const lines = Object.entries({ ...vms, ...vmware }).map(([uuid, wish]) =>
+    wish === null
+      ? `${(before.vms[uuid] ?? before.vmware?.[uuid])?.name ?? uuid} is no longer replicated.`
+      : `${wish.name} is replicated every ${lossInWords(wish.intervalS)}, and may lose ${lossInWords(wish.mostLossS)}.`,
+  );
+  if (limit !== undefined && limit !== before.limit)
+    lines.push(`Replication is ${limit === 0 ? 'not limited' : `limited to ${limit} MiB/s`}.`);
+  const [only] = lines;
+  if (only !== undefined)
+    await noteEvent(host, {
+      kind: 'backups-changed',
+      severity: 'info',
+      by,
+      ...(lines.length === 1 ? { text: only } : { text: 'The replicas were changed.', details: lines }),
+    });
+}
+
+const withoutNulls = <T>(all: Record<string, T | null>): Record<string, T> =>
+  Object.fromEntries(Object.entries(all).flatMap(([uuid, wish]) => (wish === null ? [] : [[uuid, wish]])));
+
+const refused = (message: string, remedy: string): MinimeError =>
+  new MinimeError({ kind: 'invalid-input', message, remedy });
+
+async function mustSuitVmware(
+  host: Host,
+  uuid: string,
+  wish: VmwareWish | null,
+  linux: readonly string[],
+): Promise<void> {
+  const settings = await readVmwareSettings(host);
+  if (wish === null && settings.hosts.length === 0) return;
+  await mustKeepVmware(host);
+  const all = siteHosts({ settings, keeper: (await readVmwareStatus(host)).keeper });
+  const vm = (await keptVms(host)).find((each) => each.uuid === uuid);
+  if (wish === null) {
+    if (vm === undefined || all.find(({ name }) => name === vm.host)?.silent === undefined) return;
+    throw refused(
+      `${vm.host} does not answer, so the replica may be all that is left of ${vm.name}.`,
+      'First start the VM from its replica, bring that host back, or remove that host from Minime.',
+    );
+  }
+  if (vm === undefined) throw refused(`No VMware host has ${wish.name}.`, 'It may be on KVM already.');
+  const obstacle = whyNoReplica(vm, wish, { all, linux, networks: settings.networks });
+  if (obstacle !== undefined) throw new MinimeError(obstacle);
+}
+
+function mustBePossible({ peer }: ReplicaWish, hosts: readonly string[]): void {
+  if (hosts.length < 2)
+    throw refused('A replica needs a second host.', 'Deploy a cluster with this host and another.');
+  if (peer !== undefined && !hosts.includes(peer))
+    throw refused(`The cluster has no host ${peer}.`, `Choose one of ${hosts.join(', ')}.`);
+}
+
+function mustAllowLoss({ intervalS, mostLossS }: ReplicaWish): void {
+  if (mostLossS < leastLossS(intervalS))
+    throw refused(
+      'With this loss limit, failovers would wait for an admin.',
+      `Allow at least ${leastLossS(intervalS)} s: one interval, and the time until the host is fenced.`,
+    );
+}
+
+/** An older one would start the VM from whatever file has the path of its disk. */
+async function mustAllKnowReplicas(host: Host, hosts: readonly string[]): Promise<void> {
+  const { answers, silent } = await poll(host, 'members', (other) =>
+    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
+  );
+  const older = hosts.filter((name) => !answers.has(name) && !silent.has(name));
+  if (older.length > 0)
+    throw new MinimeError({
+      kind: 'unsupported',
+      message: `An older host program runs on ${older.join(', ')}. It knows no replicas.`,
+      remedy: 'Choose Update host program first.',
+    });
+}
+
+export async function mustHaveQuorum({ engine }: Host): Promise<void> {
+  if ((await engine.state()).quorate !== true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: 'This host has no quorum, so it can neither change nor start replicas.',
+      remedy: 'Ask a host that has quorum, or bring more hosts back.',
+    });
+}

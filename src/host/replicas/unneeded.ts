@@ -1,0 +1,46 @@
+import { toErrorInfo } from '../../contract/errors.ts';
+import { dayMs, minuteMs } from '../../util/units.ts';
+import { poll } from '../copies/poll.ts';
+import { knownCopies } from '../copies/store.ts';
+import { type Host } from '../host.ts';
+import { momentOf } from './loss.ts';
+import { type Held } from './records.ts';
+
+/** A replica that gets passes is never that old. */
+export const unusedMs = 10 * minuteMs;
+const keptMs = 7 * dayMs;
+
+/** True if the VM has a newer replica than this one on `holder`. A seed waits a week for the VM to come home, and so does the replica of one that has left ESXi. */
+export async function isReplaced(host: Host, held: Held, holder: string): Promise<boolean> {
+  const ageMs = host.clock.now() - (await momentOf(host, held)).at;
+  if (ageMs < (held.generation === '' ? keptMs : unusedMs)) return false;
+  const current = (await knownCopies(host)).get(held.uuid)?.current;
+  if (
+    held.vmware !== undefined &&
+    current !== undefined &&
+    current.id !== held.generation &&
+    host.clock.now() - current.at > keptMs &&
+    ageMs > keptMs
+  )
+    return true;
+  const { answers } = await poll(host, 'members', (other) =>
+    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
+  );
+  return [...answers.values()]
+    .flatMap(({ sent }) => sent)
+    .some(
+      ({ uuid, peer, lossS, copying, error }) =>
+        uuid === held.uuid &&
+        peer !== holder &&
+        (copying ?? error) === undefined &&
+        lossS !== undefined &&
+        lossS * 1000 < ageMs,
+    );
+}
+
+export const logTrouble =
+  (host: Host) =>
+  (error: unknown): void => {
+    if (!['busy', 'cancelled'].includes(toErrorInfo(error).kind))
+      host.log.warn({ error }, 'cannot tidy up after a replica; retrying');
+  };

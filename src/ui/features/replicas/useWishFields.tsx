@@ -1,0 +1,70 @@
+import { useState } from 'react';
+import { leastLossS, type ReplicaWish, usualLossS } from '../../../contract/vm/replicas.ts';
+import { HostSelect } from '../../components/fields/HostSelect.tsx';
+import { TextField } from '../../components/fields/TextField.tsx';
+import { texts } from './texts.ts';
+
+const words = texts.set;
+
+const problemOf = (text: string, least: number, most: number): string | undefined =>
+  /^\d+$/.test(text.trim()) && Number(text) >= least && Number(text) <= most
+    ? undefined
+    : words.range(least, most);
+
+interface WishOptions {
+  before: ReplicaWish | undefined;
+  limit: number;
+  shortestS: number;
+  hosts: readonly string[];
+  /** Undefined if a host must be chosen. */
+  anyHost: string | undefined;
+}
+
+/** `wish`: undefined while a field is wrong. */
+export function useWishFields({ before, limit: savedLimit, shortestS, hosts, anyHost }: WishOptions) {
+  const [every, setEvery] = useState(String(before?.intervalS ?? shortestS));
+  const [typedLoss, setLoss] = useState(before?.mostLossS.toString());
+  const [peer, setPeer] = useState(before?.peer ?? (anyHost === undefined ? hosts[0] : '') ?? '');
+  const [limit, setLimit] = useState(String(savedLimit));
+  const intervalS = Number(every) || shortestS;
+  const loss = typedLoss ?? String(usualLossS(intervalS));
+  const problems = [
+    problemOf(every, shortestS, 86_400),
+    problemOf(loss, leastLossS(intervalS), 2_592_000),
+    problemOf(limit, 0, 100_000),
+  ];
+  const fields = (
+    <>
+      <HostSelect
+        label={words.peer}
+        {...(anyHost !== undefined && { none: anyHost })}
+        hosts={hosts}
+        value={peer}
+        onChange={setPeer}
+      />
+      <TextField label={words.interval} value={every} problem={problems[0]} onChange={setEvery} />
+      <TextField
+        label={words.mostLoss}
+        help={words.mostLossHelp}
+        value={loss}
+        problem={problems[1]}
+        onChange={setLoss}
+      />
+      <TextField
+        label={words.limit}
+        help={words.limitHelp}
+        value={limit}
+        problem={problems[2]}
+        onChange={setLimit}
+      />
+    </>
+  );
+  return {
+    fields,
+    peer,
+    limit: Number(limit),
+    wish: problems.some(Boolean)
+      ? undefined
+      : { intervalS, mostLossS: Number(loss), peer: peer || undefined },
+  };
+}

@@ -1,0 +1,159 @@
+import { beforeAll, expect, it } from 'vitest';
+import { uuidOf } from '../../src/embedded/description.ts';
+import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
+
+const uuid = uuidOf('web');
+const wish = { name: 'web', intervalS: 300, mostLossS: 900 };
+// Virtual time does not wait for an import.
+beforeAll(() => import('../../src/host/backup/worker/replicaWorkers.ts'));
+
+const set = (site, wanted) =>
+  site.order('n1', 'replica.set', { vms: {}, vmware: { [uuid]: wanted && { ...wish, ...wanted } } });
+const running = (site) =>
+  site.copies('web').flatMap(({ runsOn, data }) => runsOn.map((host) => [host, data]));
+const mails = (site) => site.letters.map(({ text }) => text).join();
+const folders = (site) => site.leftovers().filter((path) => path.endsWith(`replica+${uuid}`));
+
+/** web runs on a local datastore of e1, and has a replica with its first write. */
+const withReplica = ({ wanted = {}, hasBoard = true, vm = {}, linux, freeLicence }, test) =>
+  VmwareSite.run(
+    {
+      linux,
+      hosts: ['e1', 'e2'].map((name) => ({ name, freeLicence })),
+      datastores: ['e1', 'e2'].map((name) => ({ name, hosts: [name] })),
+      vms: [{ name: 'web', host: 'e1', disks: 2, autostart: true, ...vm }],
+    },
+    async (site) => {
+      site.write('web');
+      await site.order('n1', 'vmware.protect', {
+        hosts: ['e1', 'e2'],
+        boards: hasBoard ? { e1: site.esxi.boardOf('e1'), e2: site.esxi.boardOf('e2') } : {},
+      });
+      await set(site, wanted);
+      await site.wait(60);
+      await test(site);
+      expect([site.esxi.record.lost, site.esxi.record.outOfSpace]).toEqual([[], []]);
+    },
+  );
+
+const single = { single: true, hosts: ['n1'] };
+it.each([
+  ['e2', {}],
+  ['e2', { linux: single, freeLicence: true, vm: { tracking: false } }],
+  ['n2', { wanted: { peer: 'n2', folder: vmFolder } }],
+  ['n1', { linux: single, wanted: { peer: 'n1', folder: vmFolder } }],
+])('it continues on %s, says what is lost, and its old copy stays off: %j', (to, options) =>
+  withReplica(options, async (site) => {
+    expect((await site.order('n1', 'vmware.rehearse', { target: 'e1' })).vms).toMatchObject([
+      { outcome: 'starts', host: to },
+    ]);
+    site.write('web');
+    await site.wait(300);
+    site.write('web');
+    site.esxi.cutPower('e1');
+    await site.wait(90);
+    expect(running(site)).toEqual([[to, [1, 2]]]);
+    expect(mails(site)).toMatch(/continues from its replica, and has lost up to \d+ s/);
+    site.esxi.powerOn('e1', 10_000);
+    await site.wait(120);
+    expect(running(site)).toEqual([[to, [1, 2]]]);
+    if (to !== 'e2') return;
+    site.esxi.cutPower('e2');
+    await site.wait(90);
+    expect(running(site)).toEqual([['e1', [1, 2]]]);
+  }),
+);
+
+it('it waits for the word that its host is off, and for that on a loss beyond the limit', () =>
+  withReplica({ hasBoard: false }, async (site) => {
+    site.esxi.cutPower('e1');
+    await site.wait(900);
+    await expect(site.order('n1', 'replica.start', { uuid })).rejects.toThrow('not confirmed to be off');
+    await expect(set(site, null)).rejects.toThrow('all that is left');
+    await site.order('n1', 'vmware.confirmOff', { target: 'e1' });
+    await site.wait(40);
+    expect(running(site)).toEqual([]);
+    const { lossS } = await site.order('n1', 'replica.start', { uuid });
+    expect(lossS).toBeGreaterThan(900);
+    await site.order('n1', 'replica.start', { uuid, acceptedS: lossS });
+    await site.wait(40);
+    expect(running(site)).toEqual([['e2', [1]]]);
+  }));
+
+it('a VM that was off starts only on the word of an admin', () =>
+  withReplica({}, async (site) => {
+    site.write('web');
+    site.esxi.shutDownVm('web');
+    await site.wait(40);
+    site.esxi.cutPower('e1');
+    await site.wait(90);
+    expect(running(site)).toEqual([]);
+    await site.order('n1', 'replica.start', { uuid, acceptedS: 0 });
+    await site.wait(40);
+    expect(running(site)).toEqual([['e2', [1, 2]]]);
+  }));
+
+it('the next keeper finds the replica', () =>
+  withReplica({}, async (site) => {
+    site.esxi.cutPower('e1');
+    site.cluster.kill('n1');
+    await site.wait(150);
+    expect(running(site)).toEqual([['e2', [1]]]);
+  }));
+
+it.each(['keeper', 'holder'])('a log that is cut off with its %s gives no mix of two moments', (lost) =>
+  withReplica({}, async (site) => {
+    const at = 3 * 65_536 + 9000;
+    const marks = () =>
+      [...site.esxi.datastore('e2').files.values()].flatMap(({ link }) => link?.read(at, 1)[0] ?? []);
+    for (const index of [0, 1]) site.esxi.diskOf('web', index).write(at, Buffer.of(7));
+    await site.wait(400, () => marks().includes(7));
+    site.esxi.cutPower('e1');
+    site.esxi.cutPower('e2');
+    site.esxi.powerOn('e2', 10_000);
+    if (lost === 'keeper') site.cluster.kill('n1');
+    expect(marks()).toEqual([7, 0]);
+    await site.wait(240);
+    expect([site.runsOn('web'), marks()]).toEqual(lost === 'keeper' ? [[], [7, 0]] : [['e2'], [7, 7]]);
+  }),
+);
+
+it('follows a disk that grows, beside backups', () =>
+  withReplica({}, async (site) => {
+    const size = 2 * site.esxi.diskOf('web').size;
+    site.esxi.growDisk('web', size);
+    site.write('web');
+    await site.backUp('web');
+    await site.wait(300);
+    site.esxi.cutPower('e1');
+    await site.wait(90);
+    expect([running(site), site.esxi.diskOf('web').size]).toEqual([[['e2', [1, 2]]], size]);
+  }));
+
+it('a full datastore is named, and a replica that is given up is deleted', () =>
+  withReplica({}, async (site) => {
+    site.esxi.setFree('e2', 2 ** 30);
+    await site.wait(450);
+    expect(await site.problems()).toContainEqual(
+      expect.objectContaining({
+        id: 'replica-at-risk',
+        host: 'e1',
+        cause: expect.stringContaining('e2 has no room'),
+      }),
+    );
+    expect(folders(site)).toHaveLength(1);
+    await set(site, null);
+    await site.wait(150);
+    expect(site.leftovers()).toEqual([]);
+  }));
+
+it('refuses what could not start', () =>
+  withReplica({}, async (site) => {
+    for (const [wanted, text] of [
+      [{ peer: 'n2' }, 'a folder'],
+      [{ peer: 'e2', folder: vmFolder }, 'Linux host'],
+      [{ peer: 'e9' }, 'no other ESXi host e9'],
+      [{ mostLossS: 300 }, 'loss limit'],
+    ])
+      await expect(set(site, wanted)).rejects.toThrow(text);
+  }));
