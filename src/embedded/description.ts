@@ -20,6 +20,8 @@ export const clusterDescriptionSchema = z.object({
   single: z.boolean().optional(),
   /** A majority of its hosts keeps the quorum disks, and they are fenced by their watchdogs. */
   sharesNothing: z.boolean().optional(),
+  /** Counts while there are two hosts. */
+  witness: z.boolean().optional(),
   /** Hosts that have no Minime until they are added. */
   spare: z.array(name).optional(),
   /** In Pacemaker's order of preference. */

@@ -104,6 +104,7 @@ export class EmbeddedCluster {
       connected: (a, b) => this.network.connected(a, b),
       linkUp: (link, a, b) => this.network.linkUp(link, a, b),
       links: linkCount,
+      reachesWitness: description.witness === true ? (host) => this.network.reachesWitness(host) : undefined,
       configured: () => this.bare?.configured ?? true,
       fencingWorks: (host) => this.host(host).fencing === 'works',
       poison: (host) => this.#poison(host),

@@ -18,7 +18,7 @@ const exemptOnHosts = {
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
   'no fault here pauses a VM; test/scenarios resumes an outdated copy': 'vm.resume',
-  'embedded snapshots hold no data': 'vm.changeSnapshot',
+
   'embedded hosts have no disks for backups': 'backupDisk.add backupDisk.make backupDisk.remove',
   'sites begin with their ESXi hosts added, and only dead ones are removed; test/scenarios removes living ones':
     'vmware.add',

@@ -78,6 +78,18 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/targets/vault'],
   },
   {
+    name: 'esxi-replicas',
+    needs: ['system', 'lab'],
+    runs: [lab('esxiReplicas')],
+    minutes: 6,
+    guards: [
+      'src/host/backup/replication',
+      'src/host/backup/targets/replica',
+      'src/host/replicas',
+      'src/host/vmware/recovery',
+    ],
+  },
+  {
     name: 'replicas',
     needs: ['lab'],
     runs: [lab('replicas')],

@@ -70,7 +70,10 @@ async function connect(
   const close = (): void =>
     void clock.after(cluster.reaches(boot, peer) ? 0 : minuteMs, () => receiver.close());
   const travel = async (): Promise<void> => {
-    await sleepOn(clock, timing.messageMs);
+    await sleepOn(
+      clock,
+      [boot.host, peer].some((name) => cluster.host(name).isSlow) ? 6000 : timing.messageMs,
+    );
     if (program.life.over || !cluster.reaches(boot, peer)) await lost();
   };
   const ask = async (name: keyof typeof replicaCalls, params: unknown): Promise<unknown> => {

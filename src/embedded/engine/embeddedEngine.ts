@@ -21,6 +21,8 @@ export interface EmbeddedEngineOptions {
   connected: (a: string, b: string) => boolean;
   linkUp: (link: number, a: string, b: string) => boolean;
   links: number;
+  /** Undefined without a witness. */
+  reachesWitness: ((host: string) => boolean) | undefined;
   /** True if the engine has its configuration. Until then it runs no resource and fences no host. */
   configured: () => boolean;
   fencingWorks: (host: string) => boolean;
@@ -34,6 +36,7 @@ export interface EmbeddedEngineOptions {
 const startupGraceMs = 20_000;
 /** How long Pacemaker's shutdown waits for its resources to stop. */
 const leaveTimeoutMs = 120_000;
+const watchdogMs = 5000;
 const leaveLookMs = 100;
 
 /**
@@ -80,7 +83,15 @@ export class EmbeddedEngine {
     const { clock, timing, hosts, connected, poison, tell } = options;
     this.sbd = new SbdStarts(clock);
     const { happenings } = this;
-    this.#members = new Members({ clock, timing, hosts, connected, tell, happenings });
+    this.#members = new Members({
+      clock,
+      timing,
+      hosts,
+      connected,
+      tell,
+      happenings,
+      reachesWitness: options.reachesWitness,
+    });
     this.#fencer = new Fencer({
       clock,
       timing,
@@ -268,6 +279,13 @@ export class EmbeddedEngine {
     const { up } = this.#members;
     if (up.length === 0) this.#standings.forgetAll();
     const began = this.#active.length === 0 && active.length > 0;
+    // With a witness, SBD has only its watchdog, which resets a host that has lost quorum.
+    for (const boot of this.#options.reachesWitness === undefined
+      ? []
+      : this.#active.filter((each) => !active.includes(each)))
+      this.#options.clock.after(watchdogMs, () => {
+        if (!boot.life.over && boot.engineUp && !this.hasQuorum(boot)) this.#options.poison(boot.host);
+      });
     this.#active = active;
     for (const boot of up) {
       for (const shared of [this.documents, this.published]) {

@@ -10,6 +10,8 @@ export interface MembersOptions {
   /** Names of all hosts, in order of preference. */
   hosts: readonly string[];
   connected: (a: string, b: string) => boolean;
+  /** Undefined without a witness. */
+  reachesWitness: ((host: string) => boolean) | undefined;
   tell: (text: string) => void;
   happenings: EngineEventLog;
 }
@@ -19,6 +21,7 @@ export class Members {
   readonly #options: MembersOptions;
   readonly #up = new Map<string, Boot>();
   readonly #views = new Map<Boot, readonly Boot[]>();
+  #votedFor: Boot | undefined;
   readonly #sawAll = new Set<Boot>();
   readonly #silence = new LostContacts();
 
@@ -107,7 +110,15 @@ export class Members {
 
   #mayAct(side: readonly Boot[]): boolean {
     const sawAll = side.some((boot) => this.#sawAll.has(boot));
-    return hasQuorum(side.length, this.#options.hosts.length, sawAll);
+    const { hosts, reachesWitness } = this.#options;
+    // `ffsplit`: of two halves that reach the witness, the one that has its vote keeps it; else the first gets it.
+    if (reachesWitness !== undefined && hosts.length === 2 && side.length === 1) {
+      const asking = this.up.filter((boot) => this.#sawAll.has(boot) && reachesWitness(boot.host));
+      this.#votedFor = asking.find((boot) => boot === this.#votedFor) ?? asking[0];
+      return side[0] === this.#votedFor;
+    }
+    this.#votedFor = undefined;
+    return hasQuorum(side.length, hosts.length, sawAll);
   }
 }
 

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { VmSnapshot } from '../../contract/vm/vmSnapshot.ts';
+import { type SnapshotChange } from '../../contract/vm/vmSnapshot.ts';
 import type { RefusedSnapshot, Snapshot, VmSnapshots } from '../../host/ports/hypervisor.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import { domainOf } from '../world/domains.ts';
@@ -54,11 +55,15 @@ export class EmbeddedSnapshots implements VmSnapshots {
     this.#know(uuid, []);
   }
 
-  async list(): Promise<VmSnapshot[]> {
-    return [];
+  async list(uuid: string): Promise<VmSnapshot[]> {
+    return this.#options.host.reverts?.has(uuid) === true
+      ? [{ name: 'before', description: '', at: 0, hasMemory: false, isCurrent: true }]
+      : [];
   }
 
-  async change(): Promise<void> {
+  async change(uuid: string, { what }: SnapshotChange): Promise<void> {
+    const revert = this.#options.host.reverts?.get(uuid);
+    if (what === 'revert' && revert !== undefined) return revert();
     throw new MinimeError({
       kind: 'unsupported',
       message: 'VMs of the embedded cluster have no disks to take snapshots of.',

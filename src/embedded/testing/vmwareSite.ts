@@ -64,6 +64,7 @@ export interface SiteDescription
     /** Only the first has Minime, as a single host. */
     single?: boolean;
     sharesNothing?: boolean;
+    witness?: boolean;
     vms?: z.input<typeof clusterDescriptionSchema>['vms'];
   };
   timing?: Partial<Timing>;
@@ -109,6 +110,7 @@ export class VmwareSite {
         hosts: [...hosts, ...spare].map((name) => ({ name })),
         name: description.linux?.name,
         sharesNothing: description.linux?.sharesNothing,
+        witness: description.linux?.witness,
         spare,
         single,
         vms,

@@ -36,6 +36,10 @@ export interface EmbeddedHost {
   hypervisorAnswers: boolean;
   /** True if its own storage for VMs has no room. */
   isFull?: boolean;
+  /** True if each message about its replicas takes seconds. */
+  isSlow?: boolean;
+  /** By UUID, from tests: what a return to its only snapshot does. */
+  reverts?: Map<string, () => void>;
   /** True if the host has the bridge to which all VMs are connected. */
   hasBridge: boolean;
   /** By VM name. */

@@ -17,6 +17,7 @@ export function placeOf(address: string): { index: number; link: number } | unde
 export class Network {
   /** Hosts that still reach the ESXi hosts while they are split off. */
   readonly keepsGateway = new Set<string>();
+  isWitnessUp = true;
   /** The side of each host in a partition. Hosts without an entry are all on the same side. */
   readonly #sides = new Map<string, number>();
   readonly #cutLinks = new Set<string>();
@@ -46,6 +47,10 @@ export class Network {
 
   openPort(host: string): void {
     this.#unheard.delete(host);
+  }
+
+  reachesWitness(host: string): boolean {
+    return this.isWitnessUp && (this.keepsGateway.has(host) || this.connected(host, 'the gateway'));
   }
 
   /** True if a call from one host reaches the other. */

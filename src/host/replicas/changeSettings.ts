@@ -12,6 +12,7 @@ import { poll } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host } from '../host.ts';
+import { mustHaveQuorum } from '../ports/mustHaveQuorum.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { keptVms } from '../vmware/hosts/keptVms.ts';
@@ -29,7 +30,7 @@ export async function changeReplicaSettings(
   for (const [uuid, wish] of Object.entries(vmware)) await mustSuitVmware(host, uuid, wish, hosts);
   const all = [...wishes, ...Object.values(vmware).filter((wish) => wish !== null)];
   for (const wish of all) mustAllowLoss(wish);
-  await mustHaveQuorum(host);
+  await mustHaveQuorum(host, 'change replicas');
   if (all.length > 0) await mustAllKnowReplicas(host, hosts);
   const before = await replicaDocument.read(host.engine);
   const [record, online] = await Promise.all([knownCopies(host), onlineMembers(host.engine)]);
@@ -121,14 +122,5 @@ async function mustAllKnowReplicas(host: Host, hosts: readonly string[]): Promis
       kind: 'unsupported',
       message: `An older host program runs on ${older.join(', ')}. It knows no replicas.`,
       remedy: 'Choose Update host program first.',
-    });
-}
-
-export async function mustHaveQuorum({ engine }: Host): Promise<void> {
-  if ((await engine.state()).quorate !== true)
-    throw new MinimeError({
-      kind: 'conflict',
-      message: 'This host has no quorum, so it can neither change nor start replicas.',
-      remedy: 'Ask a host that has quorum, or bring more hosts back.',
     });
 }

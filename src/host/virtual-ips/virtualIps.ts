@@ -4,9 +4,10 @@ import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { mustHaveQuorum } from '../ports/mustHaveQuorum.ts';
 
 export async function addVirtualIp(host: Host, { spec, by }: HostCallParams<'virtualIp.add'>): Promise<void> {
-  const state = requireQuorum(await host.engine.state());
+  const state = await mustHaveQuorum(host, 'change virtual IPs');
   const { name, address, preferredHost } = spec;
   if (preferredHost !== undefined) requireMember(state, preferredHost);
   const twin = state.virtualIps.find((each) => each.name === name || sameAddress(each.address, address));
@@ -23,7 +24,7 @@ export async function moveVirtualIp(
   host: Host,
   { name, host: target, by }: HostCallParams<'virtualIp.move'>,
 ): Promise<void> {
-  const state = requireQuorum(await host.engine.state());
+  const state = await mustHaveQuorum(host, 'change virtual IPs');
   requireMember(state, target);
   if (state.members.some((member) => member.name === target && !member.online)) {
     throw new MinimeError({
@@ -41,22 +42,13 @@ export async function removeVirtualIp(
   host: Host,
   { name, by }: HostCallParams<'virtualIp.remove'>,
 ): Promise<void> {
-  requireQuorum(await host.engine.state());
+  await mustHaveQuorum(host, 'change virtual IPs');
   await host.engine.removeVirtualIp(name);
   await note(host, by, name, `The virtual IP ${name} was removed.`);
 }
 
 async function note(host: Host, by: string | undefined, subject: string, text: string): Promise<void> {
   await noteEvent(host, { kind: 'virtual-ip', severity: 'info', subject, text, by });
-}
-
-function requireQuorum(state: EngineState): EngineState {
-  if (state.engine === 'running' && state.quorate) return state;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: 'This host has no quorum, so it cannot change virtual IPs.',
-    remedy: 'Ask a host of the part of the cluster that has quorum.',
-  });
 }
 
 function requireMember({ members }: EngineState, target: string): void {

@@ -7,7 +7,7 @@ import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
-import { mustHaveQuorum } from '../replicas/changeSettings.ts';
+import { mustHaveQuorum } from '../ports/mustHaveQuorum.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
 import { heldReplicas, oldDisks } from '../replicas/records.ts';
 import { startDefined } from '../vm-start/superviseStart.ts';
@@ -39,7 +39,7 @@ export async function startReplica(
         ? `${from} has left the cluster with ${vm.name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`
         : undefined,
     };
-  await mustHaveQuorum(host);
+  await mustHaveQuorum(host, 'start replicas');
   const { startTimeoutS } = (await policyForFailover(host)).policy.failover;
   const outcome = await host.exclusively(`start-${uuid}`, async () => {
     // If it is not known when its host went off, the loss has grown while the admin decided.

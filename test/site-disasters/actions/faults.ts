@@ -155,6 +155,23 @@ export const faults: Actions = {
       cluster.host(host).isFull = isBroken;
     },
   ),
+  ...lasting(
+    'slow-link',
+    4,
+    (scene) => (scene.traits.has('replica') ? scene.online : []),
+    ({ cluster }, host, isBroken) => {
+      cluster.host(host).isSlow = isBroken;
+    },
+  ),
+  ...lasting(
+    'lose-witness',
+    10,
+    ({ traits }) => (traits.has('witness') ? ['w'] : []),
+    ({ cluster }, _, isBroken) => {
+      cluster.network.isWitnessUp = !isBroken;
+      cluster.engine.networkChanged();
+    },
+  ),
   ...lasting('unplug', 4, esxiHosts, ({ esxi }, host, isBroken) => esxi.set(host, { connected: !isBroken })),
   ...lasting('lose-storage', 2, esxiHosts, ({ esxi }, host, isBroken) => esxi.setStorage(host, !isBroken)),
   ...lasting('hostd-hangs', 1, esxiHosts, ({ esxi }, host, hostdHangs) => esxi.set(host, { hostdHangs })),

@@ -1,11 +1,15 @@
-import { statSync, truncateSync } from 'node:fs';
+import { existsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { uuidOf } from '../../../src/embedded/description.ts';
 import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import { overlayBitmap } from '../../../src/embedded/world/bitmaps.ts';
 import { type Guest } from '../../../src/embedded/world/boot.ts';
+import { domainOf } from '../../../src/embedded/world/domains.ts';
 import type { Judge } from '../judge/judge.ts';
 import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
 import { isEsxi } from '../judge/scene.ts';
+import { type VmWatch } from '../judge/vmWatch.ts';
 import { type Action, type Actions, perVm, readWarnings } from './action.ts';
+import { turnOff, vmOrders } from './vmOrders.ts';
 
 /** A fault of the disk of a replicated VM that runs. */
 const ofDisk = (change: (guest: Guest, judge: Judge) => void): Action => ({
@@ -17,6 +21,64 @@ const ofDisk = (change: (guest: Guest, judge: Judge) => void): Action => ({
       if (guest.holder !== undefined) change(guest, judge);
   },
 });
+
+const runningOnKvm = perVm(
+  ({ replica, runsOn }, { scene }) =>
+    replica !== undefined && [runsOn.filter((host) => scene.online.includes(host))],
+);
+
+/** Forces a replicated VM off, does this to its disk, and starts it again. */
+const whileOff = (change: (judge: Judge, vm: VmWatch, guest: Guest, host: string) => unknown): Action => ({
+  weight: 4,
+  choices: runningOnKvm,
+  run: async (judge, [name = '', host = '']) => {
+    const vm = judge.vm(name);
+    const guest = judge.scene.site.cluster.host(host).boot?.instances.get(vm.uuid)?.guest;
+    judge.scene.disturb(name);
+    await turnOff(judge, vm, host, 'force-off');
+    if (guest !== undefined && vm.runsOn.length === 0) await change(judge, vm, guest, host);
+    await vmOrders.start?.run(judge, [name, host]);
+  },
+});
+
+/** Its snapshot is from before its first write. */
+async function revert({ admin, scene }: Judge, vm: VmWatch, guest: Guest, host: string): Promise<void> {
+  const { cluster } = scene.site;
+  const path = cluster.at(guest.disk, guest.localTo);
+  const consent = { state: 0, isFor: () => true };
+  const goBack = (): void => {
+    if (guest.holder !== undefined || !existsSync(path)) return;
+    writeFileSync(path, Buffer.alloc(statSync(path).size));
+    vm.carriedOut(consent);
+  };
+  cluster.host(host).reverts = new Map([[vm.uuid, goBack]]);
+  await admin.call(host, 'vm.changeSnapshot', { uuid: vm.uuid, change: { what: 'revert', name: 'before' } });
+}
+
+/** As `virsh attach-disk --config`, until it is mended. Embedded guests get no second disk, and track only raw ones. */
+function addDisk({ scene }: Judge, [name = '', host = '', format]: readonly string[]): void {
+  const { cluster } = scene.site;
+  const path = `/var/lib/libvirt/images/${name}-more`;
+  const edit = (on: string, change: (xml: string) => string): void => {
+    const { domains, boot } = cluster.host(on);
+    const domain = domains.get(uuidOf(name));
+    if (domain === undefined) return;
+    domains.set(domain.uuid, {
+      ...domainOf({ ...domain.content, xml: change(domain.content.xml) }),
+      autostart: domain.autostart,
+    });
+    if (boot !== undefined) cluster.vmsChanged(boot);
+  };
+  const disk = `<disk type='file' device='disk'><driver type='${format}'/><source file='${path}'/><target dev='vdz' bus='virtio'/></disk>`;
+  writeFileSync(cluster.at(path, host), Buffer.alloc(65_536));
+  edit(host, (xml) => (xml.includes('vdz') ? xml : xml.replace('</devices>', `${disk}</devices>`)));
+  scene.troubles.set(`add-disk ${name}`, {
+    since: scene.now,
+    end: () => {
+      for (const on of cluster.hosts.keys()) edit(on, (xml) => xml.replace(disk, ''));
+    },
+  });
+}
 
 export const replicaOrders: Actions = {
   replicate: {
@@ -59,6 +121,17 @@ export const replicaOrders: Actions = {
   'lose-tracking': ofDisk(({ bitmaps }) => {
     for (const name of bitmaps?.keys() ?? []) if (name !== overlayBitmap) bitmaps?.delete(name);
   }),
+  // Only a lie that a start follows can be found within the time of a case.
+  'tracking-lies': whileOff((_judge, _vm, { bitmaps }) => {
+    for (const [name, blocks] of bitmaps ?? []) if (name !== overlayBitmap) blocks.clear();
+  }),
+  revert: { ...whileOff(revert), calls: ['vm.changeSnapshot'] },
+  'add-disk': {
+    weight: 3,
+    choices: (judge) =>
+      runningOnKvm(judge).flatMap((given) => ['raw', 'vmdk'].map((format) => [...given, format])),
+    run: addDisk,
+  },
   'grow-disk': ofDisk((guest, { scene }) => {
     const path = scene.site.cluster.at(guest.disk, guest.localTo);
     if (guest.bitmaps?.has(overlayBitmap) !== true) truncateSync(path, statSync(path).size + 65_536);

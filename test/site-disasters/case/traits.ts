@@ -39,7 +39,14 @@ const ofEsxi: Record<string, number> = {
 };
 
 /** With `replica`, web has a local disk, and a replica of it. */
-const ofReplicas: Record<string, number> = { replica: 1, local: 1, single: 0, 'shares-nothing': 0.6 };
+const ofReplicas: Record<string, number> = {
+  replica: 1,
+  local: 1,
+  single: 0,
+  'shares-nothing': 0.6,
+  /** There is a witness in place of n2. */
+  witness: 0.25,
+};
 
 const ofEsxiReplicas: Record<string, number> = {
   replica: 1,
@@ -64,13 +71,14 @@ export function describeSite(traits: readonly string[]): Parameters<typeof Vmwar
   );
   if (unknown !== undefined) throw new Error(`No site has the trait "${unknown}".`);
   const has = (trait: string): boolean => traits.includes(trait);
-  const single = has('single');
+  const [single, witness] = [has('single'), has('witness')];
   const web = { name: 'web', autostart: has('autostart') };
   const linux = {
     single,
     sharesNothing: has('shares-nothing'),
-    hosts: single ? ['n1'] : ['n1', 'n2', 'n3'],
-    spare: single ? ['n2', 'n3'] : ['n4'],
+    witness,
+    hosts: single ? ['n1'] : witness ? ['n1', 'n3'] : ['n1', 'n2', 'n3'],
+    spare: single ? ['n2', 'n3'] : witness ? [] : ['n4'],
     vms: [
       ...(has('esxi') ? [] : [{ ...web, host: single ? 'n1' : 'n3', local: has('local') }]),
       ...(has('db') ? [{ name: 'db', host: 'n1', local: has('shares-nothing') }] : []),

@@ -59,7 +59,7 @@ export class Judge {
       isEsxi(host)
         ? trouble === `lose-storage ${host}` ||
           (trouble === `unplug ${host}` && scene.now - since >= managementPatienceMs)
-        : /^(split|stop-engine)/.test(trouble),
+        : /^(split|stop-engine|lose-witness)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
     const isNeeded = hasReason || suspects.some((each) => scene.wasDisturbed(each));

@@ -29,7 +29,7 @@ export class ReplicaLoss {
     this.#verdict = verdict;
   }
 
-  /** Its host has gone down since its last write. */
+  /** Its host has gone down since its last write, or is fenced. */
   get isCutOff(): boolean {
     return this.#hasGoneDown();
   }
@@ -63,7 +63,8 @@ export class ReplicaLoss {
     writeSync(file, bytes, 0, bytes.writeUInt32BE(state), markAt(blockOf(state)));
     closeSync(file);
     noteWrite(guest, blockOf(state));
-    this.#hasGoneDown = () => boot.life.over;
+    // A host that has outlived its fencing can send nothing more. Its VM fails over once it has ended there.
+    this.#hasGoneDown = () => boot.life.over || cluster.engine.wasFencedSince(host, boot.at);
   }
 
   /** It has started without these writes, the latest first. */

@@ -9,6 +9,9 @@ import { commandStep, type Stage, type Step } from './step.ts';
 
 type Host = Pick<Inspection, 'node' | 'firewalls' | 'migrationPorts'>;
 
+/** Its rules are never closed: the machine may be the witness of another cluster. */
+export const WITNESS_PORT = 5403;
+
 /** ufw is started once for each rule, and a large cluster has hundreds. */
 const TIMEOUT_MS = 600_000;
 
@@ -44,7 +47,7 @@ export function firewallSteps(spec: DeploymentSpec, host: Host): Step[] {
   });
 }
 
-function openingSteps(node: Node, firewall: Firewall, wanted: readonly Rule[]): Step[] {
+export function openingSteps(node: Node, firewall: Firewall, wanted: readonly Rule[]): Step[] {
   const rules = without(
     wanted,
     firewall.rules.filter(({ isOurs }) => !isOurs),
@@ -68,7 +71,8 @@ export function closingSteps(
   firewall: Firewall,
   kept: readonly Rule[] = [],
 ): Step[] {
-  const stale = (rules: readonly Rule[]): Rule[] => without(rules, kept).filter(({ isOurs }) => isOurs);
+  const stale = (rules: readonly Rule[]): Rule[] =>
+    without(rules, kept).filter(({ isOurs, first }) => isOurs && first !== WITNESS_PORT);
   const rules = stale(firewall.rules);
   if (rules.length === 0) return [];
   const title = `Close the ports that Minime opened and no longer needs, in ${firewall.title}`;

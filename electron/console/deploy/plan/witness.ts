@@ -4,20 +4,25 @@ import { distribution } from '../distributions/families.ts';
 import { testPath } from '../facts/answers.ts';
 import { describeDistribution } from '../facts/osRelease.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
+import { firewallsOf } from '../firewall/firewall.ts';
+import { openingSteps, WITNESS_PORT } from './firewall.ts';
 import { type Inspection } from './inspection.ts';
 import { plainNeed, planPackages } from './packages/packagePlan.ts';
 import { packageSteps } from './packages/packages.ts';
 import { allAre, commandStep, type Step } from './step.ts';
 
 /** The machine whose `corosync-qnetd` gives two hosts a third vote. */
-export type WitnessMachine = Pick<Inspection, 'node' | 'distribution' | 'packages'>;
+export type WitnessMachine = Pick<Inspection, 'node' | 'distribution' | 'packages' | 'firewalls'> & {
+  /** From where each host reaches it, and at which address. */
+  routes: { source: string; target: string }[];
+};
 
 const QNETD = '/etc/corosync/qnetd/nssdb';
 export const QDEVICE_KEYS = '/etc/corosync/qdevice/net/nssdb';
 
 /** Undefined without a witness, and for work on a cluster that has it already. */
 export async function inspectWitness(
-  { witness }: DeploymentSpec,
+  { witness, hosts: members }: DeploymentSpec,
   { hosts, signal }: Pick<DeployContext, 'hosts' | 'signal'>,
 ): Promise<WitnessMachine | undefined> {
   if (witness === undefined || witness.hostId === '') return undefined;
@@ -26,11 +31,30 @@ export async function inspectWitness(
   const [node, probe] = [{ name: witness.address, hostId: witness.hostId, remote }, probeOf(remote, signal)];
   const release = describeDistribution((await probe.text('/etc/os-release')) ?? '');
   const family = distribution(release.family, node.name, release.prettyName);
+  const firewalls = await firewallsOf(probe);
+  const routes = [];
+  for (const { hostId } of firewalls.some(({ isActive }) => isActive) ? members : []) {
+    const from = hosts.get(hostId);
+    if (from !== undefined) routes.push(...(await routesTo(probeOf(from, signal), witness.address)));
+  }
   return {
     node,
     distribution: family,
+    firewalls,
+    routes,
     packages: await planPackages(probe, node, family, [plainNeed('corosync-qnetd')], signal),
   };
+}
+
+async function routesTo(probe: Probe, name: string): Promise<WitnessMachine['routes']> {
+  const routes = [];
+  for (const target of new Set(
+    (await probe.exec('getent', 'ahosts', name)).stdout.match(/^[\da-f.:]+(?=\s)/gm),
+  )) {
+    const source = / src ([\da-f.:]+)/.exec((await probe.exec('ip', 'route', 'get', target)).stdout)?.[1];
+    if (source !== undefined) routes.push({ source, target });
+  }
+  return routes;
 }
 
 export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
@@ -38,6 +62,15 @@ export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
   const units = ['corosync-qnetd.service'];
   return [
     ...packageSteps(machine),
+    ...machine.firewalls.flatMap((firewall) =>
+      openingSteps(
+        machine.node,
+        firewall,
+        machine.routes.flatMap(({ source, target }) =>
+          firewall.rulesFor({ protocol: 'tcp', first: WITNESS_PORT, last: WITNESS_PORT, source }, target),
+        ),
+      ),
+    ),
     commandStep(machine.node, 'keys', 'authority', 'Make the certificate of the witness', {
       argv: ['corosync-qnetd-certutil', '-i'],
       done: (probe) => testPath(probe, '-e', `${QNETD}/qnetd-cacert.crt`),
@@ -103,7 +136,7 @@ export function voterSteps(
       wait: {
         timeoutMs: 30_000,
         pending: async () =>
-          `${node.name} gets no vote from ${witness.address}. Open TCP port 5403 there, and check that no other cluster of that witness is called ${clusterName}.`,
+          `${node.name} gets no vote from ${witness.address}. Open TCP port ${WITNESS_PORT} there, and check that no other cluster of that witness is called ${clusterName}.`,
       },
     }),
   ];

@@ -4,6 +4,7 @@ import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { HostCallParams } from '../../../contract/host-api/hostProtocol.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../../host.ts';
+import { mustHaveQuorum } from '../../ports/mustHaveQuorum.ts';
 import {
   type DiskHost,
   findDisks,
@@ -43,7 +44,7 @@ export async function planBackupDisk(
   device: string,
   name: string,
 ): Promise<SharedDisk & { name: string }> {
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   const disk = (await listBackupDisks(host)).find((each) => each.device === device);
   if (disk === undefined) throw notFree(device);
   if (
@@ -83,7 +84,7 @@ export async function addBackupDisk(
   host: Host,
   { spec, by }: HostCallParams<'backupDisk.add'>,
 ): Promise<void> {
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   const { backupDisks } = await host.engine.state();
   const twin = backupDisks.find(({ name, uuid }) => uuid === spec.uuid && name !== spec.name);
   if (twin !== undefined) {
@@ -106,7 +107,7 @@ export async function removeBackupDisk(
   host: Host,
   { name, by }: HostCallParams<'backupDisk.remove'>,
 ): Promise<void> {
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   await mustBeWithoutJobs(host, formatDiskPlace(name));
   const { backupDisks } = await host.engine.state({ fresh: true });
   if (backupDisks.find((disk) => disk.name === name)?.on === null) await mustHaveNoReaders(host, name);
@@ -152,15 +153,4 @@ const isNeeded = (place: string, host: string, vm: string): MinimeError =>
 
 async function note(host: Host, by: string | undefined, text: string): Promise<void> {
   await noteEvent(host, { kind: 'backups-changed', severity: 'info', text, by });
-}
-
-/** Rejects with `conflict` unless this host may change backup repositories. */
-export async function requireQuorum(host: Host): Promise<void> {
-  const { engine, quorate } = await host.engine.state();
-  if (engine === 'running' && quorate) return;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: 'This host has no quorum, so it cannot change backup repositories.',
-    remedy: 'Ask a host of the part of the cluster that has quorum.',
-  });
 }

@@ -10,10 +10,10 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { count } from '../../../util/words.ts';
 import { noteEvent } from '../../history/note.ts';
 import { type Host } from '../../host.ts';
+import { mustHaveQuorum } from '../../ports/mustHaveQuorum.ts';
 import { listDisks } from '../targets/cluster-disk/prepareDisk.ts';
 import { askOtherHosts } from '../targets/vault/otherHosts.ts';
 import { saveVault, vaultNames } from '../targets/vault/settings.ts';
-import { requireQuorum } from './clusterDisks.ts';
 import {
   forgetRepository,
   readBackupSettings,
@@ -30,7 +30,7 @@ export async function setUpVault(
   plan: () => Promise<VaultPlan>,
 ): Promise<VaultPlan> {
   await vaultNames(host);
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   const older = (await askOtherHosts(host, name)).filter(({ isOlder }) => isOlder).map(({ other }) => other);
   if (older.length > 0)
     throw new MinimeError({
@@ -78,7 +78,7 @@ function withVault(
 }
 
 export async function forgetVault(host: Host, name: string, by: string): Promise<void> {
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   await forgetRepository(host, vaultScheme + name, by);
   await saveVault(host, name, undefined);
 }

@@ -1,5 +1,4 @@
 import { isSamePlace } from '../../../../provision/unused.ts';
-import { requireQuorum } from '../../../backup/schedule/clusterDisks.ts';
 import {
   forgetRepository,
   mustBeWithoutJobs,
@@ -7,6 +6,7 @@ import {
 } from '../../../backup/schedule/settings.ts';
 import { allTold } from '../../../history/note.ts';
 import type { Host } from '../../../host.ts';
+import { mustHaveQuorum } from '../../../ports/mustHaveQuorum.ts';
 import { adminHere } from '../admin.ts';
 
 /**
@@ -27,7 +27,7 @@ export async function leaveRepository(
   await mustBeWithoutJobs(host, place);
   if (leave === undefined) return;
   // Without it, the settings here may be old, and cannot be changed.
-  await requireQuorum(host);
+  await mustHaveQuorum(host, 'change backup repositories');
   await leave();
   await forgetRepository(host, place, await adminHere(host));
   await allTold(host);
