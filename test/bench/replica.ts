@@ -1,3 +1,4 @@
+import { strict as assert } from 'node:assert';
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Recorder } from '../lab/backup/recorder.ts';
@@ -41,6 +42,24 @@ async function replicate(site: ReplicaSite, vms: string[]): Promise<void> {
   await sleep(15_000);
 }
 
+/** The same while these paused VMs get 100 KiB/s each, in five pieces at random places. Emulated guests would take all cores. */
+async function cpuWhileWriting(site: ReplicaSite, vms: string[]): Promise<number> {
+  const write = (vm: string): string =>
+    `qemu-monitor-command ${vm} --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "aio_write -q -P ${randomInt(1, 256)} ${4096 * randomInt(256, 16_000)} 20k"'`;
+  const stdin = Array.from(
+    { length: measuredS + 15 },
+    () => `${vms.flatMap((vm) => Array(5).fill(vm).map(write)).join(';')}\n`,
+  ).join('');
+  const writing = site.lab.exec(
+    'n1',
+    ['sh', '-c', 'while read -r line; do echo "$line"; sleep 1; done | virsh'],
+    { stdin },
+  );
+  await sleep(10_000);
+  const [percent] = await Promise.all([cpuPercent(site), writing]);
+  return percent;
+}
+
 async function idle(site: ReplicaSite): Promise<Record<string, number>> {
   const vms = namesOf('idle', idleVms);
   for (const name of vms) {
@@ -48,9 +67,17 @@ async function idle(site: ReplicaSite): Promise<Record<string, number>> {
     await site.sh('n1', `virsh start --paused ${name}`);
   }
   await untilTried(site, vms, false);
+  const written = vms.slice(0, busyVms);
+  for (const vm of written) await site.sh('n1', `virsh blockresize ${vm} vda 1G`);
+  const beforeWriting = await cpuWhileWriting(site, written);
   const before = await cpuPercent(site);
   await replicate(site, vms);
   const idle_cpu_percent = (await cpuPercent(site)) - before;
+  const sentSoFar = async (): Promise<number> => (await site.sent('n1', vms[0]))?.sent ?? 0;
+  const sent = await sentSoFar();
+  const busy_cpu_percent =
+    ((await cpuWhileWriting(site, written)) - beforeWriting - idle_cpu_percent) / busyVms;
+  assert.ok((await sentSoFar()) - sent > measuredS * 80 * 1024, 'The writes were not replicated.');
   await site.sh('n1', vms.map((vm) => `virsh resume ${vm}`).join(';'));
   await sleep(measuredS * 1000);
   const peakOf = async (host: string, command: string): Promise<number> =>
@@ -66,7 +93,7 @@ async function idle(site: ReplicaSite): Promise<Record<string, number>> {
   };
   for (const vm of vms)
     await site.sh('n1', `virsh destroy ${vm}; virsh undefine --checkpoints-metadata ${vm}`);
-  return { idle_cpu_percent, ...peaks };
+  return { idle_cpu_percent, busy_cpu_percent, ...peaks };
 }
 
 async function busy(site: ReplicaSite): Promise<Record<string, number>> {
@@ -75,9 +102,10 @@ async function busy(site: ReplicaSite): Promise<Record<string, number>> {
   for (const vm of vms) guests.push(await Recorder.start(site.lab, 'n1', vm, '', localDirectory));
   const writes = async (): Promise<number> =>
     (await Promise.all(guests.map((guest) => guest.writes()))).reduce((sum, each) => sum + each);
-  const measure = async (): Promise<{ cpu: number; writes: number }> => {
+  const measure = async (): Promise<number> => {
     const before = await writes();
-    return { cpu: await cpuPercent(site), writes: (await writes()) - before };
+    await sleep(measuredS * 1000);
+    return (await writes()) - before;
   };
   await untilTried(site, vms, false);
   const without = await measure();
@@ -94,9 +122,7 @@ async function busy(site: ReplicaSite): Promise<Record<string, number>> {
       losses.sort((one, other) => one - other),
       0.95,
     ),
-    busy_cpu_percent: (replicated.cpu - without.cpu) / busyVms,
-    guest_kib_s: replicated.writes / busyVms / measuredS,
-    guest_rate: replicated.writes / without.writes,
+    guest_rate: replicated / without,
   };
 }
 

@@ -42,4 +42,48 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await page.getByText('3 of 3', { exact: true }).waitFor();
     await see(/from its replica: lost up to/);
   });
+
+  test('replicates VMs of ESXi, to the other host and to KVM', async () => {
+    const { page } = consoles;
+    await openTab(page, 'VMware');
+    await click('Protect…');
+    await click('Protect 2 hosts');
+    await page.getByText('Failover is on for 2 of 2 hosts').waitFor();
+    for (const [vm, peer] of [
+      ['crm', ''],
+      ['intranet', 'embedded-2'],
+      ['accounting', 'esxi-2'],
+    ]) {
+      await click(`Actions for ${vm}`);
+      await page.getByRole('menuitem', { name: 'Replica…' }).click();
+      await page.getByLabel('Host for the replica').selectOption(peer);
+      await see('It starts only once you confirm');
+      await click('Replicate');
+    }
+    await click('Actions for accounting');
+    await page.getByRole('menuitem', { name: 'Shut down' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: /^Shut/ }).click();
+    await page.getByRole('row', { name: /^accounting Off/ }).waitFor();
+    await page
+      .getByText(/Its replica would lose/)
+      .nth(2)
+      .waitFor();
+    await see('embedded-2 (KVM)');
+  });
+
+  test('shows the loss before they start, also for one that was off', async () => {
+    const { page } = consoles;
+    await openTab(page, 'Overview');
+    await breakIt(page, 'Kill esxi-1');
+    await click('Confirm that esxi-1 is off…');
+    await see(/lose at most this much: crm/);
+    await page.getByRole('dialog').getByRole('textbox').fill('esxi-1');
+    await click('esxi-1 is off: start its VMs elsewhere');
+    await see('2 of 2 VMs running again');
+    await openTab(page, 'VMware');
+    await click('Start accounting from its replica…');
+    await see(/It loses up to/);
+    await click('Accept the loss and start');
+    await see(/^accounting\s*Running\s*esxi-2/);
+  });
 });

@@ -46,6 +46,7 @@ it('copies VMs to the other ESXi host and to the Linux host, and then their chan
     'both have a replica',
     (sent) => sent.filter(({ lossS }) => lossS !== undefined).length === 2,
   );
+  expect(first.map(({ name, peer }) => `${name} ${peer}`).sort()).toEqual(['db n1', 'web e2']);
   const sentOf = (all) => all.find(({ name }) => name === 'web').sent;
   await site.backUp('web');
   // A change of its settings makes the next pass due.

@@ -42,7 +42,7 @@ it.each([
   ['e2', { linux: single, freeLicence: true, vm: { tracking: false } }],
   ['n2', { wanted: { peer: 'n2', folder: vmFolder } }],
   ['n1', { linux: single, wanted: { peer: 'n1', folder: vmFolder } }],
-])('it continues on %s, says what is lost, and its old copy stays off: %j', (to, options) =>
+])('a VM continues on %s, says what is lost, and its old copy stays off: %j', (to, options) =>
   withReplica(options, async (site) => {
     expect((await site.order('n1', 'vmware.rehearse', { target: 'e1' })).vms).toMatchObject([
       { outcome: 'starts', host: to },
@@ -64,7 +64,7 @@ it.each([
   }),
 );
 
-it('it waits for the word that its host is off, and for that on a loss beyond the limit', () =>
+it('a VM waits for the word that its host is off, and for that on a loss beyond the limit', () =>
   withReplica({ hasBoard: false }, async (site) => {
     site.esxi.cutPower('e1');
     await site.wait(900);

@@ -114,6 +114,8 @@ export const sentReplicaSchema = named.extend({
     .optional(),
   /** Why the last pass has failed. */
   error: errorInfoSchema.optional(),
+  /** What its last pass could not do as usual, in sentences. */
+  warnings: z.array(z.string()).optional(),
   /** Bytes that were sent for it since the sender started. */
   sent: z.number(),
 });

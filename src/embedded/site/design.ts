@@ -73,6 +73,8 @@ const esxiHosts: EsxiDescription = {
   ],
 };
 
+const withoutSan: EsxiDescription = { ...esxiHosts, datastores: esxiHosts.datastores?.slice(1) };
+
 /** What the embedded site consists of. Stored in its folder. */
 export const siteDesignSchema = z.object({
   format: z.literal(1),
@@ -89,7 +91,7 @@ export type SiteDesign = z.infer<typeof siteDesignSchema>;
 
 export function designSite({ hosts, vms, speed, bare, esxi, sharesNothing }: EmbeddedOptions): SiteDesign {
   const local = (sharesNothing === true && !bare && hosts > 2) || undefined;
-  const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined && !local));
+  const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined));
   const clusters = Math.ceil(hosts / hostsPerCluster);
   const names = Array.from({ length: hosts }, (_, index) => `embedded-${index + 1}`);
   const placed = placeVms(names, vms ?? 12 + Math.max(0, hosts - 3) * vmsPerFurtherHost);
@@ -111,7 +113,9 @@ export function designSite({ hosts, vms, speed, bare, esxi, sharesNothing }: Emb
           vms: mine.map(({ tier: _tier, ...vm }) => ({ ...vm, local })),
         }),
         tiers: Object.fromEntries(mine.map(({ name, tier }) => [name, tier])),
-        ...(hasEsxi && index === 0 ? { esxi: esxiDescriptionSchema.parse(esxiHosts) } : {}),
+        ...(hasEsxi && index === 0
+          ? { esxi: esxiDescriptionSchema.parse(local ? withoutSan : esxiHosts) }
+          : {}),
       };
     }),
   };

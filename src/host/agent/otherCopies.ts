@@ -47,6 +47,8 @@ export async function otherCopies(
   const isVmNowhere = ({ uuid, current, order }: CopyEntry): boolean =>
     current !== undefined &&
     order === undefined &&
+    // No copy here can be the local disks of another host.
+    (current.lostS === undefined || current.copy.host === self || vmxOfCopy(current.copy.id) !== undefined) &&
     (isKeeper || vmxOfCopy(current.copy.id) === undefined) &&
     ![...own, ...ofVmware, ...listed].some((copy) => copy.uuid === uuid && copy.id === current.copy.id);
   const found = [...own, ...ofVmware.filter(({ isLive }) => isLive)].flatMap((copy) => {

@@ -2,7 +2,8 @@ import { type Finding, inSentences } from '../../contract/finding.ts';
 import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { count } from '../../util/words.ts';
-import { kvmCopyId, type NamedVm, standingOf } from '../copies/entry.ts';
+import { kvmCopyId, type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
+import { vmwareSightings } from '../copies/locate.ts';
 import { knownCopies } from '../copies/store.ts';
 import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
@@ -12,6 +13,7 @@ import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
 import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } from '../replicas/status.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
+import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { isSharedPath } from '../util/sharedPaths.ts';
 import { RetryLoop } from './retryLoop.ts';
@@ -86,6 +88,7 @@ export class ReplicaWatch {
     const [self, now, before] = [await nodeNameOf(host), host.clock.elapsed(), this.#troubled];
     const { found, gone } = await this.#judge(wishes, self);
     found.push(...(await this.#judgeOnEsxi(ofVmware)));
+    gone.push(...(await goneFromEsxi(host, ofVmware)));
     const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
     this.#troubled = new Map();
     for (const { uuid, name, trouble, from = self } of found) {
@@ -173,4 +176,22 @@ export class ReplicaWatch {
     }
     return { found, gone };
   }
+}
+
+async function goneFromEsxi(host: Host, wishes: ReplicaSettings['vms']): Promise<Finding[]> {
+  const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
+  if (keeper === undefined || keeper.hosts.some(({ state }) => state === undefined)) return [];
+  const [self, record, seen] = await Promise.all([
+    nodeNameOf(host),
+    knownCopies(host),
+    vmwareSightings(host),
+  ]);
+  return Object.entries(wishes).flatMap(([uuid, { name }]) => {
+    const { current, order } = record.get(uuid) ?? {};
+    const isOnKvm =
+      order !== undefined || (current !== undefined && vmxOfCopy(current.copy.id) === undefined);
+    return isOnKvm || seen.some((vm) => vm.uuid === uuid)
+      ? []
+      : { ...unused(name, self), title: `No ESXi host has ${name} any more, so its replica is not renewed.` };
+  });
 }

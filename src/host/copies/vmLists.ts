@@ -6,6 +6,7 @@ import type { WantedVm } from '../../contract/host-api/survey.ts';
 import { type ListedVm, type VmList, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import type { Sighting } from '../../contract/vm/copies.ts';
+import { minuteMs } from '../../util/units.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { mkdir } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
@@ -144,6 +145,18 @@ export async function missingVms(host: Host): Promise<(NamedVm & { host: string 
       ? { uuid, name, host: order.host }
       : [],
   );
+  // So may one that has just started a replica.
+  for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
+    if (
+      current?.lostS === undefined ||
+      order !== undefined ||
+      seen.has(uuid) ||
+      vmxOfCopy(current.copy.id) !== undefined
+    )
+      continue;
+    const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
+    if (stamp < current.at + minuteMs) ordered.push({ uuid, name, host: current.copy.host });
+  }
   return [...wanted, ...ordered].filter(
     (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
   );

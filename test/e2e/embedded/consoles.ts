@@ -15,6 +15,7 @@ export interface Consoles {
   readonly dataFolder: string;
   /** The console of another admin. */
   readonly other: Page;
+  readonly otherDataFolder: string;
   openOther(): Promise<void>;
 }
 
@@ -75,6 +76,9 @@ export function freshConsoles(): Consoles {
     },
     get dataFolder() {
       return at(0).web.dataFolder;
+    },
+    get otherDataFolder() {
+      return at(1).web.dataFolder;
     },
     get other() {
       return at(1).page;

@@ -10,8 +10,8 @@ import type { HostResources } from '../hostFiles.ts';
 import { clusterIdFor } from '../identity.ts';
 import { assignNodeIds } from '../record.ts';
 import type { Inspection } from './inspection.ts';
+import { type WitnessMachine } from './inspection.ts';
 import { sbdTimes } from './sbd/sbdTimes.ts';
-import { type WitnessMachine } from './witness.ts';
 
 /** Everything needed to derive the steps of a deployment. */
 export interface Design {

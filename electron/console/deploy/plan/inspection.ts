@@ -96,3 +96,9 @@ export async function liveCib(probe: Probe): Promise<XmlElement | null> {
   const answer = await probe.xml('cibadmin', '--query');
   return answer.code === 0 ? parseCib(answer.stdout) : null;
 }
+
+/** The machine whose `corosync-qnetd` gives two hosts a third vote. */
+export type WitnessMachine = Pick<Inspection, 'node' | 'distribution' | 'packages' | 'firewalls'> & {
+  /** From where each host reaches it, and at which address. */
+  routes: { source: string; target: string }[];
+};

@@ -6,16 +6,10 @@ import { describeDistribution } from '../facts/osRelease.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { firewallsOf } from '../firewall/firewall.ts';
 import { openingSteps, WITNESS_PORT } from './firewall.ts';
-import { type Inspection } from './inspection.ts';
+import { type WitnessMachine } from './inspection.ts';
 import { plainNeed, planPackages } from './packages/packagePlan.ts';
 import { packageSteps } from './packages/packages.ts';
 import { allAre, commandStep, type Step } from './step.ts';
-
-/** The machine whose `corosync-qnetd` gives two hosts a third vote. */
-export type WitnessMachine = Pick<Inspection, 'node' | 'distribution' | 'packages' | 'firewalls'> & {
-  /** From where each host reaches it, and at which address. */
-  routes: { source: string; target: string }[];
-};
 
 const QNETD = '/etc/corosync/qnetd/nssdb';
 export const QDEVICE_KEYS = '/etc/corosync/qdevice/net/nssdb';

@@ -248,6 +248,7 @@ function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection
       vm.lossS !== undefined && `Its replica on ${vm.peer} would lose ${lossInWords(vm.lossS)}.`,
       vm.copying && `Copying to ${vm.copying.to}, ${Math.floor(100 * vm.copying.share)} %.`,
       trouble === undefined ? vm.error?.message : inSentences(trouble),
+      ...(vm.warnings ?? []),
     ]
       .filter(Boolean)
       .join(' ');

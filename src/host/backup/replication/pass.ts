@@ -46,6 +46,7 @@ export interface PassOrder {
 }
 
 export interface PassResult {
+  warnings: string[] | undefined;
   pass: string;
   isReady: boolean;
   base: PassBase;
@@ -78,7 +79,7 @@ export async function makePass(host: Host, source: PassSource, order: PassOrder)
         host: await nodeNameOf(host),
         text: `The replica of ${vm.name} lacked changes that were not tracked. It cannot start until it has been compared.`,
       });
-    return { ...committed, base: made.base, share };
+    return { ...committed, base: made.base, share, warnings: snapshot.warnings?.() };
   } catch (error) {
     peer.ask('end', { uuid }).catch(() => undefined);
     throw error;

@@ -8,7 +8,7 @@ import { explained } from '../../linux/libvirt/explained.ts';
 import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
 import { type SendingStatus } from '../../replicas/status.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
-import { type Assigned, choosePeer } from './choosePeer.ts';
+import { type Assigned } from './choosePeer.ts';
 import { makePass, type PassResult, type PassSource } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
@@ -237,6 +237,7 @@ export class VmSender {
       Object.assign(this.status, {
         peer: to,
         at,
+        warnings: made.warnings,
         copying: this.#next === undefined ? undefined : this.status.copying,
       });
       this.#renewedAt = began;

@@ -24,7 +24,8 @@ export function leaveFor(
   observation: Observation,
   vm: PendingVm,
 ): ReplicaLeave | undefined {
-  const [off, replica] = [entryOf(failover, vm.from)?.off, replicaFor(observation, vm)];
+  const off = entryOf(failover, vm.from)?.off;
+  const replica = replicaFor(observation, vm);
   return off && replica && { fencedAt: off.at, allowedS: replica.mostLossS };
 }
 

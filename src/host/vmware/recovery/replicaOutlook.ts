@@ -83,7 +83,7 @@ export class ReplicaOutlook {
     if (clock.elapsed() - search.at > searchEveryMs && watches.every(({ isAsked }) => isAsked)) {
       search.at = Number.POSITIVE_INFINITY;
       void newestReplica(this.#host, uuid, watches)
-        .catch((error: unknown) => void log.warn({ error, uuid }, 'cannot look for a replica'))
+        .catch((error: unknown) => log.warn({ error, uuid }, 'cannot look for a replica'))
         .then((found) => Object.assign(search, { found, isDone: true, at: clock.elapsed() }));
     }
     return search.found;
@@ -98,9 +98,8 @@ async function newestReplica(
   const [now, copies] = await Promise.all([momentNow(host), knownCopies(host)]);
   const onEsxi = async ({ reached }: HostWatch): Promise<Found | []> => {
     const { held } =
-      (await findOnDatastores(reached, uuid).catch(
-        (error: unknown) =>
-          void host.log.warn({ error, uuid }, `cannot look for a replica on ${reached.known.name}`),
+      (await findOnDatastores(reached, uuid).catch((error: unknown) =>
+        host.log.warn({ error, uuid }, `cannot look for a replica on ${reached.known.name}`),
       )) ?? {};
     return held?.isReady === true && held.generation === generationIn(copies.get(uuid))
       ? { host: reached.known.name, moment: held.moment }

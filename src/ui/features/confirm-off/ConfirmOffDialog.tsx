@@ -1,6 +1,7 @@
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { KvmLosses } from './KvmLosses.tsx';
+import { ReplicaLosses } from './ReplicaLosses.tsx';
 import { confirmOff as words } from './texts.ts';
 
 interface ConfirmOffDialogProps {
@@ -44,6 +45,7 @@ export function ConfirmOffDialog({
         <strong>{words.danger(host)}</strong>
       </p>
       {isEsxi ? <KvmLosses clusterId={clusterId} host={host} /> : null}
+      <ReplicaLosses clusterId={clusterId} host={host} />
       <ul className="mm-certain">
         {words.makeSure.map((text) => (
           <li key={text}>{text}</li>

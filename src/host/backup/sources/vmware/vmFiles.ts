@@ -54,7 +54,7 @@ export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Prom
     // There is none before its first start, and a BIOS boots without it.
     const { kind, message } = toErrorInfo(error);
     if (kind !== 'not-found' && machine.firmware === 'efi')
-      warnings.push(`Its UEFI variables are not in this restore point. ${message}`);
+      warnings.push(`Its UEFI variables could not be copied. ${message}`);
   });
   for (const [index, { slot, uuid }] of vm.disks.entries()) {
     const target = targets.get(slot);

@@ -208,7 +208,7 @@ export function serveReplicas(
 export function receiverHere(store: ReplicaStore, from: string, onClosed: () => Promise<void>): ReplicaPeer {
   const receiver = new ReplicaReceiver(store, from);
   return {
-    close: () => void receiver.close().finally(onClosed),
+    close: () => void receiver.close().then(onClosed, onClosed),
     ask: async (name, params) => {
       const given = replicaCalls[name].params.parse(params);
       // Each side gives its own memory back.

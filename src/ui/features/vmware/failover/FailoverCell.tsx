@@ -3,7 +3,7 @@ import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { places as words } from '../texts/failover.ts';
 import { ReplicaCell } from './ReplicaCell.tsx';
-import { vmPlaces } from './vmPlaces.ts';
+import { mayHaveReplica, vmPlaces } from './vmPlaces.ts';
 
 /** Where a VM starts if its host fails. */
 export function FailoverCell({
@@ -32,7 +32,11 @@ export function FailoverCell({
       ) : (
         <Status tone={at === undefined ? 'warning' : 'info'}>{words.kvm(kvm.to)}</Status>
       )}
-      {hosts.length > 0 ? null : <div className="mm-because">{reasons.join(' ')}</div>}
+      {hosts.length > 0 ? null : (
+        <div className="mm-because">
+          {reasons.join(' ')} {mayHaveReplica(vm, { hosts: all }) ? words.replicate : ''}
+        </div>
+      )}
       {kvm === undefined ? null : (
         <div className="mm-because">
           {hosts.length > 0 ? `${words.elseKvm(kvm.to)}. ` : ''}

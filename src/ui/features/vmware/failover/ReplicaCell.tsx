@@ -16,10 +16,13 @@ export function ReplicaCell({
   clusterKey: string;
   vm: EsxiVm;
 }) {
-  const { copying, error } =
-    useReplicas(clusterKey)
-      .flatMap(({ sent }) => sent)
-      .find((each) => each.uuid === uuid) ?? {};
+  const {
+    copying,
+    error,
+    warnings = [],
+  } = useReplicas(clusterKey)
+    .flatMap(({ sent }) => sent)
+    .find((each) => each.uuid === uuid) ?? {};
   const { host, lossS, onKvm, isFenced } = replica ?? {};
   const isGood = isWithinLimit(replica);
   return (
@@ -31,6 +34,7 @@ export function ReplicaCell({
         lossS === undefined ? undefined : words.loss(lossS, isGood),
         copying && texts.copying(copying.to, copying.share),
         error?.message,
+        ...warnings,
       ].flatMap((text) =>
         text === undefined ? (
           []

@@ -29,7 +29,7 @@ export function vmPlaces(vm: EsxiVm, all: readonly SiteHost[]): VmPlaces {
   };
 }
 
-export const mayHaveReplica = (vm: EsxiVm, { hosts }: ClusterVmware): boolean =>
+export const mayHaveReplica = (vm: EsxiVm, { hosts }: Pick<ClusterVmware, 'hosts'>): boolean =>
   vm.replica !== undefined ||
   (vm.host.known.workstation === undefined &&
     localStoreOf(vm, hosts.filter((host) => host !== vm.host).map(siteHostOf)) !== undefined);

@@ -28,6 +28,7 @@ export const places = {
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
   onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
   nowhere: 'Nowhere',
+  replicate: 'Its menu offers a replica.',
   unprotected: 'Unprotected',
   off: 'Off',
   because: (reason: string) => `Because ${reason}.`,
