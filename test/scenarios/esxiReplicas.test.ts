@@ -19,6 +19,7 @@ const withReplica = ({ wanted = {}, hasBoard = true, vm = {}, linux, freeLicence
   VmwareSite.run(
     {
       linux,
+      diskBytes: 2 ** 20,
       hosts: ['e1', 'e2'].map((name) => ({ name, freeLicence })),
       datastores: ['e1', 'e2'].map((name) => ({ name, hosts: [name] })),
       vms: [{ name: 'web', host: 'e1', disks: 2, autostart: true, ...vm }],
@@ -157,3 +158,65 @@ it('refuses what could not start', () =>
     ])
       await expect(set(site, wanted)).rejects.toThrow(text);
   }));
+
+it('no restore point stands in for a replica whose host is only booting', () =>
+  withReplica({}, async (site) => {
+    await site.backUp('web');
+    await site.order('n1', 'vmware.toKvm', {
+      uuids: [uuid],
+      target: { to: 'n1', folder: vmFolder, repository: 'Main' },
+    });
+    for (const host of ['e1', 'e2']) site.esxi.cutPower(host);
+    await site.wait(100);
+    site.esxi.powerOn('e2', 10_000);
+    await site.wait(90);
+    expect(running(site)).toEqual([['e2', [1]]]);
+  }));
+
+it('the replica of a VM whose datastore has died is not deleted', () =>
+  withReplica({}, async (site) => {
+    site.esxi.setStorage('e1', false, 'e1');
+    await site.wait(20);
+    await expect(set(site, null)).rejects.toThrow('all that is left');
+  }));
+
+it.each([
+  ['e2', 'n1', {}],
+  ['n2', 'n2', { peer: 'n2', folder: vmFolder }],
+])('a replica on %s outlives the removal of its dead host', (to, asked, wanted) =>
+  withReplica({ hasBoard: false, wanted }, async (site) => {
+    site.esxi.cutPower('e1');
+    await site.wait(40);
+    await expect(site.order(asked, 'replica.start', { uuid })).rejects.toThrow('newer data');
+    await site.order('n1', 'vmware.remove', { name: 'e1', force: true });
+    await site.wait(30);
+    expect(await site.problems()).toContainEqual(expect.objectContaining({ id: 'replica-unused' }));
+    const { lossS, warning } = await site.order(asked, 'replica.start', { uuid });
+    expect(warning).toContain('runs twice');
+    await site.order(asked, 'replica.start', { uuid, acceptedS: lossS });
+    expect(running(site)).toEqual([[to, [1]]]);
+  }),
+);
+
+it('replicas go to hosts that could run them together', () =>
+  VmwareSite.run(
+    {
+      hosts: [{ name: 'e1' }, { name: 'e2', memory: 16 }, { name: 'e3', memory: 15 }],
+      datastores: ['e1', 'e2', 'e3'].map((name) => ({ name, hosts: [name] })),
+      vms: ['web', 'db'].map((name) => ({ name, host: 'e1', memory: 8 })),
+    },
+    async (site) => {
+      await site.order('n1', 'vmware.protect', {
+        hosts: ['e1', 'e2', 'e3'],
+        boards: { e1: site.esxi.boardOf('e1') },
+      });
+      await site.order('n1', 'replica.set', {
+        vms: {},
+        vmware: { [uuid]: wish, [uuidOf('db')]: { ...wish, name: 'db' } },
+      });
+      await site.wait(70);
+      site.esxi.cutPower('e1');
+      await site.wait(60);
+      expect([...site.runsOn('web'), ...site.runsOn('db')].sort()).toEqual(['e2', 'e3']);
+    },
+  ));

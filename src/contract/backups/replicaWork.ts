@@ -18,9 +18,9 @@ export const replicaWork = {
   'settle-replica': { params: vm, result: nothing },
   /** Puts overlays on the disks of a VM, and sends all that lies below them. */
   'cover-disks': { params: vm.extend({ peer: z.string() }), result: z.object({ pass: z.string() }) },
-  /** Makes the replica on the host `on` the VM, in place of `vmx`, and leaves it off. Takes the lock itself. */
+  /** Makes the replica on the host `on` the VM, in place of `vmx`, and leaves it off. Without `vmx`, no host may have the VM. Takes the lock itself. */
   'take-vmware-replica': {
-    params: vm.extend({ ...replicaLeaveSchema.shape, on: z.string(), vmx: z.string() }),
+    params: vm.extend({ ...replicaLeaveSchema.shape, on: z.string(), vmx: z.string().optional() }),
     result: nothing,
   },
   /** Sets aside the copies that a failover or a move has left on this host. */

@@ -114,6 +114,8 @@ export const sentReplicaSchema = named.extend({
     .optional(),
   /** Why the last pass has failed. */
   error: errorInfoSchema.optional(),
+  /** Set if that was only the pass to a new host: the replica on `peer` is renewed. */
+  isRenewed: z.literal(true).optional(),
   /** What its last pass could not do as usual, in sentences. */
   warnings: z.array(z.string()).optional(),
   /** Bytes that were sent for it since the sender started. */

@@ -192,6 +192,10 @@ async function goneFromEsxi(host: Host, wishes: ReplicaSettings['vms']): Promise
       order !== undefined || (current !== undefined && vmxOfCopy(current.copy.id) === undefined);
     return isOnKvm || seen.some((vm) => vm.uuid === uuid)
       ? []
-      : { ...unused(name, self), title: `No ESXi host has ${name} any more, so its replica is not renewed.` };
+      : {
+          ...unused(name, self),
+          title: `No ESXi host has ${name} any more, so its replica is not renewed.`,
+          remedy: `If it is lost, start it from its replica: "vmcl replica start". If you have deleted it, run "vmcl replica remove".`,
+        };
   });
 }

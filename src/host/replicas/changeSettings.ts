@@ -7,7 +7,7 @@ import {
   type VmwareWish,
 } from '../../contract/vm/replicas.ts';
 import { siteHosts } from '../../planner/vmware/planInput.ts';
-import { whyNoReplica } from '../../planner/vmware/replicaPeers.ts';
+import { lacksStorage, whyNoReplica } from '../../planner/vmware/replicaPeers.ts';
 import { poll } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
@@ -17,7 +17,8 @@ import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { keptVms } from '../vmware/hosts/keptVms.ts';
 import { mustKeepVmware, readVmwareSettings } from '../vmware/hosts/settings.ts';
-import { fetchReplicaSettings, replicaDocument } from './settings.ts';
+import { hasLeftVmware } from './generation.ts';
+import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 
 export async function changeReplicaSettings(
   host: Host,
@@ -80,19 +81,29 @@ async function mustSuitVmware(
   linux: readonly string[],
 ): Promise<void> {
   const settings = await readVmwareSettings(host);
-  if (wish === null && settings.hosts.length === 0) return;
+  if (wish === null && (settings.hosts.length === 0 || (await hasLeftVmware(host, uuid)))) return;
   await mustKeepVmware(host);
   const all = siteHosts({ settings, keeper: (await readVmwareStatus(host)).keeper });
   const vm = (await keptVms(host)).find((each) => each.uuid === uuid);
   if (wish === null) {
-    if (vm === undefined || all.find(({ name }) => name === vm.host)?.silent === undefined) return;
+    const home = all.find((each) =>
+      each.state?.vms.some(
+        (one) =>
+          (one.lastUuid ?? one.uuid) === uuid &&
+          one.replica !== undefined &&
+          (each.silent !== undefined || lacksStorage(one, each)),
+      ),
+    );
+    if (home === undefined) return;
     throw refused(
-      `${vm.host} does not answer, so the replica may be all that is left of ${vm.name}.`,
-      'First start the VM from its replica, bring that host back, or remove that host from Minime.',
+      `${home.name} ${home.silent === undefined ? 'cannot read its files' : 'does not answer'}, so the replica may be all that is left of ${vm?.name ?? 'this VM'}.`,
+      'First start the VM from its replica, repair that host, or remove that host from Minime.',
     );
   }
   if (vm === undefined) throw refused(`No VMware host has ${wish.name}.`, 'It may be on KVM already.');
-  const obstacle = whyNoReplica(vm, wish, { all, linux, networks: settings.networks });
+  if (wish.peer === vm.host && (await replicaSettings(host)).vmware?.[uuid]?.peer !== vm.host)
+    throw refused(`${vm.name} is on ${vm.host} itself.`, 'Choose another host.');
+  const obstacle = whyNoReplica(vm, wish, { ...settings, all, linux });
   if (obstacle !== undefined) throw new MinimeError(obstacle);
 }
 

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
-import { kvmCopyId } from '../copies/entry.ts';
+import { kvmCopyId, vmxOfCopy } from '../copies/entry.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { withOrder } from '../copies/order.ts';
@@ -41,3 +41,9 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
 /** VMs on ESXi get no entry for their replica: it would make them outdated when their files are moved. */
 export const generationIn = (entry: CopyEntry | undefined): string =>
   entry?.current?.id ?? '00000000-0000-0000-0000-000000000000';
+
+/** For a VM that was on ESXi. */
+export async function hasLeftVmware(host: Host, uuid: string): Promise<boolean> {
+  const current = (await knownCopies(host)).get(uuid)?.current;
+  return current !== undefined && vmxOfCopy(current.copy.id) === undefined;
+}

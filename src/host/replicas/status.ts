@@ -55,7 +55,7 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
 /** Why a failover would not start the VM by itself. The texts have no figure that changes. Pure. */
 export function replicaTrouble(
   { mostLossS }: ReplicaWish,
-  { peer, lossS, copying, error }: Partial<SentReplica> = {},
+  { peer, lossS, copying, error, isRenewed }: Partial<SentReplica> = {},
 ): Finding | undefined {
   const why = error && {
     cause: [error.message, error.cause].filter(Boolean).join(' '),
@@ -76,7 +76,7 @@ export function replicaTrouble(
           ...why,
         };
   if (lossS + fencingS <= mostLossS)
-    return error !== undefined && error.kind !== 'busy'
+    return error !== undefined && error.kind !== 'busy' && isRenewed !== true
       ? {
           id: 'vm-replica-missing',
           severity: 'warning',

@@ -7,6 +7,8 @@ import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { notify } from '../notify/send.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
+import { uuidOfFolder } from '../replicas/onDatastore.ts';
+import { replicaSettings } from '../replicas/settings.ts';
 import { heldAutostarts } from './hosts/autostart.ts';
 import { lastStateOf } from './hosts/lastState.ts';
 import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
@@ -142,6 +144,14 @@ async function undo(reached: Reached): Promise<void> {
   const busy = state.vms.find((vm) => ownSnapshots(prefix, vm).length > 0 || vm.vmx.includes(`/${prefix}`));
   const left = busy === undefined ? [] : [busy.name];
   left.push(...(await ownFolders(reached, state)));
+  const { vmware: wishes } = await replicaSettings(reached.host);
+  const replicated = left.flatMap((folder) => wishes?.[uuidOfFolder(folder) ?? '']?.name ?? []);
+  if (replicated.length > 0)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${known.name} keeps a replica of ${firstOf(replicated, 10)}.`,
+      remedy: 'Delete those replicas, or choose another host for them. Try again some minutes later.',
+    });
   if (left.length > 0) {
     throw new MinimeError({
       kind: 'busy',

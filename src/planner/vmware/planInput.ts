@@ -69,7 +69,7 @@ function whyUnavailable(host: SiteHost): string | undefined {
   return host.state.maintenance ? 'it is in maintenance mode' : undefined;
 }
 
-/** UUIDs of the VMs that start on KVM if no ESXi host takes them. A restore point does not stand in for a replica that is too old. */
+/** UUIDs of the VMs that start on KVM if no ESXi host takes them. A restore point does not stand in for a replica. */
 export function boundForKvm(
   hosts: readonly Pick<SiteHost, 'state'>[],
   withPoints: readonly string[],
@@ -77,6 +77,6 @@ export function boundForKvm(
   const uuids = new Set(withPoints);
   for (const { uuid, replica } of hosts.flatMap(({ state }) => state?.vms ?? []))
     if (replica?.onKvm === true && isWithinLimit(replica)) uuids.add(uuid);
-    else if (replica?.host !== undefined) uuids.delete(uuid);
+    else if (replica !== undefined) uuids.delete(uuid);
   return [...uuids];
 }

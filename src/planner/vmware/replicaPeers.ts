@@ -31,13 +31,27 @@ export function whyNoPeer(vm: VmwareVmView, peer: SiteHost, all: readonly SiteHo
   );
 }
 
+export const lacksStorage = ({ needs }: VmwareVmView, { state }: SiteHost): boolean =>
+  needs?.datastores.every((id) => state?.datastores.some((store) => store.id === id && store.accessible)) !==
+  true;
+
 const refused = (message: string, remedy: string): ErrorInfo => ({ kind: 'conflict', message, remedy });
 
 /** Why the VM cannot have the replica that is wished. `networks`: the port groups that have a place on KVM. */
 export function whyNoReplica(
   vm: HostedVm,
   { peer, folder }: VmwareWish,
-  { all, linux, networks }: { all: readonly SiteHost[]; linux: readonly string[]; networks: object },
+  {
+    all,
+    linux,
+    networks,
+    keptAutostart,
+  }: {
+    all: readonly SiteHost[];
+    linux: readonly string[];
+    networks: object;
+    keptAutostart?: string[] | undefined;
+  },
 ): ErrorInfo | undefined {
   const [home, others] = [
     all.find(({ name }) => name === vm.host),
@@ -49,6 +63,16 @@ export function whyNoReplica(
       'Let it fail over to KVM from a backup.',
     );
   if (home?.protected !== true) return refused(`Failover is off for ${vm.host}.`, 'Protect it first.');
+  if (lacksStorage(vm, home))
+    return refused(
+      `${vm.host} has lost the storage of ${vm.name}.`,
+      `Bring that back. Or switch ${vm.host} off, so that the VM starts from its replica.`,
+    );
+  if (keptAutostart?.includes(vm.uuid) === true)
+    return refused(
+      `The autostart of ${vm.name} is left to ESXi, which would start it beside its replica.`,
+      'End that with "vmcl vmware keep-autostart --off", or do without a replica.',
+    );
   if (vm.needs?.tie !== undefined)
     return refused(`${vm.name} could start on no other host: ${vm.needs.tie}.`, 'Remove that tie.');
   if (localStoreOf(vm, others) === undefined)

@@ -18,12 +18,13 @@ import { poll } from '../../copies/poll.ts';
 import { utcTime } from '../../copies/words.ts';
 import { allTold } from '../../history/note.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
+import { hasLeftVmware } from '../../replicas/generation.ts';
 import { heldReplicas, oldDisks } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending, replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
 import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
+import { acceptLoss } from '../../vmware/acceptLoss.ts';
 import { keptVms } from '../../vmware/hosts/keptVms.ts';
-import { acceptLoss } from '../../vmware/recovery/acceptLoss.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './backup/context.ts';
 
@@ -77,7 +78,13 @@ export function addReplicaCommands(program: Command, context: HostContext): void
       const hosts = [...answers.values()].sort((one, other) => one.host.localeCompare(other.host));
       const { vms, vmware } = await replicaSettings(host);
       const lines = [
-        ...Object.entries({ ...vmware, ...vms }).map(([uuid, wish]) => lineOf(uuid, wish, hosts)),
+        ...(await Promise.all(
+          Object.entries({ ...vmware, ...vms }).map(async ([uuid, wish]) =>
+            !(uuid in vms) && (await hasLeftVmware(host, uuid))
+              ? `${wish.name}: It is on KVM now, and has no replica there.`
+              : lineOf(uuid, wish, hosts),
+          ),
+        )),
         ...hosts.flatMap((each) =>
           each.old.map(
             ({ name, files, until }) =>
@@ -127,7 +134,11 @@ export function addReplicaCommands(program: Command, context: HostContext): void
       const wish = {
         name,
         intervalS,
-        mostLossS: mayLose ?? before?.mostLossS ?? usualLossS(intervalS),
+        mostLossS:
+          mayLose ??
+          (before === undefined || before.mostLossS === usualLossS(before.intervalS)
+            ? usualLossS(intervalS)
+            : before.mostLossS),
         peer: to === 'any' ? undefined : (to ?? before?.peer),
       };
       await change(
@@ -162,7 +173,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
           unchanged,
         );
       await change(
-        uuid in vms ? { vms: { [uuid]: null } } : { vms: {}, vmware: { [uuid]: null } },
+        { vms: uuid in vms ? { [uuid]: null } : {}, vmware: vmware?.[uuid] && { [uuid]: null } },
         `${name} is no longer replicated.`,
       );
     });
@@ -179,7 +190,14 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .action(async (given: string, flags: { yes?: boolean }) => {
       const { uuid, name } = named<NamedVm>(
         given,
-        [...(await replicatedOnEsxi(host)), ...(await heldReplicas.all(host))],
+        [
+          ...(await replicatedOnEsxi(host)),
+          ...Object.entries((await replicaSettings(host)).vmware ?? {}).map(([id, wish]) => ({
+            ...wish,
+            uuid: id,
+          })),
+          ...(await heldReplicas.all(host)),
+        ],
         'replica of',
       );
       const onEsxi = await acceptLoss(host, { uuid });
@@ -197,7 +215,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
       });
       await allTold(host);
       say(
-        `${name} ${onEsxi === undefined ? 'runs, and has lost' : 'is being started, and loses'} up to ${lossInWords(lossS)}.`,
+        `${name} ${onEsxi === undefined ? 'runs, and has lost' : 'starts if its host has room, and loses'} up to ${lossInWords(lossS)}.`,
       );
     });
   replica
@@ -224,7 +242,8 @@ function named<T extends NamedVm>(given: string, all: readonly T[], what: string
     throw new MinimeError({
       kind: 'not-found',
       message: `This host has no ${what} ${given}.`,
-      remedy: '"vmcl status" and "vmcl replica list" show which host has.',
+      remedy:
+        '"vmcl status" and "vmcl replica list" show which host has. For a VM on ESXi, run this on the host that looks after VMware.',
     });
   if (others.some(({ uuid }) => uuid !== found.uuid))
     throw new MinimeError({
@@ -236,13 +255,13 @@ function named<T extends NamedVm>(given: string, all: readonly T[], what: string
 }
 
 function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection[]): string {
-  for (const { host, sent, onEsxi } of hosts) {
+  for (const { host, sent, onEsxi, settings } of hosts) {
     const vm = sent.find((each) => each.uuid === uuid);
     if (vm === undefined) continue;
     const found = onEsxi?.[uuid];
-    if (found?.isFenced === true)
-      return `${vm.name}: ${vm.from} is off. ${found.lossS === undefined ? 'No replica could start.' : `Its replica on ${found.host} would lose ${lossInWords(found.lossS)}.`}`;
-    const trouble = replicaTrouble(wish, vm);
+    if (found?.isFenced === true || (found?.lossS !== undefined && vm.lossS === undefined))
+      return `${vm.name}: ${vm.from} ${found.isFenced ? 'is off' : 'does not answer'}. ${found.lossS === undefined ? 'No replica could start.' : `Its replica on ${found.host} would lose ${lossInWords(found.lossS)}.`}`;
+    const trouble = replicaTrouble(wishFor(settings, vm) ?? wish, vm);
     return [
       `${vm.name} on ${vm.from ?? host}:`,
       vm.lossS !== undefined && `Its replica on ${vm.peer} would lose ${lossInWords(vm.lossS)}.`,
@@ -253,6 +272,9 @@ function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection
       .filter(Boolean)
       .join(' ');
   }
+  const { host: holder, lossS: lostS } = hosts.flatMap(({ onEsxi }) => onEsxi?.[uuid] ?? [])[0] ?? {};
+  if (lostS !== undefined)
+    return `${wish.name}: Its host cannot read it. Its replica on ${holder} would lose ${lossInWords(lostS)}.`;
   const replicas = hosts.flatMap(({ host, held }) =>
     held
       .filter((each) => each.uuid === uuid)

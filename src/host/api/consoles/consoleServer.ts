@@ -49,10 +49,10 @@ import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.t
 import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
 import { stopCopy } from '../../vm-actions/stopCopy.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
+import { acceptLoss } from '../../vmware/acceptLoss.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
 import { orderMoves } from '../../vmware/moves/orders.ts';
-import { acceptLoss } from '../../vmware/recovery/acceptLoss.ts';
 import {
   beginEsxiDrill,
   chooseKvm,

@@ -70,8 +70,30 @@ export class EsxiVms implements ReplicatedVms {
       if (wish === undefined) return [];
       const fit = all.filter((peer) => peer.name !== vm.host && whyNoPeer(vm, peer, all) === undefined);
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
+      // The VMs of one host fail over together.
+      const spareOn = (peer: SiteHost): number =>
+        kept
+          .filter(
+            (each) =>
+              each === vm ||
+              (each.host === vm.host &&
+                each.power === 'on' &&
+                senders.get(each.uuid)?.peers.at(-1) === peer.name),
+          )
+          .reduce(
+            (left, { memory }) => left - memory,
+            planHost(peer).memoryFree - 0.1 * planHost(peer).memoryTotal,
+          );
+      const roomy = fit.filter((peer) => spareOn(peer) >= 0);
       if (sender?.status.peer !== undefined && wanted === undefined)
-        sender.isPeerUnfit = !fit.some(({ name }) => name === sender.status.peer);
+        sender.isPeerUnfit = !(roomy.length > 0 ? roomy : fit).some(
+          ({ name }) => name === sender.status.peer,
+        );
+      if (
+        sender !== undefined &&
+        ![...linux, ...all.map(({ name }) => name)].includes(sender.status.peer ?? '')
+      )
+        Object.assign(sender.status, { peer: undefined, at: undefined });
       const generation = generationIn(copies.get(vm.uuid));
       const waits: ErrorInfo | undefined =
         isNew || vm.isSwitching
@@ -87,8 +109,8 @@ export class EsxiVms implements ReplicatedVms {
         obstacle:
           waits ??
           all.find(({ name }) => name === vm.host)?.silent?.error ??
-          whyNoReplica(vm, wish, { all, linux, networks: settings.networks }),
-        run: [vm.power, vm.vmx, generation, wanted, wish.folder].join(),
+          whyNoReplica(vm, wish, { ...settings, all, linux }),
+        run: [vm.power, vm.vmx, vm.name, generation, wanted, wish.folder].join(),
         // ESXi has no counters, and a VM that is off may have run between two looks.
         mark: String(host.clock.elapsed()),
         choosePeer: (links, { except }) =>
@@ -96,7 +118,9 @@ export class EsxiVms implements ReplicatedVms {
             host,
             links,
             vm,
-            fit.filter(({ name, silent }) => name !== except && silent === undefined),
+            fit
+              .filter(({ name, silent }) => name !== except && silent === undefined)
+              .map((peer) => ({ name: peer.name, spare: spareOn(peer) })),
           ),
         source: async (to) => await esxiSource(host, vm, wish.folder, linux.includes(to)),
       };
@@ -104,12 +128,12 @@ export class EsxiVms implements ReplicatedVms {
   }
 }
 
-/** In this order: it has the VM's data, room for its disks at their full size, and the most free memory. */
+/** In this order: it has memory for the VM, its data, room for its disks at their full size, and the most memory to `spare`. */
 async function chooseEsxi(
   host: Host,
   links: PeerLinks,
   vm: KeptVm,
-  peers: readonly SiteHost[],
+  peers: readonly { name: string; spare: number }[],
 ): Promise<string> {
   const { allowedHosts } = (await policyForFailover(host)).policy.rules.vms[vm.uuid] ?? {};
   const ranked = [];
@@ -122,12 +146,12 @@ async function chooseEsxi(
     try {
       const { free, has } = await links.to(peer.name).ask('room', { uuid: vm.uuid, paths: [vm.vmx] });
       if (free < 0 && !has) throw noRoomForReplica(peer.name);
-      ranked.push({ ...planHost(peer), rank: 2 * Number(has) + Number(free > vm.size) });
+      ranked.push({ ...peer, rank: 4 * Number(peer.spare >= 0) + 2 * Number(has) + Number(free > vm.size) });
     } catch (error) {
       refusal = error;
     }
   }
-  const [best] = ranked.sort((one, other) => other.rank - one.rank || other.memoryFree - one.memoryFree);
+  const [best] = ranked.sort((one, other) => other.rank - one.rank || other.spare - one.spare);
   if (best === undefined) throw refusal;
   return best.name;
 }

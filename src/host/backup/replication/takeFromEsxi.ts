@@ -17,6 +17,7 @@ import { openVmwareDefinition, type VmwareDefinition } from '../../replicas/defi
 import { generationIn } from '../../replicas/generation.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { lossUntil, momentNow } from '../../replicas/loss.ts';
+import { mustBeNowhere } from '../../replicas/mustBeNowhere.ts';
 import { settleOnDatastore } from '../../replicas/onDatastore.ts';
 import { type Held, heldReplicas } from '../../replicas/records.ts';
 import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
@@ -80,7 +81,8 @@ async function take(
     });
   if (
     found?.isReady !== true ||
-    found.vmware?.vmx !== vmx ||
+    found.vmware === undefined ||
+    found.vmware.vmx !== (vmx ?? found.vmware.vmx) ||
     found.generation !== generationIn(entry) ||
     (entry?.rivals.length ?? 0) > 0
   )
@@ -100,8 +102,11 @@ async function take(
     async ({ mark, switchTo }) => {
       const copy = await prepare(held, definition, mark);
       const make = async (): Promise<void> => {
-        const { ssh, ping } = await withHost(host, from, ({ vmware }) => vmware.signsOfLife());
-        if (ssh || ping) throw refused(`${from} answers again, and has newer data.`);
+        if (vmx === undefined) await mustBeNowhere(host, vm, from);
+        else if (
+          Object.values(await withHost(host, from, ({ vmware }) => vmware.signsOfLife())).includes(true)
+        )
+          throw refused(`${from} answers again, and has newer data.`);
         await copy.make?.();
       };
       await switchTo({ to: { id: copy.id, host: on }, lostS, make });

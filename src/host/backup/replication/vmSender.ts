@@ -151,6 +151,7 @@ export class VmSender {
       signal,
     } = this.#parts;
     const errors: ErrorInfo[] = [];
+    const began = host.clock.elapsed();
     const note = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
     if (seen.obstacle !== undefined) errors.push(seen.obstacle);
     else {
@@ -166,6 +167,7 @@ export class VmSender {
     if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
       host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
     this.status.error = error;
+    this.status.isRenewed = (error !== undefined && this.#renewedAt >= began) || undefined;
     if (error === undefined) this.#failingSince = undefined;
     else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();
   }

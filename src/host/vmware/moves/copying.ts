@@ -5,6 +5,7 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { MiB } from '../../../util/units.ts';
 import { trackingMissed } from '../../backup/run/readDisks.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import { getsPasses } from '../../replicas/settings.ts';
 import { whyLeftOut } from '../hosts/obstacles.ts';
 import { vmIn, withHost } from '../hosts/reach.ts';
 import type { HostWatch } from '../hostWatch.ts';
@@ -99,6 +100,9 @@ export async function copy(step: Step): Promise<void> {
           ]
         : []),
       ...(await notesOnOtherHosts(host, move)),
+      ...((await getsPasses(host, move.uuid))
+        ? ['Its replica ends with the switch. On local disks of KVM, it needs a new one.']
+        : []),
       ...late.map(({ slot }) => `${slot} is independent, so it is copied only while the VM is down.`),
       ...(vm.hasTools || vm.power === 'off'
         ? []

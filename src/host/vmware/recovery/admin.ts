@@ -6,6 +6,7 @@ import type { KnownVmwareHost } from '../../../contract/vmware/vmwareSettings.ts
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { getsPasses } from '../../replicas/settings.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { forgetAutostart, hasAutostart } from '../hosts/autostart.ts';
@@ -129,6 +130,8 @@ export async function keepAutostart(
   keep: boolean,
   by: string | undefined,
 ): Promise<void> {
+  if (keep && (await getsPasses(host, uuid)))
+    throw refuse(`ESXi would start ${name} beside its replica.`, 'End its replication first.');
   await vmwareSettings.change(host.engine, ({ keptAutostart = [], ...rest }) => ({
     ...rest,
     keptAutostart: [...keptAutostart.filter((each) => each !== uuid), ...(keep ? [uuid] : [])],

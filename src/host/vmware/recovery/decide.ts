@@ -167,7 +167,9 @@ function lastResort(
   planned: PlannedStaysDown,
 ): Verdict {
   const { statuses, now } = observation;
-  const reasons = [staysDownText(planned), ...planned.refused.map(refusalText)];
+  const failures =
+    planned.cause === 'unprotected' ? vm.failedOn.map(({ host, reason }) => `${host}: ${reason}`) : [];
+  const reasons = [...failures, staysDownText(planned), ...planned.refused.map(refusalText)];
   const stays = {
     kind: 'down',
     why: {
@@ -179,12 +181,21 @@ function lastResort(
     reasons,
   } as const;
   const replica = replicaFor(observation, vm);
+  const holder = observation.replicas.get(vm.uuid)?.host;
+  if (replica === undefined && holder !== undefined)
+    return {
+      ...stays,
+      why: {
+        ...stays.why,
+        remedy: `Repair ${vm.from}. Or switch it off, so that the VM can start from its replica on ${holder}.`,
+      },
+    };
   if (replica?.host !== undefined && !isWithinLimit(replica))
     return {
       ...stays,
       why: {
         ...stays.why,
-        remedy: `Bring ${vm.from} back. Or, once it is confirmed to be off, start the VM from its replica ("vmcl replica start"), which shows what that loses.`,
+        remedy: `Bring ${vm.from} back. Or ${replica.isFenced ? '' : 'confirm that it is off, and '}start the VM from its replica ("vmcl replica start"), which shows what that loses.`,
       },
     };
   if (

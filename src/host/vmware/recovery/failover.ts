@@ -139,7 +139,7 @@ export class EsxiFailover {
     const hasHeard = watches.every(({ isAsked }) => isAsked) || host.clock.elapsed() - this.#began > 15_000;
     const { plan, verdicts = new Map() } =
       hasHeard && failover.down.length > 0 ? decide(failover, observation, views()) : {};
-    // It must neither be reported as down, nor go to an older restore point.
+    // It is not reported as down before its replica was looked for.
     for (const vm of failover.down) if (this.outlook.isSought(vm.uuid)) verdicts.delete(vm);
     this.#starter.reconcile(observation, verdicts, byName);
     const runsOn = [...statuses].find(([, { state }]) =>

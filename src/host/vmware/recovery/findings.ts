@@ -48,7 +48,12 @@ export function failoverFindings(
         'It ends when the host is back and out of maintenance mode, or when you end it.',
       );
     for (const { uuid, name } of wanted)
-      if (points !== undefined && settings.toKvm?.[uuid] !== undefined && points[uuid] === undefined)
+      if (
+        points !== undefined &&
+        !observation.replicas.has(uuid) &&
+        settings.toKvm?.[uuid] !== undefined &&
+        points[uuid] === undefined
+      )
         warn(
           'vmware-no-point',
           host,

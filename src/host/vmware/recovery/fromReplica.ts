@@ -29,13 +29,13 @@ export function leaveFor(
   return off && replica && { fencedAt: off.at, allowedS: replica.mostLossS };
 }
 
-/** Where a VM goes on KVM. No restore point stands in for a replica that could start. */
+/** Where a VM goes on KVM. No restore point stands in for a replica, whose host may only be booting. */
 export function kvmTargetOf(
   { replicas, settings }: Pick<Observation, 'replicas' | 'settings'>,
   uuid: string,
 ): (KvmFallback & { isReplica?: true }) | undefined {
-  const { host, onKvm } = replicas.get(uuid) ?? {};
-  if (host === undefined) return settings.toKvm?.[uuid];
+  const { host = '', onKvm } = replicas.get(uuid) ?? {};
+  if (!replicas.has(uuid)) return settings.toKvm?.[uuid];
   // Every move has these. The replica knows its own paths.
   return onKvm && { to: host, folder: libvirtPaths.images, repository: '', isReplica: true };
 }

@@ -57,10 +57,11 @@ export class ReplicaOutlook {
         const wish = wishes[uuid];
         if (wish === undefined || isOutdatedOnVmware(copies, { uuid, vmx })) continue;
         const { peer, at } = sending.find((each) => each.uuid === uuid && each.from === known.name) ?? {};
-        if (live !== undefined) this.#searches.delete(uuid);
+        const isSent = live !== undefined && own !== '';
+        if (isSent) this.#searches.delete(uuid);
         const sent =
           peer === undefined || at === undefined ? undefined : { host: peer, moment: { ...now, at } };
-        const found = live === undefined ? this.#search(uuid, watches) : sent;
+        const found = isSent ? sent : this.#search(uuid, watches);
         const off = entryOf(failover, known.name)?.off;
         const step = off === undefined ? shownStepS : 1;
         replicas.set(uuid, {

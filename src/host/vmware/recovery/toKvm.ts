@@ -96,7 +96,7 @@ export async function handToKvm(
       remedy: `Remove that cause, or bring ${from} back.`,
     });
   const to = place.host;
-  const loss = `It starts on KVM from its ${point === undefined ? 'replica' : `restore point of ${utcTime(point.at)}`}. What it wrote later is only on its old disks.`;
+  const loss = `It starts on KVM from its ${point === undefined ? 'replica' : `restore point of ${utcTime(point.at)}`}. What it wrote later is only on its old disks.${point === undefined ? ' On KVM it has no replica until you add one.' : ''}`;
   const move = {
     ...target,
     to,

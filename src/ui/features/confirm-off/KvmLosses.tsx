@@ -15,7 +15,7 @@ export function KvmLosses({ clusterId, host }: { clusterId: string; host: string
   const running = new Set(vms.filter(runsNow).map(({ uuid }) => uuid));
   const { state, silent } = hosts.find(({ name }) => name === host) ?? {};
   const losses = (state?.vms ?? [])
-    .filter((vm) => !isOutdated(vm) && vm.replica?.host === undefined)
+    .filter((vm) => !isOutdated(vm) && vm.replica === undefined)
     .flatMap(({ uuid, name, power }) => {
       const at = points[uuid];
       if (at === undefined || power !== 'on' || running.has(uuid)) return [];

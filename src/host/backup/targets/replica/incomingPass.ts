@@ -66,6 +66,7 @@ export class IncomingPass {
       )
         throw garbled();
       for (const { path } of disks) await this.#store.mustBeFree(path);
+      if (vmware !== undefined) await this.#store.mustTakeName?.({ uuid, name });
       const held = await fitReplica(
         this.#store,
         before ?? { ...newReplica({ uuid, name }, moment), vmware },

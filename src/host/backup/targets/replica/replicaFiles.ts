@@ -98,7 +98,7 @@ export async function mustBeFreePath({ host, images }: ReplicaStorage, path: str
     throw new MinimeError({
       kind: 'not-found',
       message: `${self} has no folder ${posix.dirname(path)}.`,
-      remedy: 'Create or mount it there: a replica gets the same path as its disk.',
+      remedy: 'Create or mount it there: the disks are in it after a failover.',
     });
   if (await hasFile(images, path)) throw pathTaken(path, self);
 }

@@ -1,5 +1,7 @@
 import { dirname } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { domainName } from '../../../../vmware/domain.ts';
+import { type NamedVm } from '../../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
 import { replicaInUse } from '../../../replicas/locks.ts';
 import {
@@ -46,6 +48,8 @@ export interface ReplicaStore {
   room(uuid: string, disks: readonly { path: string }[]): Promise<number>;
   /** Rejects unless a replica could get this path when it starts. */
   mustBeFree(path: string): Promise<void>;
+  /** Rejects unless a VM from ESXi could get its name. No trial start finds that. */
+  mustTakeName?(vm: NamedVm): Promise<void>;
   /** Rejects while an old copy is about to become the replica, so that only differences travel. */
   mustHaveNoOldCopy(uuid: string): Promise<void>;
 }
@@ -70,6 +74,14 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     remove: (file) => removeFile(images, file),
     open: (file) => images.open(imageAt(images, file), 'r+'),
     room: (_, disks) => roomBeside(host, disks),
+    mustTakeName: async ({ uuid, name }) => {
+      if ((await host.hypervisor.vms()).some((vm) => vm.name === domainName(name) && vm.uuid !== uuid))
+        throw new MinimeError({
+          kind: 'conflict',
+          message: `Another VM is called ${name} on ${await nodeNameOf(host)}.`,
+          remedy: 'Rename one of them, or choose another host.',
+        });
+    },
     mustBeFree: (path) => mustBeFreePath(storage, path),
     mustHaveNoOldCopy: (uuid) => mustHaveNoOldCopy(storage, uuid),
   };

@@ -57,7 +57,7 @@ export function EsxiVmRow(props: EsxiVmRowProps) {
     return { ...item(words.actions[action], () => act(action), whyNot), isDanger: action === 'force-off' };
   });
   // Also while its host is down, when it is needed most.
-  const ofFailover = host.known.protected ? [item(kvmWords.open, toKvm)] : [];
+  const ofFailover = host.known.protected && vm.replica === undefined ? [item(kvmWords.open, toKvm)] : [];
   if (replicate !== undefined) ofFailover.push(item(replicaWords.open, replicate));
   const ofVm = host.live ? [...items, item(screen.move, move, whyNotMovable), ...ofFailover] : ofFailover;
   return (

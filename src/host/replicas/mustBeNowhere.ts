@@ -1,0 +1,23 @@
+import { MinimeError } from '../../contract/errors.ts';
+import { type NamedVm, standingOf } from '../copies/entry.ts';
+import { locateCopies } from '../copies/locate.ts';
+import { readEntry } from '../copies/majority.ts';
+import { type Host } from '../host.ts';
+
+/** Before a replica starts without a fencing: its ESXi host `from` was removed, or answers and no longer has the VM. */
+export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<void> {
+  const [entry, { copies, silentVmware }] = await Promise.all([
+    readEntry(host, vm),
+    locateCopies(host, vm.uuid, { everyVmwareHost: true }),
+  ]);
+  const holder =
+    copies.find(({ id }) => standingOf(entry, id) === 'current')?.host ??
+    silentVmware.find((name) => name === from);
+  if (holder !== undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${holder} has ${vm.name}, with newer data.`,
+      remedy:
+        'Start it there. If that host has failed, start the replica in the console, or on the host that looks after VMware.',
+    });
+}
