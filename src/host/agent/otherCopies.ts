@@ -3,9 +3,9 @@ import type { MovePhase } from '../../contract/host-api/kvmMove.ts';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import { type CopyRecord, isOutdatedOnKvm, kvmCopyId, standingOf, vmxOfCopy } from '../copies/entry.ts';
-import { copyFinding, lastCopyLost } from '../copies/findings.ts';
+import { copyFinding, lastCopyLost, unlistedCopyLost } from '../copies/findings.ts';
 import { vmwareSightings } from '../copies/locate.ts';
-import { listedCopies } from '../copies/vmLists.ts';
+import { listedCopies, unlistedVms } from '../copies/vmLists.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { replaceAutostart } from '../sync/autostart.ts';
@@ -43,12 +43,12 @@ export async function otherCopies(
   )
     return [];
   const listed = await listedCopies(host);
+  const unlisted = (await unlistedVms(host)).filter((vm) => vm.host !== self);
   const isKeeper = (await readVmwareStatus(host)).keeper !== undefined;
   const isVmNowhere = ({ uuid, current, order }: CopyEntry): boolean =>
     current !== undefined &&
     order === undefined &&
-    // No copy here can be the local disks of another host.
-    (current.lostS === undefined || current.copy.host === self || vmxOfCopy(current.copy.id) !== undefined) &&
+    !unlisted.some((vm) => vm.uuid === uuid) &&
     (isKeeper || vmxOfCopy(current.copy.id) === undefined) &&
     ![...own, ...ofVmware, ...listed].some((copy) => copy.uuid === uuid && copy.id === current.copy.id);
   const found = [...own, ...ofVmware.filter(({ isLive }) => isLive)].flatMap((copy) => {
@@ -63,6 +63,7 @@ export async function otherCopies(
     if (entry !== undefined && copy.power === 'on' && isVmNowhere(entry))
       found.push(lastCopyLost(entry, copy.host));
   }
+  found.push(...unlisted.filter((vm) => lost.includes(vm.host)).map(unlistedCopyLost));
   if (found.length === 0) return [];
   const { moves } = await kvmMoves.read(shown.engine).catch(() => ({ moves: [] }));
   const moving = moves.filter(({ phase }) => inTransit.includes(phase)).map(({ uuid }) => uuid);

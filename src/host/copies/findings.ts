@@ -94,3 +94,12 @@ export const lastCopyLost = ({ name }: CopyEntry, host: string): Finding => ({
   cause: 'That copy counts as outdated, so it does not fail over. No host has the copy that is the VM.',
   remedy: `Bring ${host} back, and make its copy the VM. Or restore ${name}.`,
 });
+
+export const unlistedCopyLost = ({ name, host }: { name: string; host: string }): Finding => ({
+  id: 'copy-outdated-lost',
+  severity: 'error',
+  subject: name,
+  title: `${name} may be down: it is on ${host}, which does not answer.`,
+  cause: 'That host fell silent before it had told the others whether the VM runs.',
+  remedy: `Bring ${host} back, or restore ${name}.`,
+});

@@ -5,6 +5,7 @@ import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
 import { pause } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { hasFlag } from '../run-files/flags.ts';
+import { mustKeepPledge } from '../survey/pledges.ts';
 import type { Reached } from '../vmware/hosts/reach.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import {
@@ -97,11 +98,13 @@ export async function mustBeStartable(
   const copy = await copyDefinedHere(host, vm.uuid);
   await judged(host, entry, copy, 'started');
   await mustRunNowhereElse(host, vm, copy);
+  if (entry !== undefined) await mustKeepPledge(host, vm.name);
   return entry;
 }
 
 export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
   const entry = await mustBeStartable(host, vm);
+
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
   // The VM runs by now. This process may end with the call, but the next tier must not wait for a slow host.

@@ -145,19 +145,7 @@ export async function missingVms(host: Host): Promise<(NamedVm & { host: string 
       ? { uuid, name, host: order.host }
       : [],
   );
-  // So may one that has just started a replica.
-  for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
-    if (
-      current?.lostS === undefined ||
-      order !== undefined ||
-      seen.has(uuid) ||
-      vmxOfCopy(current.copy.id) !== undefined
-    )
-      continue;
-    const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
-    if (stamp < current.at + minuteMs) ordered.push({ uuid, name, host: current.copy.host });
-  }
-  return [...wanted, ...ordered].filter(
+  return [...wanted, ...ordered, ...(await unlistedVms(host))].filter(
     (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
   );
 }
@@ -169,4 +157,22 @@ export async function listedCopies(host: Host): Promise<(Sighting & { uuid: stri
     for (const { uuid, copyId, wanted } of await readVmList(host, of))
       copies.push({ uuid, id: copyId, host: of, power: wanted ? 'on' : 'off' });
   return copies;
+}
+
+/** VMs that a host has got by a replica, or without shared storage by any order, since the last list that this one has of it. */
+export async function unlistedVms(host: Host): Promise<(NamedVm & { host: string })[]> {
+  const found = [];
+  for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
+    if (
+      current === undefined ||
+      order !== undefined ||
+      vmxOfCopy(current.copy.id) !== undefined ||
+      (current.lostS ?? host.quorumDisks.publish) === undefined
+    )
+      continue;
+    const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
+    if (stamp < current.at + minuteMs) found.push({ uuid, name, host: current.copy.host });
+  }
+  const seen = found.length === 0 ? undefined : await lastSeenVms(host);
+  return found.filter(({ uuid }) => seen?.has(uuid) !== true);
 }

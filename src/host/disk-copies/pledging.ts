@@ -1,10 +1,10 @@
-import { join } from 'node:path';
 import { nextStamp } from '../../contract/cluster/failover.ts';
 import { type Beat } from '../../contract/cluster/heartbeats.ts';
 import { poll } from '../copies/poll.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { startingVms } from '../run-files/starting.ts';
 import { onlineMembers } from '../survey/members.ts';
-import { needsPledges, storedPledge, storePledge } from '../survey/pledges.ts';
+import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../survey/pledges.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 
@@ -33,7 +33,10 @@ function tell(
 }
 
 const runningVms = async (host: Host): Promise<number> =>
-  Math.min(1, (await host.hypervisor.processes()).length);
+  Number(
+    (await startingVms(host)).some(({ endedAt }) => endedAt === undefined) ||
+      (await host.hypervisor.processes()).length > 0,
+  );
 
 /** Before Pacemaker stops: resolves once any later majority knows that, or no VM runs here. */
 export async function withdrawPledge(host: Host): Promise<void> {
@@ -87,7 +90,7 @@ export class DiskCopiesWatch {
   /** SBD spares a host that has never had quorum. One that loses it is reset, so its pledge stays. */
   async #state(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
     const host = this.#host;
-    const path = join(host.paths.run, 'disks', '.had-quorum');
+    const path = hadQuorumPath(host);
     const run = await host.heartbeats.fencedRun?.();
     if (run !== undefined && run !== (await readIfExists(path))) {
       const state = await host.engine.state({ fresh: true }).catch(() => undefined);

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { type Beat, beatSchema, type Heard } from '../../contract/cluster/heartbeats.ts';
+import { MinimeError } from '../../contract/errors.ts';
 import { type HostConfig } from '../../contract/host-api/manifest.ts';
-import { configOf, type Host } from '../host.ts';
+import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { mkdir } from '../util/files.ts';
-import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 
 /*
@@ -36,4 +37,24 @@ export async function pledgeHeard(host: Host, of: string): Promise<Heard[]> {
   if (!needsPledges(await host.config())) return [];
   const last = (await storedPledge(host, of).catch(() => undefined)) ?? { at: 0, vms: 1, canBeFenced: false };
   return [{ host: of, via: 'storage', place: 'the cluster network', state: 'stopped', last }];
+}
+
+/** Holds the run of SBD in which this host has had quorum. */
+export const hadQuorumPath = ({ paths }: Host): string => join(paths.run, 'disks', '.had-quorum');
+
+/** Just before the start of a VM that may have a replica. The other hosts may hold a pledge that this one could not take back. */
+export async function mustKeepPledge(host: Host, vm: string): Promise<void> {
+  if (!needsPledges(await host.config())) return;
+  const run = await host.heartbeats.fencedRun?.();
+  if (
+    run !== undefined &&
+    (run === (await readIfExists(hadQuorumPath(host))) || (await host.engine.state()).quorate === true)
+  )
+    return;
+  throw new MinimeError({
+    kind: 'busy',
+    message: `${vm} was not started: another host could start its replica meanwhile.`,
+    cause: `The cluster engine of ${await nodeNameOf(host)} is stopped or has no quorum, so no fencing would end the VM.`,
+    remedy: 'Start the cluster engine, and bring the other hosts back.',
+  });
 }
