@@ -85,7 +85,7 @@ it('a VM that was off starts only on the word of an admin', () =>
   withReplica({}, async (site) => {
     site.write('web');
     site.esxi.shutDownVm('web');
-    await site.wait(40);
+    await site.wait(300);
     site.esxi.cutPower('e1');
     await site.wait(90);
     expect(running(site)).toEqual([]);
@@ -220,3 +220,14 @@ it('replicas go to hosts that could run them together', () =>
       expect([...site.runsOn('web'), ...site.runsOn('db')].sort()).toEqual(['e2', 'e3']);
     },
   ));
+
+it('a VM can be started while a pass reads it', () =>
+  withReplica({}, async (site) => {
+    site.esxi.shutDownVm('web');
+    const disk = site.esxi.diskOf('web');
+    await site.wait(400, () => disk.readers > 0);
+    expect(disk.readers).toBe(1);
+    site.esxi.startVm('web');
+    await site.wait(20);
+    expect(site.runsOn('web')).toEqual(['e1']);
+  }));

@@ -89,6 +89,8 @@ class Game {
     for (const host of judge.scene.machines)
       if (!isEsxi(host) && !judge.scene.members.includes(host)) this.#do('reset', host);
     await this.#settle(true);
+    // One that was still shutting down may have the only record of a loss.
+    if (judge.scene.traits.has('replica') && judge.scene.damage > 0) await this.#settle(true);
     for (const { replica } of judge.vms) await replica?.checkRecords();
   }
 

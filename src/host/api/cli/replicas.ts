@@ -284,5 +284,5 @@ function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection
           : ` Its replica on ${host} would lose ${lossInWords(lossS)}.`,
       ),
   );
-  return `${wish.name}: No host that answers is sending it.${replicas.join('')}`;
+  return `${hosts.flatMap(({ held }) => held).find((each) => each.uuid === uuid)?.name ?? wish.name}: No host that answers is sending it.${replicas.join('')}`;
 }

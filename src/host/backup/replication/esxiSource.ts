@@ -40,6 +40,7 @@ export async function esxiSource(
       tracked,
       freeze: false,
       excluded: [],
+      alwaysTracks: true,
     }).catch(async (error: unknown) => {
       await reached.vmware.close();
       throw error;

@@ -110,7 +110,7 @@ export class EsxiVms implements ReplicatedVms {
           waits ??
           all.find(({ name }) => name === vm.host)?.silent?.error ??
           whyNoReplica(vm, wish, { ...settings, all, linux }),
-        run: [vm.power, vm.vmx, vm.name, generation, wanted, wish.folder].join(),
+        run: [vm.vmx, vm.name, generation, wanted, wish.folder].join(),
         // ESXi has no counters, and a VM that is off may have run between two looks.
         mark: String(host.clock.elapsed()),
         choosePeer: (links, { except }) =>

@@ -29,7 +29,10 @@ export async function snapshotOf(
   mustHaveProved(known, 'backup');
   await mustStillBeKeeper(host);
   const state = await withoutOurs(reached, which);
-  const vm = vmIn(state, which, known.name);
+  const found = vmIn(state, which, known.name);
+  // A VM cannot start while its own disks are read. Passes come too often for that, so they always read a snapshot.
+  const vm =
+    options.alwaysTracks === true && found.power === 'off' ? { ...found, power: 'on' as const } : found;
   const { uuid } = vm;
   const obstacle = obstacleOf(state, vm);
   if (obstacle !== undefined) throw obstacle;
